@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{Evidence, RequestEnd};
+use super::evidence::{Evidence, RequestEnd, Subject};
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 
-/// Checks that an acknowledged request for a refund never disappears, and that a rejected one stays rejected unless an
-/// operator refunds the order after all, or its payer asks for another ticket.
+/// Checks that an acknowledged request for a refund disappears only with the transfer of a ticket, and that a rejected
+/// one stays rejected unless an operator refunds the order after all, or its payer asks for another ticket.
 pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
     let all = evidence.calls.iter().chain(&evidence.lost);
     let reopened: BTreeSet<&str> = all
@@ -18,6 +18,9 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
             }
             _ => None,
         })
+        .collect();
+    let transferred: BTreeSet<&String> = (evidence.events.rows.iter())
+        .flat_map(|row| if let Subject::Transfer { tickets, .. } = &row.subject { &tickets[..] } else { &[] })
         .collect();
     let mut wrong = Vec::new();
     for (call, response) in evidence.answered() {
@@ -32,6 +35,7 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
         let Some(end) = evidence.orders.get(order).filter(|end| end.complete) else { continue };
         let may_be_granted = end.refunded || reopened.contains(order.as_str());
         match end.refund_request {
+            None if !is_refused && end.tickets.iter().any(|ticket| transferred.contains(ticket)) => {}
             None => wrong.push(format!("the request for the money of order {order} has disappeared")),
             Some(request) if is_refused && request != RequestEnd::Refused && !may_be_granted => {
                 wrong.push(format!("the refund of order {order} was refused, and its request is {request:?}"));

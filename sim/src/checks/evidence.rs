@@ -179,6 +179,10 @@ pub enum Subject {
         recipient: String,
     },
     Resale(Resale),
+    /// A show that has moved to this start.
+    Move {
+        starts_ms: u64,
+    },
     /// A cancelled show.
     Cancellation,
     /// A notice to one payer or holder of a show's tickets.

@@ -120,6 +120,9 @@ fn subject(event_type: EventType, body: &EventBody) -> Subject {
             },
         }),
         EventBody::Show { status: ShowStatus::Cancelled, .. } => Subject::Cancellation,
+        EventBody::Show { starts_ms, .. } if event_type == EventType::ShowMoved => {
+            Subject::Move { starts_ms: *starts_ms }
+        }
         EventBody::Notice { show, .. } => Subject::Notice { show: show.to_string() },
         EventBody::Category { capacity: Some(capacity), .. } => Subject::Category { capacity: *capacity },
         _ => Subject::Other,

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use super::model::{Model, Sale};
-use crate::checks::evidence::Evidence;
+use crate::checks::evidence::{Evidence, Subject};
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 use crate::clients::trade::{Code, Trade};
@@ -124,15 +124,23 @@ fn responses(evidence: &Evidence, model: &Model) -> Vec<String> {
 }
 
 /// Checks that a seat is admitted once, through all its transfers and resales, and that the ledger keeps the admission.
-/// A ticket may be rejected as used only if it may have been.
+/// Only a move to a later day clears it. A ticket may be rejected as used only if it may have been.
 pub fn admissions(evidence: &Evidence) -> Vec<String> {
     let model = Model::of(evidence);
     let mut wrong = falsely_used(evidence);
-    let mut times: BTreeMap<(String, String), u32> = BTreeMap::new();
+    let postponements = postponements(evidence);
+    // The first entry from `index` on that may have cleared a ticket's admission.
+    let cleared_at = |ticket: &str, index: u64| {
+        let show = evidence.shows.show_of(evidence.shows.seat_of(ticket));
+        postponements.iter().find(|(moved, at)| Some(*moved) == show && *at >= index).map(|(_, at)| *at)
+    };
+    let mut seats: BTreeMap<(String, String), Vec<RangeInclusive<u64>>> = BTreeMap::new();
     for (Code { ticket, order, .. }, indexes) in admitted(evidence) {
         let sale = model.sale(&ticket, &order);
+        let is_cleared = cleared_at(&ticket, *indexes.start()).is_some();
+        let used_until = cleared_at(&ticket, *indexes.start()).map_or(u64::MAX, |at| at - 1).max(*indexes.end());
         let has_changed_hands = sale.is_some_and(|sale| {
-            let (then, last) = (sale.after(*indexes.end()).unwrap_or_default(), sale.last());
+            let [then, last] = [*indexes.end(), used_until].map(|index| sale.after(index).unwrap_or_default());
             last.is_resold || last.issue > then.issue
         });
         if has_changed_hands {
@@ -141,16 +149,36 @@ pub fn admissions(evidence: &Evidence) -> Vec<String> {
         // A refund takes the admission back.
         let is_kept = evidence.orders.get(&order).is_some_and(|end| end.complete && !end.refunded);
         let admitted_for = evidence.tickets.get(&ticket).and_then(|end| end.admitted_for.as_ref());
-        if is_kept && !model.is_returned(&ticket, &order) && admitted_for != Some(&order) {
+        if is_kept && !is_cleared && !model.is_returned(&ticket, &order) && admitted_for != Some(&order) {
             wrong.push(format!("ticket {ticket} was admitted for order {order}, and the ledger has {admitted_for:?}"));
         }
         let first = sale.map(|sale| &model.sales[sale.first]);
-        *times.entry(first.map_or((ticket, order), |sale| (sale.ticket.into(), sale.order.into()))).or_default() += 1;
+        let seat = first.map_or((ticket, order), |sale| (sale.ticket.into(), sale.order.into()));
+        seats.entry(seat).or_default().push(indexes);
     }
-    for ((ticket, order), times) in times.into_iter().filter(|(_, times)| *times > 1) {
-        wrong.push(format!("the seat of ticket {ticket} in order {order} was admitted {times} times"));
+    for ((ticket, order), windows) in &seats {
+        let is_for_one_date = |one: &RangeInclusive<u64>, other: &RangeInclusive<u64>| {
+            cleared_at(ticket, *one.start().min(other.start())).is_none_or(|at| at > *one.end().max(other.end()))
+        };
+        if windows.iter().enumerate().any(|(at, one)| windows[..at].iter().any(|other| is_for_one_date(one, other))) {
+            wrong.push(format!("the seat of ticket {ticket} in order {order} was admitted twice for one date"));
+        }
     }
     wrong
+}
+
+/// Returns the moves to a later day, each with its show and its index. Clients move a show by whole days, and never to
+/// a day before its first date.
+fn postponements(evidence: &Evidence) -> Vec<(&str, u64)> {
+    let (mut starts, mut found) = (BTreeMap::new(), Vec::new());
+    for row in &evidence.events.rows {
+        if let Subject::Move { starts_ms } = row.subject
+            && starts.insert(&row.entity, starts_ms).is_none_or(|was_ms| was_ms < starts_ms)
+        {
+            found.push((row.entity.as_str(), row.index));
+        }
+    }
+    found
 }
 
 fn falsely_used(evidence: &Evidence) -> Vec<String> {

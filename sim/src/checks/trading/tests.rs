@@ -179,6 +179,18 @@ fn a_seat_that_is_admitted_for_two_holders_is_seen() {
     assert_eq!(Run::new().scan(code("s1", "o1", 0), Some("admitted")).failing(), ["admissions"]);
 }
 
+#[test]
+fn only_a_move_to_a_later_day_clears_an_admission() {
+    let moved = |run: Run, starts_ms| run.event("show", Subject::Move { starts_ms });
+    let admit = |run: Run| run.scan(code("s1", "o1", 0), None);
+    let used = || admit(moved(Run::new(), 5));
+    assert_eq!(admit(moved(used(), 6)).failing(), NONE);
+    assert_eq!(moved(used(), 6).transfer().failing(), NONE);
+    assert_eq!(admit(moved(used(), 4)).failing(), ["admissions"]);
+    assert_eq!(admit(admit(moved(used(), 6))).failing(), ["admissions"]);
+    assert_eq!(moved(used().transfer(), 6).failing(), ["admissions"]);
+}
+
 fn amount(amount_minor: u64) -> Trade {
     Trade::RefundAmount { order: "o1".into(), amount_minor }
 }
