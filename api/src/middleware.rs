@@ -338,7 +338,7 @@ fn is_old(app: &App, caller: &Caller) -> bool {
 fn takes_credentials(path: &str) -> bool {
     matches!(
         path.strip_prefix("/api/users/"),
-        Some("signup" | "signin" | "reset" | "reset/confirm" | "guest" | "guest/link" | "guest/claim")
+        Some("signup" | "signin" | "reset" | "reset/confirm" | "guest" | "guest/link" | "guest/claim" | "find-tickets")
     )
 }
 

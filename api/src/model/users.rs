@@ -69,3 +69,10 @@ pub struct ChoicesView {
     /// One summary a day in place of an email for each sale. It is sent 24 hours after its first sale.
     pub daily_sales_summary: bool,
 }
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = GuestOrders)]
+pub struct GuestOrdersView {
+    /// Whether guests have ordered or received tickets with the account's address. Always `false` unless it is verified.
+    pub found: bool,
+}

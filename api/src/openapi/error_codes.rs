@@ -86,7 +86,8 @@ const API_CODES: &[(&str, &str)] = &[
     ("no_leader", "No leader can be reached; nothing was done"),
     ("no_time", "The date has no time of day"),
     ("no_zone", "The time has no offset, and no time zone is known"),
-    ("not_a_guest", "The caller has an account already"),
+    ("not_a_guest", "The user has an account"),
+    ("sign_in_to_confirm", "The account would receive guest orders, so the caller has to sign in to it first"),
     ("not_caught_up", "The node is lagging; `done` tells whether the request was executed"),
     ("not_found", "There is no such path"),
     ("order_not_complete", "The order is not paid yet"),
@@ -168,15 +169,16 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/users/signup", &["email_in_use"]),
     ("post /api/users/signin", &["invalid_credentials"]),
     ("post /api/users/reset/confirm", &["link_invalid"]),
-    ("post /api/users/verify", &["link_invalid"]),
+    ("post /api/users/verify", &["link_invalid sign_in_to_confirm"]),
     ("post /api/users/claim-operator", &["bootstrap_claimed bootstrap_refused"]),
     ("post /api/users/guest/link", &["link_invalid"]),
     (
         "post /api/users/guest/claim",
         &["email_in_use email_not_proven not_a_guest verified_account_required", ENDED_ORDERS],
     ),
-    ("delete /api/users/me", &["wrong_password"]),
-    ("put /api/users/me/email", &["email_in_use wrong_password"]),
+    ("delete /api/users/me", &["email_not_proven wrong_password"]),
+    ("post /api/users/me/guest-orders", &["verified_account_required"]),
+    ("put /api/users/me/email", &["email_in_use too_many_requests wrong_password"]),
     ("put /api/users/me/password", &["wrong_password"]),
     ("post /api/users/me/verification", &["too_many_requests"]),
     ("post /api/users/me/keys", &["too_many_api_keys wrong_password"]),
@@ -285,6 +287,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/payments",
         &[
             "attempts_used_up email_required order_not_found payment_declined seller_banned ticket_changed",
+            "too_many_requests",
             ENDED_ORDERS,
         ],
     ),
@@ -294,8 +297,10 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/transfers/preview", &["transfer_not_found"]),
     (
         "post /api/transfers/accept",
-        &["email_required own_transfer show_cancelled ticket_admitted ticket_refunded transfer_cancelled \
-           transfer_closed transfer_expired transfer_not_found transfer_used"],
+        &[
+            "email_required own_transfer show_cancelled ticket_admitted ticket_refunded too_many_requests transfer_cancelled \
+           transfer_closed transfer_expired transfer_not_found transfer_used",
+        ],
     ),
     ("get /api/services/transfers/{id}", &["transfer_not_found"]),
     (
@@ -344,7 +349,10 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         ],
     ),
     ("post /api/operator/orders/{id}/refunds/{refundId}/retry", &["refund_not_found"]),
-    ("post /api/refund-requests/{id}/grant", &["not_refundable order_not_found refund_failed refund_not_asked"]),
+    (
+        "post /api/refund-requests/{id}/grant",
+        &["not_refundable order_not_found refund_failed refund_not_asked ticket_transferred"],
+    ),
     ("post /api/refund-requests/{id}/refuse", &["order_not_found refund_not_asked"]),
     ("get /api/sales/totals", &["sales_not_recorded"]),
     ("get /api/sales/shows", &["sales_not_recorded"]),
@@ -354,6 +362,8 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("get /api/operator/takings", &["sales_not_recorded"]),
     ("post /api/operator/orders/{id}/refuse-refund", &["refund_not_asked"]),
     ("post /api/operator/payments/{id}/capture", &["payment_conflict"]),
+    ("delete /api/operator/users/{id}", &["not_a_guest"]),
+    ("post /api/operator/users/{id}/resend-tickets", &["email_required"]),
     ("put /api/operator/users/{id}/email", &["email_in_use"]),
     ("delete /api/operator/service-keys/{key}", &["key_not_found"]),
     ("post /api/operator/webhooks", &["too_many_webhooks"]),

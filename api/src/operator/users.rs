@@ -1,4 +1,4 @@
-//! All users' accounts: searching, banning, changing roles, and correcting email addresses.
+//! All users' accounts: searching, banning, changing roles, correcting addresses, sending tickets, and erasing guests.
 
 use std::borrow::Cow;
 
@@ -27,7 +27,7 @@ use crate::routes::users::{check_older_forms, email_refused, new_email};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, marked};
-use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam};
+use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
 /// The names of the roles that can be given.
 const ROLES: [&str; 3] = ["seller", "operator-read", "operator-admin"];
@@ -209,8 +209,9 @@ impl Members for EmailBody<'_> {
     const KNOWN: &'static [&'static str] = &["email"];
 }
 
-/// `PUT /api/operator/users/:id/email`: corrects an email address that its user has mistyped. They can then have a link
-/// sent to it, to choose a new password or to confirm it.
+/// `PUT /api/operator/users/:id/email`: corrects an email address that its user has mistyped. Their tickets are sent
+/// to it, with new codes unless an account had verified the old address. An account can then have a link sent to it, to
+/// choose a new password or to confirm it.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/email", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = EmailBody,
@@ -232,6 +233,46 @@ pub async fn correct_email(
     check_older_forms(&app, &email).await?;
     let done = idempotency::once(&app, &caller, &headers, Command::CorrectEmail { user, email }).await?;
     changed(&app, user, &done.map_err(email_refused)?).await
+}
+
+/// `POST /api/operator/users/:id/resend-tickets`: emails a user their upcoming tickets again. Requires cluster version 7.
+#[utoipa::path(
+    post, path = "/api/operator/users/{id}/resend-tickets", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses((status = 200, description = "The account. The email is queued", body = AccountView))
+)]
+pub async fn resend_tickets(
+    State(app): State<App>,
+    operator: Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let user = path_id(&id, "id")?;
+    act(&app, operator, &headers, user, Command::ResendTickets { user }).await
+}
+
+/// `DELETE /api/operator/users/:id`: erases a guest's address and ends their sessions. Their orders remain under an
+/// anonymous id, and their codes stay valid. An account is erased by its owner.
+#[utoipa::path(
+    delete, path = "/api/operator/users/{id}", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The guest, erased", body = AccountView),
+        (status = 409, description = "The user is not a guest", body = Problem),
+    )
+)]
+pub async fn erase_guest(
+    State(app): State<App>,
+    operator: Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let user = path_id(&id, "id")?;
+    let seen = app.read(Consistency::Linearizable, |state| query::user(state, user)).await?;
+    if seen.value.is_some_and(|user| user.guest.is_none()) {
+        return Err(ApiError::conflict("not_a_guest", "An account is erased by its owner").log_index(seen.index));
+    }
+    act(&app, operator, &headers, user, Command::EraseUser { user }).await
 }
 
 async fn act(

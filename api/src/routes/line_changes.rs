@@ -14,7 +14,7 @@ use crate::app::Ledger;
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 pub enum LineChange {
     Cancelled,
-    /// The payer still holds the ticket, and is refunded on request until this time.
+    /// The payer still holds the unused ticket, and is refunded on request until this time.
     Moved {
         refunds_end_ms: u64,
     },
@@ -48,7 +48,8 @@ impl LineChanges {
         let is_held = ticket.holding == Holding::Sold { order: id }
             && !ticket.is_resold()
             && ticket.holder(order) == order.user
-            && !query::is_being_refunded(state, order, ticket_id)?;
+            && !query::is_being_refunded(state, order, ticket_id)?
+            && query::admission(state, ticket_id)?.is_none();
         Ok(is_held.then_some(LineChange::Moved { refunds_end_ms: moved.refunds_end_ms }))
     }
 }

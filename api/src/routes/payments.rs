@@ -15,7 +15,7 @@ use holdfast_ledger::entities::{
     CancelReason, Dispute, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::limits::{ORDER_PAYMENTS_MAX, PROVIDER_TEXT_BYTES_MAX};
+use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -126,9 +126,8 @@ pub fn dispute_status(dispute: Dispute) -> types::DisputeStatus {
 
 /// Returns the number of payment attempts left for an order.
 fn attempts_left(order: &Order, policy: &Policy) -> u32 {
-    let tried = order.payments.len() as u32;
     match order.status {
-        OrderStatus::Created => policy.payment_attempts_max.min(ORDER_PAYMENTS_MAX as u32).saturating_sub(tried),
+        OrderStatus::Created => order.attempts_left(policy),
         _ => 0,
     }
 }
@@ -201,7 +200,13 @@ pub async fn pay(
     let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
     let order = complaints.settle(order)?;
     if let Some(email) = email {
-        users::set_contact(&app, &caller, email).await?;
+        let is_payable = |state: &Ledger| {
+            let now_ms = state.meta().now_ms;
+            let is_locked = |order: &Order| order.status == OrderStatus::Created && now_ms < order.deadline_ms;
+            Ok(query::order(state, order)?
+                .is_some_and(|order| order.user == caller.signed_in.user && is_locked(&order)))
+        };
+        users::set_contact(&app, &caller, email, is_payable).await?;
     }
     if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
         return orders::respond(&app, StatusCode::OK, order, seen, None).await;

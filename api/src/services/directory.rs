@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::entities::Purpose;
 use holdfast_ledger::id::{OrderId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
@@ -139,11 +138,7 @@ pub async fn link(
     let request = errors.require(request, "request", "Invalid value");
     let link = mailed_link(&app, user, errors.settle(request)?).await?;
     let link = link.ok_or_else(|| ApiError::not_found("request_not_found"))?;
-    let purpose = match link.purpose {
-        Purpose::Reset => "reset",
-        Purpose::Verify => "verify",
-    };
-    let view = LinkView { purpose, url: link.url, expires_at: rfc3339(link.expires_ms) };
+    let view = LinkView { purpose: link.purpose, url: link.url, expires_at: rfc3339(link.expires_ms) };
     let index = app.node.status().applied_index;
     Ok(json(StatusCode::OK, &view, index))
 }

@@ -243,7 +243,7 @@ impl Things {
             ("POST", "/api/payments") => json!({"token": "tok_visa", "orderId": self.order}),
             ("POST", "/api/users/signup") => json!({"email": new_email(), "password": PASSWORD}),
             ("POST", "/api/users/signin") => json!({"email": victim, "password": PASSWORD}),
-            ("POST", "/api/users/reset") => json!({ "email": victim }),
+            ("POST", "/api/users/reset" | "/api/users/find-tickets") => json!({ "email": victim }),
             ("POST", "/api/users/reset/confirm") => json!({"token": "x", "password": PASSWORD}),
             ("PUT", "/api/users/me/emails") => json!({"dailySalesSummary": true}),
             ("PUT", "/api/users/me/email") => json!({"email": new_email(), "password": PASSWORD}),

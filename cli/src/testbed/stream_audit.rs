@@ -166,6 +166,9 @@ impl Scan {
                 self.mails_may
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
             }
+            EventType::UserTicketsRequested => {
+                drop(self.mails_may.insert(format!("tickets-resent.{entity}.{version}")))
+            }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
             EventType::RefundRequested | EventType::RefundUpdated => {
                 let templates = ["refunded", "partly-refunded", "refund-failed", "sale-refunded"];

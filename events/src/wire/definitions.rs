@@ -82,6 +82,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
+        EventType::UserTicketsRequested => "A user's tickets are to be sent to their address again.",
         EventType::UserSalesSummarised => "A seller's daily summary of sales is complete.",
         EventType::UserBanned => "An account was banned. Its tokens are no longer valid.",
         EventType::UserResetRequested => "A user asked for a link to choose a new password.",
@@ -126,9 +127,11 @@ fn body_schema(event_type: EventType) -> Schema {
         EventType::RefundRequested | EventType::RefundUpdated => of::<super::types::Refund>(),
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
         EventType::UserSalesSummarised => of::<User>(),
-        EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
-            of::<User>()
-        }
+        EventType::UserCreated
+        | EventType::UserUpdated
+        | EventType::UserBanned
+        | EventType::UserApiKeyCreated
+        | EventType::UserTicketsRequested => of::<User>(),
         EventType::UserResetRequested | EventType::UserVerificationRequested => of::<UserRequest>(),
         EventType::LineJoined
         | EventType::LineOffered

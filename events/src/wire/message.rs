@@ -117,9 +117,11 @@ impl Message {
                 Body::Payment(json(&envelope, body)?)
             }
             EventType::UserSalesSummarised => Body::User(json(&envelope, body)?),
-            EventType::UserCreated | EventType::UserUpdated | EventType::UserBanned | EventType::UserApiKeyCreated => {
-                Body::User(json(&envelope, body)?)
-            }
+            EventType::UserCreated
+            | EventType::UserUpdated
+            | EventType::UserBanned
+            | EventType::UserApiKeyCreated
+            | EventType::UserTicketsRequested => Body::User(json(&envelope, body)?),
             EventType::UserResetRequested | EventType::UserVerificationRequested => {
                 Body::UserRequest(json(&envelope, body)?)
             }

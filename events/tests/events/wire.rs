@@ -172,9 +172,10 @@ pub fn samples() -> Vec<Event> {
             event(*event_type, id(4), payment(PaymentStatus::Authorized, Some(PaymentStep::Capture)))
         }
         EventType::PaymentUpdated => event(*event_type, id(4), payment(PaymentStatus::Captured, None)),
-        EventType::UserCreated | EventType::UserUpdated | EventType::UserApiKeyCreated => {
-            event(*event_type, id(1), user(false))
-        }
+        EventType::UserCreated
+        | EventType::UserUpdated
+        | EventType::UserApiKeyCreated
+        | EventType::UserTicketsRequested => event(*event_type, id(1), user(false)),
         EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),
         EventType::UserResetRequested | EventType::UserVerificationRequested => event(*event_type, id(1), request()),

@@ -120,6 +120,8 @@ pub(super) struct EmailContent {
     pub(super) is_free: bool,
     /// A seller who has chosen the daily summary does not get it.
     pub(super) is_in_summary: bool,
+    /// The seller whose share of the daily limit it uses. `None`: its group has one limit.
+    pub(super) counted_for: Option<UserId>,
 }
 
 /// The event that an email is about, and the URL of the pages.
@@ -151,6 +153,7 @@ impl EmailContent {
             unsubscribe: None,
             is_free: false,
             is_in_summary: false,
+            counted_for: None,
         }
     }
 

@@ -2,11 +2,14 @@
 //!
 //! Anybody can sign up with a stranger's address, and trigger emails with text of their choice at no cost. Emails about
 //! money are never limited. The others are counted per address, across accounts, as entries in the [`SentLog`].
+//! The tickets of free orders are counted for each seller, so that one seller's shows do not use up another's.
 
 use super::content::{EmailContent, Limit};
 use super::sent_log::{SendState, Sending, SentLog};
 
 const DAY_S: u64 = 86_400;
+/// The number of sellers' allowances that one address has in all. Anybody can become a seller.
+const SELLERS_MAX: u32 = 4;
 
 /// The maximum number of emails per group and day. 0: no limit.
 #[derive(Debug, Clone, Copy)]
@@ -15,8 +18,8 @@ pub(super) struct DailyLimit(pub(super) u32);
 /// Whether an email may be sent.
 pub(super) enum Allowance {
     Unlimited,
-    /// It takes this slot, which is free again unless it is marked as done.
-    Slot(Sending),
+    /// It takes these slots, which are free again unless they are marked as done.
+    Slots(Vec<Sending>),
     UsedUp,
 }
 
@@ -31,11 +34,19 @@ impl DailyLimit {
     ) -> Allowance {
         let Some(group) = group(content).filter(|_| !is_confirmed && self.0 > 0) else { return Allowance::Unlimited };
         let (mailbox, day) = (mailbox(address), now_s / DAY_S);
-        let free = (0..self.0).find_map(|slot| match sent.begin(&format!("limit.{group}.{day}.{slot}.{mailbox}")) {
-            SendState::New(sending) => Some(sending),
-            SendState::Sent | SendState::Busy => None,
-        });
-        free.map_or(Allowance::UsedUp, Allowance::Slot)
+        let take = |group: &str, slots: u32| {
+            (0..slots).find_map(|slot| match sent.begin(&format!("limit.{group}.{day}.{slot}.{mailbox}")) {
+                SendState::New(sending) => Some(sending),
+                SendState::Sent | SendState::Busy => None,
+            })
+        };
+        let slots = match content.counted_for {
+            Some(seller) => {
+                vec![take(&format!("{group}-{seller}"), self.0), take(group, self.0.saturating_mul(SELLERS_MAX))]
+            }
+            None => vec![take(group, self.0)],
+        };
+        slots.into_iter().collect::<Option<_>>().map_or(Allowance::UsedUp, Allowance::Slots)
     }
 }
 

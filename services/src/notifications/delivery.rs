@@ -96,9 +96,9 @@ impl Delivery {
             count(content, "no_reader");
             return Ok(());
         }
-        let slot = match self.limit.reserve(&self.sent, content, address, is_confirmed, self.api.now_s()) {
-            Allowance::Unlimited => None,
-            Allowance::Slot(slot) => Some(slot),
+        let slots = match self.limit.reserve(&self.sent, content, address, is_confirmed, self.api.now_s()) {
+            Allowance::Unlimited => Vec::new(),
+            Allowance::Slots(slots) => slots,
             Allowance::UsedUp => {
                 count(content, "limited");
                 return Ok(());
@@ -127,7 +127,7 @@ impl Delivery {
         }
         sending
             .done()
-            .and(slot.map_or(Ok(()), Sending::done))
+            .and(slots.into_iter().try_for_each(Sending::done))
             .map_err(|error| HandlerError::Unavailable(error.to_string()))
     }
 }

@@ -9,7 +9,7 @@ use http::{Uri, header};
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::client::api::ApiResponse;
+use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::shop::shows::old_links;
 use crate::shop::sign::{Origin, PendingAction, SignPage};
@@ -18,7 +18,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::password::{is_too_short, with_new_password, with_our_words};
 use crate::ui::state::Pages;
-use crate::ui::visit::{Visit, go, safe_next};
+use crate::ui::visit::{Visit, go, safe_next, sign_in_to};
 
 /// The query of links to these pages.
 #[derive(Default, Deserialize)]
@@ -65,6 +65,7 @@ pub async fn sign_in(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         "reset" => "Your new password is set. Sign in with it.",
         "joined" => "Your orders are in your account now. Sign in to see them.",
         "erased" => "Your account is erased.",
+        "guest-erased" => "Your address is erased.",
         "everywhere" => "You are signed out on every device.",
         _ => "",
     };
@@ -204,24 +205,36 @@ struct ConfirmAddressPage {
     sheet: FormState,
     token: String,
     done: bool,
+    /// The account would receive guest orders, and the reader has not shown that it is theirs.
+    needs_sign_in: bool,
+}
+
+impl ConfirmAddressPage {
+    /// Returns the URL of the sign-in that leads back here, if the account has to be signed in first.
+    fn sign_in(&self) -> Option<String> {
+        let here = format!("/auth/verify?token={}", encoded(&self.token));
+        self.needs_sign_in.then(|| sign_in_to(&here))
+    }
 }
 
 /// `GET /auth/verify?token=`: asks for one click, because email scanners follow every link.
 pub async fn confirm_address(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
     let chrome = Chrome::new(&visit, "account");
-    ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: false })
+    ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: false, needs_sign_in: false })
 }
 
 /// `POST /auth/verify`
 pub async fn address_confirmed(visit: Visit, form: Form) -> Result<Response, PageError> {
     let chrome = Chrome::new(&visit, "account");
     let token = form.get("token").to_string();
-    match visit.api.post("/api/users/verify", json!({ "token": token })).send().await {
-        Ok(_) => ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: true }),
+    match visit.api.post("/api/users/verify", json!({ "token": token, "protectOrders": true })).send().await {
+        Ok(_) => {
+            ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: true, needs_sign_in: false })
+        }
         Err(error) if error.is_correctable() => {
-            let sheet = form.refused(&error);
-            page(error.status, &ConfirmAddressPage { chrome, sheet, token, done: false })
+            let (sheet, needs_sign_in) = (form.refused(&error), error.code() == "sign_in_to_confirm");
+            page(error.status, &ConfirmAddressPage { chrome, sheet, token, done: false, needs_sign_in })
         }
         Err(error) => Err(error),
     }

@@ -1,6 +1,7 @@
 //! The pages for signing up and in, and of the visitor's own account.
 
 mod auth;
+mod guest_orders;
 mod settings;
 
 use axum::Router;
@@ -17,6 +18,9 @@ pub fn routes() -> Router<Pages> {
         .route("/auth/forgot", get(auth::forgot).post(auth::forgotten))
         .route("/auth/guest", get(guest::link).post(guest::resume))
         .route("/auth/claim", get(guest::claim).post(guest::claimed))
+        .route("/auth/find", get(guest_orders::find).post(guest_orders::send_link))
+        .route("/auth/erase", get(guest_orders::ask_erase).post(guest_orders::erase))
+        .route("/my/tickets/guest-orders", post(guest_orders::collect))
         .route("/account", get(settings::show))
         .route("/auth/reset", get(auth::reset).post(auth::reset_done))
         .route("/auth/verify", get(auth::confirm_address).post(auth::address_confirmed))

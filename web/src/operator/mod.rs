@@ -41,6 +41,8 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/users/{id}/unban", post(users::unban))
         .route("/operator/users/{id}/roles", post(users::roles))
         .route("/operator/users/{id}/email", post(users::correct_email))
+        .route("/operator/users/{id}/tickets", post(users::resend_tickets))
+        .route("/operator/users/{id}/erase", post(users::erase))
         .route("/operator/payments", get(payments::show))
         .route("/operator/payments/{id}/capture", post(payments::capture))
         .route("/operator/payments/lost/{charge}/{decision}", post(payments::settle_lost))

@@ -1,9 +1,10 @@
-//! Accounts: finding them, banning them, and their roles.
+//! Accounts: finding them, banning them, their roles, and their addresses.
 
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::operator::accounts::AccountView;
+use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde_json::json;
 
@@ -132,8 +133,26 @@ pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form:
             user.sheet = form.refused(&error);
             page(error.status, &user)
         }
-        response => settled(&visit, &id, &uri, response.map(|_| "email")).await,
+        response => {
+            let done = if Feature::GuestAddresses.enabled(visit.version) { "email-tickets" } else { "email" };
+            settled(&visit, &id, &uri, response.map(|_| done)).await
+        }
     }
+}
+
+/// `POST /operator/users/{id}/tickets`: sends the user's tickets again.
+pub async fn resend_tickets(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let response =
+        visit.api.post(format!("/api/operator/users/{}/resend-tickets", encoded(&id)), json!({})).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "tickets")).await
+}
+
+/// `POST /operator/users/{id}/erase`: erases a guest.
+pub async fn erase(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let response = visit.api.delete(format!("/api/operator/users/{}", encoded(&id))).send().await;
+    settled(&visit, &id, &uri, response.map(|_| "erased")).await
 }
 
 async fn settled(visit: &Visit, id: &str, uri: &Uri, what: Result<&str, PageError>) -> Result<Response, PageError> {

@@ -46,6 +46,7 @@ pub fn routes() -> Router<Pages> {
         .route("/orders", get(order_list::show))
         .route("/orders/{id}", get(orders::show))
         .route("/orders/{id}/pay", post(orders::pay))
+        .route("/orders/{id}/address", post(orders::correct_address))
         .route("/orders/{id}/extend", post(orders::extend))
         .route("/orders/{id}/cancel", post(orders::cancel))
         .route("/orders/{id}/refund-request", post(orders::ask_refund))

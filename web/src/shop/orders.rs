@@ -176,6 +176,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let notice = match asked {
         "done=extended" => "You have more time.",
         "done=cancelled" => "The tickets are released. Nothing was charged.",
+        "done=address" => "The address is corrected, and your tickets are on their way to it.",
         "done=other-seats" => {
             "The best seats changed while you chose. We hold the best that are free now, at the same price."
         }
@@ -274,7 +275,7 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
             let has_challenge = response.json::<Started>()?.next_action.is_some();
             Ok(go(&if has_challenge { format!("{here}?{TO_BANK}") } else { here }))
         }
-        Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &error).await,
+        Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &form, &error).await,
         Err(error) if error.is_correctable() => {
             let mut order = found(&visit, &id, "").await?;
             // Otherwise the order itself shows what has happened to it in between.
@@ -295,13 +296,31 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
 }
 
 /// Returns the order's page after a decline.
-async fn declined(visit: &Visit, id: &str, error: &PageError) -> Result<Response, PageError> {
+async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let mut order = found(visit, id, "").await?;
+    // The visit was opened before the payment stored the address.
+    order.sheet = FormState::of(&[("token", TEST_CARDS[0].token), ("email", form.get("email"))]);
     if order.decline().is_empty() {
         let code = error.member("declineCode").unwrap_or_default();
         order.alert = format!("The payment was declined. {}", decline_words(&code));
     }
     shown(error.status, &order)
+}
+
+/// `POST /orders/{id}/address`: corrects a guest's address, which sends their tickets again.
+pub async fn correct_address(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let corrected = match visit.buyer()?.email.eq_ignore_ascii_case(form.get("email")) {
+        true => Err(PageError::field("email", "invalid", "This is the address that we have. Change it first.")),
+        false => visit.api.put("/api/users/me/email", json!({ "email": form.get("email") })).send().await,
+    };
+    match corrected {
+        Err(error) if error.is_correctable() && error.code() == "invalid" => {
+            let mut order = found(&visit, &id, "").await?;
+            order.sheet = form.refused(&error);
+            shown(error.status, &order)
+        }
+        corrected => settled(&visit, &id, corrected.map(|_| "address")).await,
+    }
 }
 
 /// `POST /orders/{id}/extend`

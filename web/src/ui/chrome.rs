@@ -69,6 +69,11 @@ impl Chrome {
         holdfast_ledger::version::Feature::LineRefunds.enabled(self.visit.version)
     }
 
+    /// Returns whether the cluster's version can send tickets again.
+    pub fn finds_tickets(&self) -> bool {
+        holdfast_ledger::version::Feature::GuestAddresses.enabled(self.visit.version)
+    }
+
     pub fn is_operator(&self) -> bool {
         self.viewer().is_some_and(Viewer::is_operator)
     }

@@ -6,7 +6,7 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_ledger::command::Service;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
-use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
@@ -30,6 +30,20 @@ use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
 pub(super) struct TicketsQuery {
     /// At most 100 ids of tickets, separated by commas.
     ids: Option<String>,
+    /// `true`: in place of `ids`, up to 100 tickets of the user's newest orders whose events are not over.
+    upcoming: Option<bool>,
+}
+
+/// The time after its start for which an event counts as upcoming, in milliseconds.
+const RUNNING_MS: u64 = 24 * 60 * 60 * 1_000;
+
+fn upcoming_tickets(state: &Ledger, user: UserId) -> Result<Vec<TicketId>, StoreError> {
+    let now_ms = state.meta().now_ms;
+    let orders = query::tickets_held(state, user, now_ms, None, GUEST_ORDERS_MAX as usize)?.rows;
+    let is_upcoming =
+        |held: &&HeldTicket| held.ticket.details.starts_ms.is_none_or(|at_ms| now_ms < at_ms + RUNNING_MS);
+    let upcoming = orders.iter().flat_map(|order| &order.tickets).filter(is_upcoming);
+    Ok(upcoming.map(|held| held.code.ticket).take(ORDER_TICKETS_MAX).collect())
 }
 
 /// What identifies a ticket's entry in a calendar.
@@ -122,7 +136,7 @@ pub(super) async fn emailed(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
-    QueryOf(TicketsQuery { ids }): QueryOf<TicketsQuery>,
+    QueryOf(TicketsQuery { ids, upcoming }): QueryOf<TicketsQuery>,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let user: UserId = path_id(&id, "id")?;
@@ -132,6 +146,7 @@ pub(super) async fn emailed(
         return Err(ApiError::bad_field("ids", "invalid", "At most 100 tickets can be named"));
     }
     let read = |state: &Ledger| {
+        let ids = if upcoming == Some(true) { upcoming_tickets(state, user)? } else { ids.clone() };
         ids.iter().filter_map(|id| Pass::read(state, user, *id).transpose()).collect::<Result<Vec<Pass>, _>>()
     };
     let seen = app.read(Consistency::Linearizable, read).await?;

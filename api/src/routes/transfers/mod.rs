@@ -5,9 +5,11 @@ mod view;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::TransferStatus;
 use holdfast_ledger::id::{TicketId, TransferId};
 use holdfast_ledger::limits::TRANSFER_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -17,7 +19,7 @@ use utoipa_axum::routes;
 
 pub use self::view::link;
 use self::view::{Found, named_by, not_found};
-use crate::app::{App, Done};
+use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
@@ -212,7 +214,12 @@ async fn accept(
     };
     let transfer = named_by(&app, &token).await?;
     if let Some(email) = email {
-        users::set_contact(&app, &caller, email).await?;
+        let is_open = |state: &Ledger| {
+            let offered = query::transfer(state, transfer)?;
+            let offered = offered.filter(|it| it.status_at(state.meta().now_ms) == TransferStatus::Offered);
+            Ok(offered.is_some_and(|it| it.sender != caller.signed_in.user))
+        };
+        users::set_contact(&app, &caller, email, is_open).await?;
     }
     let done = idempotency::once(&app, &caller, &headers, Command::AcceptTransfer { transfer }).await??;
     respond(&app, &caller, StatusCode::OK, transfer, &done).await

@@ -1,6 +1,6 @@
 //! The caller's account: reading it, changing its email address or password, and deleting it.
 //!
-//! Each change that could be used to take over the account requires the password again.
+//! Each change that could be used to take over the account requires the password again. A guest has none.
 
 use std::borrow::Cow;
 
@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Personal, User};
+use holdfast_ledger::entities::{Guest, Personal, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -67,6 +67,12 @@ pub(super) fn account_of(state: &Ledger, id: UserId) -> Result<Option<(User, Per
     Ok(query::user(state, id)?.zip(query::personal(state, id)?))
 }
 
+/// Returns the caller as a guest; `None` for an account.
+async fn guest_of(app: &App, caller: &Caller) -> Result<Option<Guest>, ApiError> {
+    let user = app.read(Consistency::Linearizable, |state| query::user(state, caller.signed_in.user)).await?.value;
+    Ok(user.and_then(|user| user.guest))
+}
+
 /// `GET /api/users/me`: returns the caller's account.
 #[utoipa::path(
     get, path = "/api/users/me", tag = "users", security(("session" = [])), params(IfNoneMatchParam),
@@ -89,9 +95,9 @@ pub(super) struct EmailChange<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     email: Raw<'a>,
-    /// The current password.
+    /// The current password. A guest omits it.
     #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[schema(value_type = Option<String>)]
     password: Raw<'a>,
 }
 
@@ -99,7 +105,8 @@ impl Members for EmailChange<'_> {
     const KNOWN: &'static [&'static str] = &["email", "password"];
 }
 
-/// `PUT /api/users/me/email`: changes the email address. The new one must be verified.
+/// `PUT /api/users/me/email`: changes the email address. The new one must be verified. A guest's tickets are sent
+/// to it with new codes, and the old address loses its access. A guest with tickets may do this five times a day.
 #[utoipa::path(
     put, path = "/api/users/me/email", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = EmailChange,
@@ -111,17 +118,23 @@ pub async fn change_email(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let is_guest = guest_of(&app, &caller).await?.is_some();
     let (email, password) = {
         let change: EmailChange = body.parse_known()?;
         let mut errors = FieldErrors::default();
         let email = new_email(change.email, &mut errors);
-        let password = present_password(change.password, &mut errors);
-        errors.settle(email.zip(password))?
+        let password = if is_guest { None } else { present_password(change.password, &mut errors) };
+        (errors.settle(email)?, password)
     };
-    let command = Command::ChangeEmail { email: email.clone() };
+    let command = match is_guest {
+        true => Command::SetGuestEmail { email: email.clone() },
+        false => Command::ChangeEmail { email: email.clone() },
+    };
     precondition::check(&app, &caller, &headers, None, &command).await?;
-    check_password(&app, &caller, password).await?;
-    check_older_forms(&app, &email).await?;
+    if let Some(password) = password {
+        check_password(&app, &caller, password).await?;
+        check_older_forms(&app, &email).await?;
+    }
     let done = app.propose(caller.actor(), None, command).await?.map_err(email_refused)?;
     let id = caller.signed_in.user;
     account_response(id, &app.read_own(done.index, |state| account_of(state, id)).await?)
@@ -214,9 +227,9 @@ async fn superseded(app: &App, headers: &HeaderMap, has_key: bool, error: ApiErr
 
 #[derive(Deserialize, ToSchema)]
 pub(super) struct Erasure<'a> {
-    /// The current password.
+    /// The current password. A guest omits it, and needs the session that their emailed link has opened.
     #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[schema(value_type = Option<String>)]
     password: Raw<'a>,
 }
 
@@ -237,15 +250,20 @@ pub async fn erase(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let guest = guest_of(&app, &caller).await?;
     let password = {
         let erasure: Erasure = body.parse_known()?;
         let mut errors = FieldErrors::default();
-        let password = present_password(erasure.password, &mut errors);
-        errors.settle(password)?
+        let password = if guest.is_some() { None } else { present_password(erasure.password, &mut errors) };
+        errors.settle(Some(password))?
     };
     let command = Command::EraseUser { user: caller.signed_in.user };
     precondition::check(&app, &caller, &headers, None, &command).await?;
-    check_password(&app, &caller, password).await?;
+    match password {
+        Some(password) => check_password(&app, &caller, password).await?,
+        None if guest.is_some_and(|guest| guest.proven == Some(caller.signed_in.session)) => {}
+        None => return Err(refused(&Refusal::EmailNotProven, 0)),
+    }
     app.propose(caller.actor(), None, command).await??;
     let cookie = [(header::SET_COOKIE, session::cookie_cleared(&app))];
     Ok((StatusCode::NO_CONTENT, cookie).into_response())

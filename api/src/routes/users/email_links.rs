@@ -18,19 +18,22 @@ use utoipa::ToSchema;
 
 use super::credentials::{account_at, known_email, new_password};
 use super::guesses::AttemptOwner;
+use super::guest_orders::{guest_at, has_guest_orders};
 use crate::app::token::Purpose;
-use crate::app::{App, Done, RefusedCommand};
+use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
-use crate::extract::session::{self, Caller};
+use crate::extract::session::{self, Caller, Identity};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::headers::json;
-use crate::wire::shapes::IfMatchParam;
+use crate::wire::shapes::{IfMatchParam, Problem};
 
-/// The user id in a reset for an address without an account. The request goes through the log like any other, so that
+/// Returns the user id in a request about an unknown address. The request goes through the log like any other, so that
 /// its response time reveals nothing.
-const NOBODY: (u16, u64, u32) = (u16::MAX, 0, 0);
+pub(super) fn nobody() -> UserId {
+    UserId(Id::mint(u16::MAX, 0, 0))
+}
 
 /// The claims of an emailed token: the user and the request.
 #[derive(Serialize, Deserialize)]
@@ -41,7 +44,8 @@ struct Link {
 
 /// A link for an email.
 pub struct MailedLink {
-    pub purpose: entities::Purpose,
+    /// `reset` or `verify`.
+    pub purpose: &'static str,
     pub url: String,
     /// Ledger time, in milliseconds since the Unix epoch.
     pub expires_ms: u64,
@@ -51,14 +55,15 @@ pub struct MailedLink {
 pub async fn mailed_link(app: &App, user: UserId, request: RequestId) -> Result<Option<MailedLink>, ApiError> {
     let find = |state: &_| query::request(state, user, request);
     let Some(row) = app.read(Consistency::Linearizable, find).await?.value else { return Ok(None) };
-    let (purpose, path) = match row.purpose {
-        entities::Purpose::Reset => (Purpose::Reset, "/auth/reset"),
-        entities::Purpose::Verify => (Purpose::Verification, "/auth/verify"),
+    let (purpose, name) = match row.purpose {
+        entities::Purpose::Reset => (Purpose::Reset, "reset"),
+        entities::Purpose::Verify => (Purpose::Verification, "verify"),
+        entities::Purpose::Tickets | entities::Purpose::Correction => return Ok(None),
     };
     let link = Link { sub: user, request };
     let token = app.tokens.sign(purpose, link, app.now_s(), Some(row.expires_ms.div_ceil(1_000)));
-    let url = format!("{}{path}?token={token}", app.settings.public_url.trim_end_matches('/'));
-    Ok(Some(MailedLink { purpose: row.purpose, url, expires_ms: row.expires_ms }))
+    let url = format!("{}/auth/{name}?token={token}", app.settings.public_url.trim_end_matches('/'));
+    Ok(Some(MailedLink { purpose: name, url, expires_ms: row.expires_ms }))
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -72,11 +77,11 @@ impl Members for LostPassword<'_> {
     const KNOWN: &'static [&'static str] = &["email"];
 }
 
-/// `POST /api/users/reset`: sends an email with a link to choose a new password. The response does not reveal whether
-/// the address has an account.
+/// `POST /api/users/reset`: sends an email with a link to choose a new password. An address that has guest orders and
+/// no account gets its tickets instead. The response does not reveal whether the address has either.
 #[utoipa::path(
     post, path = "/api/users/reset", tag = "users", params(IfMatchParam), request_body = LostPassword,
-    responses((status = 202, description = "An email is queued if the account exists"))
+    responses((status = 202, description = "An email is queued if the address is known"))
 )]
 pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
@@ -86,13 +91,16 @@ pub async fn ask_for_reset(State(app): State<App>, headers: HeaderMap, body: Jso
         let forms = known_email(lost.email, &mut errors);
         errors.settle(forms)?
     };
-    let account = app.read(Consistency::Linearizable, |state| account_at(state, &forms)).await?.value;
+    let read = |state: &Ledger| Ok((account_at(state, &forms)?, guest_at(state, &forms)?));
+    let (account, guest) = app.read(Consistency::Linearizable, read).await?.value;
     let user = account.map(|(user, _, _)| user);
     AttemptOwner::of(&app, &headers, &forms[0], user).await?.count(&app, "reset")?;
-    let (lineage, index, ordinal) = NOBODY;
-    let user = user.unwrap_or(UserId(Id::mint(lineage, index, ordinal)));
+    let command = match (user, guest) {
+        (None, Some(user)) => Command::RequestTickets { user },
+        _ => Command::RequestReset { user: user.unwrap_or_else(nobody) },
+    };
     // The ledger rejects unknown and banned users, and those with too many emails. The response does not reveal it.
-    let _ = app.propose(Actor::Anonymous, None, Command::RequestReset { user }).await?;
+    let _ = app.propose(Actor::Anonymous, None, command).await?;
     Ok(accepted())
 }
 
@@ -152,20 +160,33 @@ pub(super) struct Verification<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     token: Raw<'a>,
+    /// `true`: if the address has guest orders, the caller must be signed in to the account that would receive them.
+    /// Send it from the page that the link opens, because a stranger may have signed up with the reader's address.
+    #[serde(default, rename = "protectOrders")]
+    protect_orders: bool,
 }
 
 impl Members for Verification<'_> {
-    const KNOWN: &'static [&'static str] = &["token"];
+    const KNOWN: &'static [&'static str] = &["token", "protectOrders"];
 }
 
-/// `POST /api/users/verify`: confirms the address with the token of the email.
+/// `POST /api/users/verify`: confirms the address with the token of the email. The account receives the guest orders
+/// of that address.
 #[utoipa::path(
     post, path = "/api/users/verify", tag = "users", params(IfMatchParam), request_body = Verification,
-    responses((status = 200, description = "The email address is verified"))
+    responses(
+        (status = 200, description = "The email address is verified"),
+        (status = 409, description = "With `protectOrders`: sign in to the account first", body = Problem),
+    )
 )]
-pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
+pub async fn verify(
+    State(app): State<App>,
+    identity: Identity,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let verification: Verification = body.parse_known()?;
     let token = {
-        let verification: Verification = body.parse_known()?;
         let mut errors = FieldErrors::default();
         let token = errors.require(token(verification.token), "token", BAD_LINK);
         errors.settle(token)?
@@ -173,6 +194,13 @@ pub async fn verify(State(app): State<App>, headers: HeaderMap, body: JsonBody) 
     let link: Option<Link> = session::read_token(&app, Purpose::Verification, &token).await?;
     let Link { sub: user, request } = link.ok_or_else(bad_link)?;
     precondition::check_account(&app, &headers, user).await?;
+    let is_owner = identity.caller().is_some_and(|caller| caller.signed_in.user == user);
+    let hands_over =
+        |state: &Ledger| Ok(query::request(state, user, request)?.is_some() && has_guest_orders(state, user)?);
+    if verification.protect_orders && !is_owner && app.read(Consistency::Linearizable, hands_over).await?.value {
+        let message = "This account would receive the tickets that were ordered with the address. Sign in to it first";
+        return Err(ApiError::conflict("sign_in_to_confirm", message));
+    }
     used(app.propose(Actor::Anonymous, None, Command::VerifyEmail { user, request }).await?)
 }
 
@@ -199,6 +227,6 @@ fn used(settled: Result<Done, RefusedCommand>) -> Result<Response, ApiError> {
     }
 }
 
-fn accepted() -> Response {
+pub(super) fn accepted() -> Response {
     (StatusCode::ACCEPTED, axum::Json(serde_json::Map::new())).into_response()
 }

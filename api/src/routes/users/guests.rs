@@ -11,6 +11,8 @@ use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -22,9 +24,9 @@ use super::credentials::{check_older_forms, email_refused, new_password};
 use super::email_links::{BAD_LINK, bad_link, token};
 use super::retry::start_session;
 use super::sign_in::{UserView, signed_in};
-use crate::app::App;
 use crate::app::signing_key::base64url_encode;
 use crate::app::token::Purpose;
+use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
@@ -49,17 +51,31 @@ fn mailbox(user: UserId, email: &str) -> String {
 
 /// Returns the URL that opens a guest's orders, for an email to this address.
 pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
-    let (link, now_s) = (GuestLink { sub: user, mailbox: mailbox(user, email) }, app.now_s());
+    // The guest may join another, who wrote the address in another case. Older nodes compare it as it was written.
+    let is_folded = Feature::GuestAddresses.enabled(app.cluster_version());
+    let mailbox = if is_folded { mailbox(user, &email.to_lowercase()) } else { mailbox(user, email) };
+    let (link, now_s) = (GuestLink { sub: user, mailbox }, app.now_s());
     let token = app.tokens.sign(Purpose::Guest, link, now_s, Some(now_s + LINK_TTL_S));
     format!("{}/auth/guest?token={token}", app.settings.public_url.trim_end_matches('/'))
 }
 
 /// Stores the address that a buyer has sent with a payment. An account's tickets go to the account's own address.
-pub async fn set_contact(app: &App, caller: &Caller, email: String) -> Result<(), ApiError> {
-    let account = app.read(Consistency::Stale, |state| account_of(state, caller.signed_in.user)).await?.value;
+///
+/// The address stays unchanged unless `is_open` finds the order or the transfer that the request is about, and finds it
+/// open to the caller. Otherwise the request is about to be rejected, or is a retry.
+pub async fn set_contact(
+    app: &App,
+    caller: &Caller,
+    email: String,
+    is_open: impl Fn(&Ledger) -> Result<bool, StoreError> + Send + Sync,
+) -> Result<(), ApiError> {
+    let read = |state: &Ledger| Ok((account_of(state, caller.signed_in.user)?, is_open(state)?));
+    let (account, is_open_here) = app.read(Consistency::Stale, read).await?.value;
     let (user, personal) = account.ok_or_else(ApiError::not_signed_in)?;
     if user.guest.is_some() {
-        app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
+        if is_open_here || app.read(Consistency::Linearizable, &is_open).await?.value {
+            app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
+        }
     } else if !personal.email.eq_ignore_ascii_case(&email) {
         return Err(ApiError::bad_field("email", "invalid", "Only guests give an address; an account has its own"));
     }
@@ -109,7 +125,7 @@ impl Members for OpenedGuestLink<'_> {
 }
 
 /// `POST /api/users/guest/link`: starts a guest session from the token in the guest's emailed link. This verifies the
-/// email address.
+/// email address, and gives the session the purchases of the other guests with that address. Their sessions then end.
 #[utoipa::path(
     post, path = "/api/users/guest/link", tag = "users", params(IfMatchParam), request_body = OpenedGuestLink,
     responses((status = 200, description = "The guest", body = UserView))
@@ -119,11 +135,15 @@ pub async fn resume(State(app): State<App>, headers: HeaderMap, body: JsonBody) 
     let sent: OpenedGuestLink = body.parse_known()?;
     let token = token(sent.token).ok_or_else(|| ApiError::bad_field("token", "invalid", BAD_LINK))?;
     let link: GuestLink = session::read_token(&app, Purpose::Guest, &token).await?.ok_or_else(bad_link)?;
-    let (user, agent) = (link.sub, agent::label(&headers));
-    let personal = app.read(Consistency::Linearizable, |state| query::personal(state, user)).await?.value;
-    let email = personal.map(|personal| personal.email).filter(|email| mailbox(user, email) == link.mailbox);
-    let email = email.ok_or_else(bad_link)?;
-    let command = Command::ResumeGuest { user, email: email.clone(), agent };
+    let read = |state: &Ledger| {
+        let user = query::successor(state, link.sub)?;
+        Ok((user, query::personal(state, user)?))
+    };
+    let (user, personal) = app.read(Consistency::Linearizable, read).await?.value;
+    let is_mailbox =
+        |email: &String| [email, &email.to_lowercase()].iter().any(|it| mailbox(link.sub, it) == link.mailbox);
+    let email = personal.map(|personal| personal.email).filter(is_mailbox).ok_or_else(bad_link)?;
+    let command = Command::ResumeGuest { user, email: email.clone(), agent: agent::label(&headers) };
     // The response does not reveal why a link fails: the guest may be banned, or have an account by now.
     let done = start_session(&app, command).await?.map_err(|_| bad_link())?;
     Ok(signed_in(&app, &headers, StatusCode::OK, &email, &done, sent.with_token))

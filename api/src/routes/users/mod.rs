@@ -12,6 +12,7 @@ mod credentials;
 mod email_links;
 mod emails;
 mod guesses;
+mod guest_orders;
 mod guests;
 mod keys;
 mod public_keys;
@@ -40,6 +41,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(guests::begin))
         .routes(routes!(guests::resume))
         .routes(routes!(guests::claim))
+        .routes(routes!(guest_orders::find))
+        .routes(routes!(guest_orders::show, guest_orders::collect))
         .routes(routes!(account::show, account::erase))
         .routes(routes!(account::change_email))
         .routes(routes!(account::change_password))

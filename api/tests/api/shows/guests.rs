@@ -11,25 +11,25 @@ use crate::client::{Client, PASSWORD, new_email};
 use crate::limits::behind_a_proxy;
 use crate::server::World;
 
-async fn guest(mut visitor: Client) -> Client {
+pub(super) async fn guest(mut visitor: Client) -> Client {
     visitor.send("POST", "/api/users/guest", None).await.is(201);
     visitor
 }
 
 /// Returns a client of the notifications service, which puts links into emails.
-async fn mailer(world: &World) -> Client {
+pub(super) async fn mailer(world: &World) -> Client {
     let key = ServiceKey::from_seed(Service::Notifications, &[42; 32]);
     world.as_system(key.register()).await;
     Client::anonymous(&world.url)
         .with("authorization", format!("Bearer {}", key.token("holdfast", world.app().now_s())))
 }
 
-fn token_of(url: &Value) -> Value {
+pub(super) fn token_of(url: &Value) -> Value {
     json!({ "token": url.as_str().expect("a link").split_once("token=").expect("a token").1 })
 }
 
 /// Lets a new guest buy two tickets. Returns the guest, and the body with the token of their emailed link.
-async fn purchase(world: &World, email: &str) -> (Client, Value) {
+pub(super) async fn purchase(world: &World, email: &str) -> (Client, Value) {
     let (show, mut buyer) = (Show::standing(&world.url, 20, 10).await, guest(Client::anonymous(&world.url)).await);
     let order = show.order(&buyer, json!({"quantity": 2})).await.is(201).id();
     rejected(&show.order(&buyer, json!({"quantity": 1})).await, 409, "guest_has_order", None);
@@ -39,7 +39,7 @@ async fn purchase(world: &World, email: &str) -> (Client, Value) {
     (buyer, token_of(&contact.body["guestLink"]))
 }
 
-async fn verify(world: &World, user: &mut Client) {
+pub(super) async fn verify(world: &World, user: &mut Client) {
     let id = user.user_id().await;
     user.post("/api/users/me/verification", json!({})).await.is(202);
     let events =

@@ -3,6 +3,7 @@
 mod buying;
 mod changes;
 mod finding;
+mod guest_orders;
 mod guests;
 mod offers;
 mod open;

@@ -9,6 +9,7 @@ pub(super) mod notices;
 mod orders;
 mod prelude;
 mod refunds;
+mod resent;
 mod summaries;
 mod transfers;
 mod watching;
@@ -36,6 +37,7 @@ features! {
     locks,
     orders,
     refunds,
+    resent,
     transfers,
     summaries,
     watching,

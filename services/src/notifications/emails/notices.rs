@@ -186,7 +186,7 @@ fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchas
     let content = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
         Some(end) => content.says(format!(
             "If you cannot come, ask for a refund on the page of your order before {}. It is granted at once for \
-             the tickets that you paid for and still hold.",
+             the unused tickets that you paid for and still hold.",
             show.time(end)
         )),
         None => content,

@@ -63,7 +63,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     if content.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
         return Ok(());
     }
-    let content = EmailContent { picture_url, ..content };
+    let content = EmailContent { picture_url, counted_for: order.sales().into_keys().next(), ..content };
     mailer.send(order.buyer, &content).await
 }
 

@@ -1,7 +1,9 @@
 //! Emails about transfers and resales: to the sender, the recipient and the reseller.
 
 use holdfast_events::wire::types::{OfferEnd, Resale, Transfer};
+use holdfast_ledger::id::ShowId;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use super::prelude::*;
 
@@ -147,15 +149,50 @@ async fn sold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), 
 async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let kept = mailer.held(resale.user_id, &[resale.ticket_id]).await?;
     let Some(purchase) = mailer.tickets(&kept).await? else { return Ok(()) };
+    let line = order_line(mailer, resale).await?;
+    let is_used = line.admitted_at.is_some();
     let why = match resale.reason {
         Some(OfferEnd::NotCaptured) => "The buyer's payment failed, so the listing has ended.",
         Some(OfferEnd::Expired) => "Nobody bought it in time, so the listing has ended.",
+        _ if is_used => "The ticket was used at the door, so the listing has ended.",
+        _ if forbids_resale(mailer, line.show_id).await? => {
+            "The organiser no longer allows resale, so the listing has ended."
+        }
         _ => "The listing has ended, because your payment cannot be refunded for a resale at the moment.",
     };
     let content = EmailContent::new(UNSOLD, about, format!("Your ticket was not resold: {}", purchase.event), RESELLER)
         .says(why)
-        .says("The ticket is still yours, and your code works again.")
+        .says(if is_used { "Nothing is refunded." } else { "The ticket is still yours, and your code works again." })
         .lists(purchase)
         .leads_in(about, "Show your ticket", &page(resale.ticket_id));
     mailer.send(resale.user_id, &content).await
+}
+
+/// A ticket in the reseller's order.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct OrderLine {
+    id: TicketId,
+    show_id: Option<ShowId>,
+    admitted_at: Option<IgnoredAny>,
+}
+
+async fn order_line(mailer: &Mailer, resale: &Resale) -> Result<OrderLine, HandlerError> {
+    #[derive(Deserialize)]
+    struct Lines {
+        tickets: Vec<OrderLine>,
+    }
+    let order = found(mailer.api.get::<Lines>(&format!("/api/services/orders/{}", resale.order_id)).await)?;
+    Ok(order.into_iter().flat_map(|order| order.tickets).find(|line| line.id == resale.ticket_id).unwrap_or_default())
+}
+
+async fn forbids_resale(mailer: &Mailer, show: Option<ShowId>) -> Result<bool, HandlerError> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct ShowRules {
+        resale_allowed: Option<bool>,
+    }
+    let Some(show) = show else { return Ok(false) };
+    let rules = found(mailer.api.get::<ShowRules>(&format!("/api/shows/{show}")).await)?;
+    Ok(rules.is_some_and(|rules| rules.resale_allowed == Some(false)))
 }

@@ -3,6 +3,7 @@
 mod mails;
 mod notices;
 mod refunds;
+mod resent;
 mod smtp;
 mod tickets;
 mod transfers;

@@ -24,7 +24,7 @@ fn resale(event_type: EventType, number: u32, status: ResaleStatus) -> Event {
 }
 
 /// Lets `user` hold the ticket with a valid code.
-fn holds(routes: &Routes, user: UserId) {
+pub(super) fn holds(routes: &Routes, user: UserId) {
     let pass = json!({
         "ticketId": ticket(), "orderId": order(), "title": "Dodgers @ Giants", "currency": "USD", "code": "NEWCODE",
         "startsAt": "2027-07-26T02:10:00.000Z", "calendar": { "id": "show", "sequence": 0 },
@@ -32,7 +32,7 @@ fn holds(routes: &Routes, user: UserId) {
     routes.set(format!("GET /api/services/users/{user}/tickets"), 200, json!([pass]));
 }
 
-async fn sent(routes: &Routes, events: &[Event]) -> SentEmails {
+pub(super) async fn sent(routes: &Routes, events: &[Event]) -> SentEmails {
     let (emails, mut running) = started(routes).await;
     for event in events {
         running.publish(event).await;
@@ -43,7 +43,7 @@ async fn sent(routes: &Routes, events: &[Event]) -> SentEmails {
 }
 
 #[track_caller]
-fn only(emails: &SentEmails, template: &str, parts: &[&str]) {
+pub(super) fn only(emails: &SentEmails, template: &str, parts: &[&str]) {
     let texts = emails.texts(template);
     assert_eq!(texts.len(), 1, "{template} among {:?}", emails.names());
     parts.iter().for_each(|part| assert!(texts[0].contains(part), "no {part:?} in {}", texts[0]));
@@ -105,4 +105,18 @@ async fn a_reseller_is_told_the_refund_that_they_are_owed() {
     let emails = sent(&Routes::with_buyer("Dodgers @ Giants"), &events).await;
     only(&emails, "resale-listed", &["$15.00 is refunded", "does not work while the ticket is listed"]);
     only(&emails, "resale-sold", &["We are refunding $12.00"]);
+}
+
+#[tokio::test]
+async fn a_reseller_is_told_why_the_shop_has_ended_their_listing() {
+    let (routes, show) = (Routes::with_buyer("Dodgers @ Giants"), id(40));
+    let ended = [resale(EventType::ResaleEnded, 30, ResaleStatus::Ended(OfferEnd::Revoked))];
+    let with_line =
+        |line: Value| routes.change(format!("GET /api/services/orders/{}", order()), json!({ "tickets": [line] }));
+    holds(&routes, buyer());
+    routes.set(format!("GET /api/shows/{show}"), 200, json!({ "resaleAllowed": false }));
+    with_line(json!({ "id": ticket(), "showId": show }));
+    only(&sent(&routes, &ended).await, "resale-", &["no longer allows resale", "your code works again"]);
+    with_line(json!({ "id": ticket(), "showId": show, "admittedAt": "2027-07-26T02:00:00.000Z" }));
+    only(&sent(&routes, &ended).await, "resale-", &["used at the door", "Nothing is refunded"]);
 }

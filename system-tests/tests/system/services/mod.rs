@@ -5,6 +5,7 @@ mod amounts;
 mod charges;
 mod confirmations;
 mod counters;
+mod holders;
 mod keys;
 mod mails;
 mod provider;

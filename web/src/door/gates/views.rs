@@ -14,7 +14,11 @@ use crate::ui::when::{Moment, MomentExt, VenueTime};
 pub const REASONS: [(&str, &str, &str); 14] = [
     ("admitted", "Already in", "A ticket counts once."),
     ("refunded", "Refunded", "The money for this ticket went back."),
-    ("transferred", "Transferred", "This code was replaced. The new holder has the valid one."),
+    (
+        "transferred",
+        "Transferred",
+        "This code was replaced, by a transfer or a corrected email address. The holder has a newer one.",
+    ),
     ("listed", "Listed for resale", "The code is valid again if its holder withdraws the listing."),
     ("resold", "Resold", "Its buyer has the valid code."),
     ("cancelled", "Event cancelled", "No ticket of this event is valid."),

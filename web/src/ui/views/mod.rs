@@ -105,6 +105,7 @@ impl ChangeExt for Change {
             | UserResetRequested
             | UserVerificationRequested
             | UserApiKeyCreated
+            | UserTicketsRequested
             | UserSalesSummarised
             | LineJoined
             | LineOffered

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::users::GuestOrdersView;
 
 use super::wallet::Wallet;
 use crate::client::error::PageError;
@@ -23,6 +24,8 @@ struct ListPage {
     /// Each with the id of the visitor's order.
     cancelled: Vec<(ShowFacts, String)>,
     is_whole: bool,
+    /// Guests have ordered with the account's confirmed address since it last signed in.
+    has_guest_orders: bool,
 }
 
 /// `GET /my/tickets`. The service worker shows its copy of this page for any page that cannot be loaded.
@@ -31,7 +34,13 @@ pub async fn show(visit: Visit) -> Result<Response, PageError> {
     let cancelled = cancelled(&visit, &groups).await;
     let (mut past, upcoming): (Vec<Group>, _) = groups.into_iter().partition(|it| it.has_passed(visit.now_ms()));
     past.reverse();
-    ok(&ListPage { chrome: Chrome::new(&visit, "tickets").paused(paused), upcoming, past, cancelled, is_whole })
+    let (chrome, has_guest_orders) = (Chrome::new(&visit, "tickets").paused(paused), has_guest_orders(&visit).await);
+    ok(&ListPage { chrome, upcoming, past, cancelled, is_whole, has_guest_orders })
+}
+
+async fn has_guest_orders(visit: &Visit) -> bool {
+    let request = visit.api.get("/api/users/me/guest-orders?consistency=stale").uncounted();
+    visit.account().is_some() && request.json::<GuestOrdersView>().await.is_ok_and(|orders| orders.found)
 }
 
 /// Returns the coming shows that the visitor has paid for and that are cancelled. Their tickets are not held any more.

@@ -2,6 +2,7 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
+use serde_json::{Value, json};
 
 use super::shows::page;
 use crate::browser::Browser;
@@ -9,14 +10,19 @@ use crate::client::{Client, PASSWORD, new_email};
 use crate::harness::shows::Show;
 use crate::server::World;
 
-/// Returns the path of the link that the email about a guest's order has.
-async fn emailed_link(order: &str) -> String {
+/// Returns a client of the notifications service, which puts links into emails.
+async fn mailer() -> Client {
     let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[42; 32]));
     world.as_system(key.register()).await;
     let token = format!("Bearer {}", key.token("holdfast", world.app().now_s()));
+    Client::anonymous(&world.url).with("authorization", token)
+}
+
+/// Returns the path of the link that the email about a guest's order has.
+async fn emailed_link(order: &str) -> String {
     let order = Client::operator().await.get(&format!("/api/operator{order}")).await.is(200).body;
     let path = format!("/api/services/users/{}/contact", order["userId"].as_str().unwrap());
-    let contact = Client::anonymous(&world.url).with("authorization", token).get(&path).await.is(200).body;
+    let contact = mailer().await.get(&path).await.is(200).body;
     format!("/auth/{}", contact["guestLink"].as_str().unwrap().split_once("/auth/").unwrap().1)
 }
 
@@ -58,4 +64,84 @@ async fn a_form_without_its_token_makes_no_guest() {
     assert!(sent.location.starts_with("/auth/signin"), "{}", sent.location);
     browser.get("/orders").await.is(303);
     assert_eq!(show.stock().await, [10, 0, 0]);
+}
+
+/// Lets a new guest pay for two tickets, and returns the order's page.
+async fn bought_as(guest: &Browser, email: &str) -> String {
+    let order = guest.hold(&page(&Show::standing(&World::shared().url, 20, 10).await), "best").await;
+    let pay = format!("{order}/pay");
+    let declined = guest.submit(&order, &pay, &[("token", "tok_chargeDeclined"), ("email", email)]).await.is(402);
+    let declined = declined.has(&format!("value=\"{email}\""));
+    guest.answer(declined, &pay, &[("token", "tok_visa"), ("email", email)]).await.is(303);
+    order
+}
+
+#[tokio::test]
+async fn a_guest_sees_a_mistyped_address_and_corrects_it() {
+    let (guest, typo, right) = (Browser::new(), new_email(), new_email());
+    let order = bought_as(&guest, &typo).await;
+    let (correct, old_link) = (format!("{order}/address"), emailed_link(&order).await);
+    guest.get(&order).await.is(200).has(&format!("{typo}</strong>"));
+    guest.submit(&order, &correct, &[("email", "me@nowhere")]).await.is(400).has("id=\"email-error\"");
+    guest.submit(&order, &correct, &[("email", &typo)]).await.is(400).has("Change it first");
+    let corrected = guest.submit(&order, &correct, &[("email", &right)]).await.is(303).location;
+    guest.get(&corrected).await.is(200).has("on their way").has(&format!("{right}</strong>")).has_not(&typo);
+    Browser::new().submit(&old_link, "/auth/guest", &[]).await.is(400).has("Get a new link");
+
+    guest.submit("/auth/erase", "/auth/erase", &[]).await.is(403).has("Open the link in the email");
+    guest.submit(&emailed_link(&order).await, "/auth/guest", &[]).await.is(303);
+    let erased = guest.submit("/auth/erase", "/auth/erase", &[]).await.is(303).location;
+    guest.get(&erased).await.is(200).has("Your address is erased");
+}
+
+#[tokio::test]
+async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
+    let (visitor, email) = (Browser::new(), new_email());
+    let order = bought_as(&Browser::new(), &email).await;
+    let sign_in = visitor.get("/orders").await.is(303).location;
+    visitor.get(&sign_in).await.is(200).has("Ordered as a guest? <a href=\"/auth/find\">");
+    for address in [&email, &new_email()] {
+        visitor.submit("/auth/find", "/auth/find", &[("email", address)]).await.is(200).has("If there are tickets for");
+    }
+
+    let (operator, report) = (Browser::operator().await, format!("/operator{order}"));
+    let buyer =
+        Client::operator().await.get(&format!("/api{report}")).await.body["userId"].as_str().unwrap().to_string();
+    let sent = operator.submit(&report, &format!("/operator/users/{buyer}/tickets"), &[]).await.is(303).location;
+    operator.get(&sent).await.is(200).has("The tickets are on their way");
+    let erased = operator.submit(&sent, &format!("/operator/users/{buyer}/erase"), &[]).await.is(303).location;
+    operator.get(&erased).await.is(200).has_not(&email);
+}
+
+#[tokio::test]
+async fn only_the_owner_of_an_account_confirms_an_address_that_has_guest_orders() {
+    let (account, email) = Browser::signed_up().await;
+    let order = bought_as(&Browser::new(), &email).await;
+    account.get("/my/tickets").await.is(200).has("No tickets yet").has("Confirm your address");
+    account.submit("/account", "/account/verification", &[]).await.is(303);
+    let link = verification_link(&email).await;
+    // The reader may not be the one who has signed up with their address.
+    Browser::new().submit(&link, "/auth/verify", &[]).await.is(409).has("href=\"/auth/signin?next=%2Fauth%2Fverify");
+    account.submit(&link, "/auth/verify", &[]).await.is(200).has("Your address is confirmed");
+    account.get(&order).await.is(200).has("The tickets are yours");
+
+    let later = bought_as(&Browser::new(), &email).await;
+    account.submit("/my/tickets", "/my/tickets/guest-orders", &[]).await.is(303);
+    account.get(&later).await.is(200).has("The tickets are yours");
+    account.get("/my/tickets").await.is(200).has_not("/my/tickets/guest-orders");
+}
+
+/// Returns the path of the link in the email that asks an account to confirm its address.
+async fn verification_link(email: &str) -> String {
+    let user = Client::operator().await.get(&format!("/api/operator/users?q={email}")).await.body[0]["id"].clone();
+    let (mut service, mut after, mut request) = (mailer().await, 0, Value::Null);
+    while request.is_null() {
+        let page = service.get(&format!("/api/events?after={after}")).await.is(200).body;
+        let events = page["events"].as_array().filter(|events| !events.is_empty()).expect("a request");
+        let asked = events.iter().find(|it| it["type"] == "user:verification_requested" && it["data"]["id"] == user);
+        (request, after) = (asked.map_or(Value::Null, |it| it["data"]["requestId"].clone()), after + events.len());
+    }
+    let path = format!("/api/services/users/{}/link", user.as_str().unwrap());
+    let link = service.post(&path, json!({ "request": request })).await;
+    format!("/auth/{}", link.is(200).body["url"].as_str().unwrap().split_once("/auth/").unwrap().1)
 }

@@ -1,0 +1,44 @@
+//! Tickets that are sent again, and the daily limit of emails with tickets.
+
+use super::transfers::{holds, only, sent};
+use super::*;
+
+fn requested(version: u64) -> Event {
+    let body = EventBody::User { user: buyer(), banned: false, erased: false, verified: false, epoch: 0 };
+    event(EventType::UserTicketsRequested, buyer().0, version, body)
+}
+
+fn routes_of_guest() -> Routes {
+    let routes = Routes::with_buyer("Floor");
+    let guest = json!({ "verified": false, "guestLink": "https://tickets.example.org/auth/guest?token=g" });
+    routes.change(format!("GET /api/services/users/{}/contact", buyer()), guest);
+    routes
+}
+
+#[tokio::test]
+async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
+    let routes = routes_of_guest();
+    only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &["/auth/guest?token", "%2Forders"]);
+    holds(&routes, buyer());
+    let parts = ["/auth/guest?token", "%2Fmy%2Ftickets", "application/pdf"];
+    only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &parts);
+    assert_eq!(sent(&routes, &Vec::from_iter((1..8).map(requested))).await.names().len(), 5);
+}
+
+#[tokio::test]
+async fn one_sellers_free_tickets_do_not_use_up_the_allowance_of_another() {
+    let routes = routes_of_guest();
+    let line = json!({ "id": ticket(), "title": "Floor", "price": 0 });
+    routes.change(format!("GET /api/services/orders/{}", order()), json!({ "tickets": [line], "total": 0 }));
+    let (emails, mut running) = started(&routes).await;
+    let mut totals = Vec::new();
+    for seller in 0..5 {
+        routes.change_ticket(json!({ "userId": UserId(id(50 + seller)) }));
+        for order in 0..6 {
+            running.publish(&Event { version: u64::from(6 * seller + order), ..confirmed() }).await;
+            running.has_handled_all().await;
+        }
+        totals.push(emails.texts("confirmed.").len());
+    }
+    assert_eq!(totals, [5, 10, 15, 20, 20]);
+}
