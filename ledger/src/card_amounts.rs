@@ -131,6 +131,11 @@ pub fn to_stripe(currency: Currency, minor: u64) -> Option<u64> {
     minor.is_multiple_of(down).then(|| minor.saturating_mul(up) / down)
 }
 
+/// Returns the number of minor units of which every charge and every refund is a multiple.
+pub fn step(currency: Currency) -> u64 {
+    scale(currency).step
+}
+
 /// Checks that Stripe charges an amount in minor units.
 ///
 /// # Errors

@@ -72,6 +72,10 @@ pub enum More {
         show: ShowId,
         category: Option<CategoryId>,
     },
+    /// Since version 7 of the cluster.
+    Refund {
+        channel: crate::entities::RefundChannel,
+    },
 }
 
 /// The body of an event.

@@ -80,4 +80,5 @@ event_types! {
     ShowCancelled = "show:cancelled" since Shows,
     NoticeCreated = "notice:created" since Shows,
     UserTicketsRequested = "user:tickets_requested" since GuestAddresses,
+    RefundRecorded = "refund:recorded" since RefundRecords,
 }

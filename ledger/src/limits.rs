@@ -81,6 +81,10 @@ pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
 pub const REFUNDS_REQUESTED_MAX: u64 = 20;
 /// The number of an order's refunds from which no further amount is refunded. Its tickets still can be.
 pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
+/// The number of a charge's refunds from which none of the provider's is recorded any more.
+pub const REFUNDS_PER_CHARGE_MAX: usize = 500;
+/// The number of a seat's earlier tickets that follow it into another show.
+pub const RESOLD_FOLLOWED_MAX: usize = 100;
 /// The length of a gate's name, in characters.
 pub const GATE_LETTERS_MAX: usize = 40;
 /// The number of gates of one door, revoked ones included.

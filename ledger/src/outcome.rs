@@ -183,6 +183,8 @@ pub enum Closed {
     /// The organiser is banned or erased.
     Organiser,
     Cancelled,
+    /// A restore has undone the show's cancellation, and an operator has to decide.
+    Suspended,
 }
 
 /// The things whose number is bounded.
@@ -514,6 +516,8 @@ pub enum Refusal {
     /// Tickets and sales from before version 6 are still being assigned to their shows.
     ShowsNotReady,
     Room(RoomRefusal),
+    /// Only a refund that has failed can be paid in another way.
+    RefundNotFailed,
 }
 
 impl Refusal {

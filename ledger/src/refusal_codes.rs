@@ -126,6 +126,8 @@ refusal_codes! {
     ManagedByShow { .. } => "managed_by_show", "The ticket's show and category decide this";
     NotOnSale { reason: Closed::Draft, .. } => "show_not_published", "The show is a draft";
     NotOnSale { reason: Closed::NotStarted { .. }, .. } => "sale_not_started", "The show's sale has not started";
+    NotOnSale { reason: Closed::Suspended, .. } => "sale_suspended", "The show's sale is suspended after a restore";
+    RefundNotFailed => "refund_not_failed", "Only a failed refund can be paid in another way";
     NotOnSale { reason: Closed::Cancelled, .. }
     | Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ShowCancelled, .. }) => "show_cancelled",
         "The show is cancelled";

@@ -54,6 +54,8 @@ pub(crate) struct Fronts {
     pub outbox: Option<Front>,
     /// Whether locks on the tickets of a banned or erased seller may be left.
     pub sellers_closing: bool,
+    /// The last order that has its refunds, while those from before version 7 are migrated. Always exact.
+    pub refunds_upto: Option<crate::id::OrderId>,
 }
 
 impl<S: Read> State<S> {
@@ -131,6 +133,7 @@ impl<S: Read> State<S> {
             || self.resale_is_closing()
             || self.meta.guests_upto.is_some()
             || self.migration_is_due()
+            || self.fronts.refunds_upto.is_some()
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
             || self.meta.shows.waiting_due > 0

@@ -117,6 +117,8 @@ features! {
     HoldersAdmitted = 7,
     /// Guests are found by their address, and join whoever proves it. Tickets are sent again.
     GuestAddresses = 7,
+    /// Every movement of money back to a payer is a refund, wherever it began.
+    RefundRecords = 7,
 }
 
 impl Feature {

@@ -29,7 +29,7 @@ pub use arguments::{NewTicket, Seen, Wanted};
 pub use door::{OfflineScan, Scanner};
 pub(crate) use properties::AuditedEntity;
 pub use properties::{Properties, Target};
-pub use refunds::{RefundPart, RefundResult};
+pub use refunds::{LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
@@ -706,6 +706,31 @@ pub enum Command {
     },
     /// Moves the purchases of the address's guests to the actor's verified account. Replies `Done` or `Unchanged`.
     CollectGuestOrders,
+    /// Records the refunds of a charge that were made at the provider. Actor: payments or the system, as for the next
+    /// command.
+    RecordProviderRefunds {
+        payment: PaymentId,
+        version: u64,
+        /// Oldest first.
+        refunds: Vec<ReportedRefund>,
+        /// The money that lost disputes about a part of the charge have cost. `None` leaves it as it is.
+        disputed_minor: Option<u64>,
+    },
+    /// Records the refunds and the dispute of a lost charge. Replies `Done` or `Unchanged`.
+    ReportLostCharge {
+        intent_id: String,
+        report: Box<LostChargeReport>,
+    },
+    /// Records that a failed refund was paid in another way. Replies `Refund`. Actor: operator-admin or the system, as
+    /// for the next command.
+    RecordManualRefund {
+        order: OrderId,
+        refund: crate::id::RefundId,
+    },
+    /// Lets a suspended show sell again. Replies `Show` or `Unchanged`.
+    ResumeSale {
+        show: ShowId,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

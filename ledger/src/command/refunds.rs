@@ -2,8 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::TicketId;
-use crate::money::Decimal;
+use crate::entities::Dispute;
+use crate::id::{OrderId, RefundId, TicketId};
+use crate::money::{Currency, Decimal};
 
 /// The part of an order that an operator refunds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,4 +26,36 @@ pub enum RefundResult {
     Failed(String),
     /// The provider has no such refund, and replays an error for the attempt's idempotency key.
     KeyUsed,
+}
+
+/// A refund as the provider lists it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReportedRefund {
+    /// The provider's id.
+    pub id: String,
+    pub amount_minor: u64,
+    pub state: ReportedState,
+}
+
+/// The state of a refund at the provider.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReportedState {
+    Pending,
+    Done,
+    /// With the provider's code.
+    Failed(String),
+}
+
+/// What the provider knows about a lost charge.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LostChargeReport {
+    /// The charge's order, amount in minor units and currency, if the ledger is to list it in case it is new.
+    pub found: Option<(OrderId, u64, Currency)>,
+    /// All its refunds, oldest first.
+    pub refunds: Vec<ReportedRefund>,
+    pub dispute: Option<Dispute>,
+    /// The money that lost disputes about a part of it have cost.
+    pub disputed_minor: u64,
+    /// A requested refund that the provider has rejected, with its code.
+    pub rejected: Option<(RefundId, String)>,
 }

@@ -192,6 +192,14 @@ impl Command {
                 since(Feature::GuestAddresses).changes(Target::User(*user)).audited(Action::ResendTickets)
             }
             CollectGuestOrders => since(Feature::GuestAddresses).changes(Target::Caller),
+            RecordProviderRefunds { .. } => since(Feature::RefundRecords),
+            ReportLostCharge { .. } => since(Feature::RefundRecords),
+            RecordManualRefund { order, .. } => {
+                since(Feature::RefundRecords).changes(Target::Order(*order)).audited(Action::RecordManualRefund)
+            }
+            ResumeSale { show } => {
+                since(Feature::RefundRecords).changes(Target::Show(*show)).audited(Action::ResumeSale)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -255,6 +255,16 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             payments::record_provider_rate::run(entry, caller, *payments_per_s)
         }
         Command::RecordPaymentsElsewhere => payments::record_payments_elsewhere::run(entry, caller),
+        Command::RecordProviderRefunds { payment, version, refunds, disputed_minor } => {
+            refunds::record_provider_refunds::run(entry, caller, (*payment, *version), refunds, *disputed_minor)
+        }
+        Command::ReportLostCharge { intent_id, report } => {
+            payments::report_lost_charge::run(entry, caller, intent_id, report)
+        }
+        Command::RecordManualRefund { order, refund } => {
+            refunds::record_manual_refund::run(entry, caller, *order, *refund)
+        }
+        Command::ResumeSale { show } => shows::resume_sale::run(entry, caller, *show),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

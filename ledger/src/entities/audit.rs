@@ -83,6 +83,8 @@ pub enum AuditAction {
     CloseRoom,
     SetRoomCeiling,
     ResendTickets,
+    RecordManualRefund,
+    ResumeSale,
 }
 
 impl Operation {
@@ -150,6 +152,8 @@ impl AuditAction {
             AuditAction::CloseRoom => "close_room",
             AuditAction::SetRoomCeiling => "set_room_ceiling",
             AuditAction::ResendTickets => "resend_tickets",
+            AuditAction::RecordManualRefund => "record_manual_refund",
+            AuditAction::ResumeSale => "resume_sale",
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::OrderId;
+use super::{Dispute, OrderRefund};
+use crate::id::{OrderId, RefundId};
 use crate::money::Currency;
 
 /// The payment provider of a cluster, from play money to real money.
@@ -43,14 +44,27 @@ pub struct LostCharge {
     pub currency: Currency,
     pub found_ms: u64,
     pub status: LostChargeStatus,
+    /// Oldest first. Since version 7 of the cluster, like the field below.
+    #[serde(skip)]
+    pub refunds: Vec<(RefundId, OrderRefund)>,
+    #[serde(skip)]
+    pub dispute: Option<Dispute>,
+}
+
+impl LostCharge {
+    /// Returns a charge about which nobody has decided.
+    pub(crate) fn found(order: OrderId, amount_minor: u64, currency: Currency, found_ms: u64) -> LostCharge {
+        let status = LostChargeStatus::Open;
+        LostCharge { order, amount_minor, currency, found_ms, status, refunds: Vec::new(), dispute: None }
+    }
 }
 
 /// What becomes of a lost charge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LostChargeStatus {
-    /// An operator has to decide.
+    /// An operator has to decide. Since version 7, a charge is open again when one of its refunds fails.
     Open,
-    /// The payments service has to return the money.
+    /// The payments service has to return the money, or it is on its way.
     Refunding,
     Refunded,
     /// An operator has settled it in another way.

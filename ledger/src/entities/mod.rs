@@ -54,7 +54,8 @@ pub use policy::Policy;
 pub use quotas::Quotas;
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{
-    OrderRefund, OrderRefunds, RefundCounts, RefundLine, RefundReason, RefundStatus, RefundSum, RefundSums,
+    ChargeAccount, OrderRefund, OrderRefunds, RefundChannel, RefundCounts, RefundLine, RefundReason, RefundStatus,
+    RefundSum, RefundSums,
 };
 pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use room::{Advance, Pass, RankUse, Room, RoomCounts, RoomMode, RoomPace, RoomSecrets};

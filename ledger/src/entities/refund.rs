@@ -1,4 +1,7 @@
 //! Refunds of single tickets or of an amount. Since version 6 of the cluster.
+//!
+//! Since version 7, every movement of money back to a payer is a refund. Its reason says why the money goes back, and
+//! its channel how.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +23,8 @@ pub enum RefundReason {
     Move,
     /// An operator refunds an amount.
     Amount,
-    /// Money that had gone back at the provider returned to the seller: a refund failed, or a lost dispute was won.
+    /// It began at the provider, by a refund there or by a dispute. The ledger pays it if that money comes back to the
+    /// seller: the refund fails, or the dispute is won after all.
     Provider,
 }
 
@@ -31,6 +35,27 @@ impl RefundReason {
             RefundReason::Operator | RefundReason::Request | RefundReason::Cancellation | RefundReason::Move => true,
             RefundReason::Resale | RefundReason::Amount | RefundReason::Provider => false,
         }
+    }
+}
+
+/// How the money reaches the payer. Since version 7 of the cluster.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RefundChannel {
+    /// The ledger requests it from the provider. Every refund that is owed or has failed has this channel.
+    #[default]
+    Ledger,
+    /// It was made at the provider without one of our ids, for example in its dashboard.
+    Provider,
+    /// The payer's bank has taken it back.
+    Dispute,
+    /// An operator has paid it in another way, so the provider still holds that money.
+    Manual,
+}
+
+impl RefundChannel {
+    /// Returns whether the provider has moved the money without the ledger.
+    pub fn is_providers_own(self) -> bool {
+        matches!(self, RefundChannel::Provider | RefundChannel::Dispute)
     }
 }
 
@@ -45,7 +70,8 @@ pub enum RefundStatus {
     Pending,
     /// The payer has the money. It can still fail, days later.
     Done,
-    /// The money did not arrive. It stays reserved for the payer, and an operator may retry.
+    /// The money did not arrive. It stays reserved for the payer, until an operator retries it or pays it
+    /// in another way.
     Failed,
 }
 
@@ -90,9 +116,20 @@ pub struct OrderRefund {
     pub order_version: Option<u64>,
     pub created_ms: u64,
     pub changed_ms: u64,
+    /// Since version 7 of the cluster, like the field below.
+    #[serde(skip)]
+    pub channel: RefundChannel,
+    /// The provider's id of the refund that was made there for this one. It stays if that refund fails.
+    #[serde(skip)]
+    pub reference: Option<String>,
 }
 
 impl OrderRefund {
+    /// Returns whether the payments service has to work on the refund.
+    pub fn is_current(&self) -> bool {
+        self.status.is_at_provider() && self.channel == RefundChannel::Ledger
+    }
+
     pub fn amount_minor(&self) -> u64 {
         self.lines.iter().map(|line| line.amount_minor).sum()
     }
@@ -100,6 +137,30 @@ impl OrderRefund {
     /// Returns the amount for one ticket, or `None` if the refund does not concern it.
     pub fn amount_of(&self, ticket: TicketId) -> Option<u64> {
         self.lines.iter().find(|line| line.ticket == ticket).map(|line| line.amount_minor)
+    }
+}
+
+/// Where the money of a captured charge is, in minor units.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ChargeAccount {
+    pub captured_minor: u64,
+    /// The part that stays with the sellers.
+    pub kept_minor: u64,
+    /// The part that has reached the payer, through any channel.
+    pub returned_minor: u64,
+    /// The part that the payer waits for: refunds in progress, and failed ones.
+    pub owed_minor: u64,
+    /// The part of `owed_minor` that waits for an operator.
+    pub failed_minor: u64,
+    /// The part of `returned_minor` that was paid in another way.
+    pub manual_minor: u64,
+}
+
+impl ChargeAccount {
+    /// Returns whether what was captured equals what is kept, plus what was returned, plus what is owed.
+    pub fn is_balanced(&self) -> bool {
+        u128::from(self.captured_minor)
+            == [self.kept_minor, self.returned_minor, self.owed_minor].into_iter().map(u128::from).sum()
     }
 }
 

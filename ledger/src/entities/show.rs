@@ -135,6 +135,9 @@ pub struct Show {
     /// Whether every lock needs a pass from the show's waiting room.
     pub room_active: bool,
     pub created_ms: u64,
+    /// Whether nothing is sold, because a restore has undone the show's cancellation. Since version 7 of the cluster.
+    #[serde(skip)]
+    pub suspended: bool,
 }
 
 impl Show {

@@ -174,6 +174,9 @@ impl<S: Write> Entry<'_, S> {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }
         self.correct_listing(ticket)?;
+        if ticket.show != before.show {
+            self.move_resold(id, ticket)?;
+        }
         if !is_listed(ticket) {
             return Ok(());
         }

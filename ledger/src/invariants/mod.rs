@@ -13,8 +13,8 @@ use std::collections::BTreeMap;
 
 use crate::email;
 use crate::entities::{
-    ApiKey, Bootstrap, IdempotencyRecord, LostCharge, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey,
-    Session, User, Webhook,
+    ApiKey, Bootstrap, IdempotencyRecord, NodeKey, Order, PaymentStatus, Personal, Request, ServiceKey, Session, User,
+    Webhook,
 };
 use crate::id::{ID_BYTES, Id, OrderId, SessionId, TicketId, UserId};
 use crate::limits::{
@@ -143,6 +143,9 @@ const INDEXES: &[Table] = &[
     Table::RefundRequestsBySeller,
     Table::Refunds,
     Table::RefundQueue,
+    Table::RefundsOwed,
+    Table::ResoldTickets,
+    Table::ShowsSuspended,
     Table::RefundSums,
     Table::Takings,
     Table::IdempotencyByAge,
@@ -477,10 +480,6 @@ impl<S: Read> Scan<'_, S> {
         let count = self.count(Table::Webhooks, &[])?;
         self.holds(count <= WEBHOOKS_MAX as u64, || format!("{count} webhooks"));
         Ok(())
-    }
-
-    fn check_lost_charge(&mut self, key: &[u8], charge: &LostCharge) -> Result<(), StoreError> {
-        if charge.status.is_settled() { Ok(()) } else { self.index(Table::LostChargesUnsettled, key, &()) }
     }
 
     fn check_watch(&mut self, key: &[u8], _: &()) -> Result<(), StoreError> {

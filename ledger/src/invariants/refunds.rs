@@ -1,19 +1,25 @@
-//! Checks refunds of single tickets: they stay within each price, and payment, order, queue and sums follow them.
+//! Checks refunds: they stay within each price, and payment, order, queue and sums follow them.
+//!
+//! For every charge, what was captured equals what is kept, plus what was returned, plus what is still owed. Since
+//! version 7, each returned amount is a refund, and each owed one is listed.
 
 use std::collections::BTreeMap;
 
 use super::Scan;
 use crate::entities::{
-    Order, OrderRefund, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCounts, RefundStatus, RefundSums,
-    Takings,
+    Dispute, LostCharge, LostChargeStatus, Order, OrderRefund, OrderStatus, Payment, PaymentStatus, PaymentStep,
+    RefundChannel, RefundCounts, RefundStatus, RefundSums, Takings,
 };
 use crate::entry::refunds::refund_queue::{amounts_by_show, lane, queue_key};
 use crate::id::{OrderId, RefundId};
 use crate::limits::REFUNDS_REQUESTED_MAX;
-use crate::refund_book::RefundBook;
+use crate::query;
+use crate::refund_book::{RefundBook, lags_behind};
+use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 use crate::takings::TakingsKey;
+use crate::version::Feature;
 
 /// The counters about money, recounted from refunds and sales.
 #[derive(Default)]
@@ -25,6 +31,7 @@ pub(super) struct MoneyRecount {
 
 impl<S: Read> Scan<'_, S> {
     pub(super) fn check_refunds(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        self.check_account(id, order)?;
         if order.refunds.count == 0 {
             self.holds(order.refunds == Default::default(), || format!("order {id} has no refunds: {order:?}"));
             return Ok(());
@@ -33,6 +40,9 @@ impl<S: Read> Scan<'_, S> {
         self.holds(book.refunds.len() == order.refunds.count as usize, || format!("order {id} lacks refunds"));
         for (refund_id, refund) in &book.refunds {
             self.check_refund(*refund_id, refund, order)?;
+            if refund.status != RefundStatus::Done {
+                self.index_once_migrated(self.has_records(id), Table::RefundsOwed, &keys::pair(id.0, refund_id.0))?;
+            }
         }
         for line in &book.lines {
             let is_returned = order.has_returned(line.ticket);
@@ -48,13 +58,63 @@ impl<S: Read> Scan<'_, S> {
         self.check_refunded_payment(id, order, &book)
     }
 
+    /// Returns whether an order has all its refunds, as version 7 stores them.
+    pub(super) fn has_records(&self, id: OrderId) -> bool {
+        Feature::RefundRecords.enabled(self.state.meta().version)
+            && self.state.fronts.refunds_upto.is_none_or(|upto| id <= upto)
+    }
+
+    /// Checks a row of an index that the migration to version 7 fills.
+    pub(super) fn index_once_migrated(&mut self, is_due: bool, table: Table, key: &[u8]) -> Result<(), StoreError> {
+        if is_due || self.state.store().get(table, key)?.is_some() { self.index(table, key, &()) } else { Ok(()) }
+    }
+
+    /// Checks the account of an order's charge against the order, the payment and the refunds.
+    fn check_account(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        let Some(payment) = order.payments.last() else { return Ok(()) };
+        let payment: Payment = self.state.row_required(Table::Payments, payment.as_bytes())?;
+        let account = query::charge_account(self.state, &payment, order)?;
+        let Some(account) = account.filter(|_| !lags_behind(order, &payment)) else { return Ok(()) };
+        let at_provider_minor = account.returned_minor - account.manual_minor;
+        // The bank returns all money after a lost dispute, and the payment counts the seller's refunds alone.
+        let payment_agrees = match payment.dispute {
+            Some(Dispute::Lost) => account.returned_minor == payment.amount_minor,
+            _ => payment.refunded_minor == at_provider_minor,
+        };
+        self.holds(account.is_balanced() && account.returned_minor == order.refunded_minor && payment_agrees, || {
+            format!("order {id} gave {} back, and has {account:?} with {payment:?}", order.refunded_minor)
+        });
+        if self.has_records(id) {
+            let refunds = self.state.refunds_of(id, order)?;
+            let recorded_minor: u64 = refunds.iter().map(|(_, refund)| refund.amount_minor()).sum();
+            let is_listed = account.failed_minor == 0 || payment.troubled;
+            self.holds(recorded_minor == account.returned_minor + account.owed_minor && is_listed, || {
+                format!("order {id} has {account:?}, and the refunds {refunds:?} with {payment:?}")
+            });
+        }
+        Ok(())
+    }
+
+    pub(super) fn check_lost_charge(&mut self, key: &[u8], charge: &LostCharge) -> Result<(), StoreError> {
+        let book = charge.book(&mut RefundId::default);
+        let follows =
+            charge.refunds.is_empty() || charge.status == book.lost_status(charge.status == LostChargeStatus::Kept);
+        self.holds(charge.account().is_balanced() && follows, || format!("a lost charge does not add up: {charge:?}"));
+        if charge.status.is_settled() { Ok(()) } else { self.index(Table::LostChargesUnsettled, key, &()) }
+    }
+
     fn check_refund(&mut self, id: RefundId, refund: &OrderRefund, order: &Order) -> Result<(), StoreError> {
         *self.indexed.entry(Table::Refunds).or_default() += 1;
         self.check_versions(id.0, refund.version, &[])?;
         let are_lines = refund.lines.iter().all(|line| order.lines.iter().any(|other| other.ticket == line.ticket));
         let has_money = refund.amount_minor() > 0 || refund.status == RefundStatus::Done;
         let has_reason = refund.failure.is_some() == (refund.status == RefundStatus::Failed);
-        self.holds(are_lines && has_money && has_reason, || format!("refund {id} is malformed: {refund:?}"));
+        let has_channel = refund.channel == RefundChannel::Ledger
+            || refund.status == RefundStatus::Done
+            || (refund.status, refund.channel) == (RefundStatus::Pending, RefundChannel::Provider);
+        self.holds(are_lines && has_money && has_reason && has_channel, || {
+            format!("refund {id} is malformed: {refund:?}")
+        });
         *self.money.counts.of(refund.status) += 1;
         for (key, amount_minor) in amounts_by_show(refund) {
             let sum = self.money.sums.entry(key).or_default().of(refund.status);
@@ -69,10 +129,10 @@ impl<S: Read> Scan<'_, S> {
         let Some(payment) = order.payments.last() else { return Ok(()) };
         let payment: Payment = self.state.row_required(Table::Payments, payment.as_bytes())?;
         let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
-        let at_provider = book.refunds.iter().filter(|(_, refund)| refund.status.is_at_provider()).count();
+        let at_provider = book.refunds.iter().filter(|(_, refund)| refund.is_current()).count();
         let is_next = payment.next == Some(PaymentStep::Refund);
         let fits = at_provider == usize::from(is_next) && (is_captured || (!is_next && book.done_total() == 0));
-        self.holds(fits && book.done_total() <= payment.refunded_minor, || {
+        self.holds(fits && book.done_by(RefundChannel::Ledger) <= payment.refunded_minor, || {
             format!("order {id} has refunds that do not fit its payment: {book:?}, {payment:?}")
         });
         let Some(lane) = lane(book, is_captured) else { return Ok(()) };

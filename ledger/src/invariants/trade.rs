@@ -1,10 +1,11 @@
 //! Checks tickets, orders and payments: holders, prices, and the movement of money.
 
 use super::Scan;
-use crate::entities::{Dispute, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket, User};
+use crate::entities::{Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::id::{OrderId, PaymentId, TicketId};
 use crate::money::PRICE_MINOR_MAX;
+use crate::refund_book::lags_behind;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
@@ -177,9 +178,9 @@ impl<S: Read> Scan<'_, S> {
         let listed = order.payments.contains(&id) && order.user == payment.user && order.fence == payment.fence;
         let charged = payment.amount_minor == order.total_minor() && payment.currency == order.currency;
         self.holds(listed && charged, || format!("payment {id} is not its order's: {payment:?}, {order:?}"));
-        // The bank returns all money after a lost dispute, and the payment counts the seller's refunds alone.
-        let is_returned = payment.dispute == Some(Dispute::Lost) && order.refunded_minor == payment.amount_minor;
-        let follows = is_returned || order.refunded_minor == payment.refunded_minor;
+        // `refunds.rs` compares the sums of a captured payment.
+        let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
+        let follows = order.refunded_minor == payment.refunded_minor || (is_captured && !lags_behind(&order, payment));
         let agrees = follows || order.payments.last() != Some(&id);
         self.holds(agrees && payment.refunded_minor <= payment.amount_minor, || {
             format!("payment {id} gave {} back, its order {}", payment.refunded_minor, order.refunded_minor)

@@ -23,6 +23,10 @@ impl<S: Read> Scan<'_, S> {
         let (custody, rows) = (ticket.custody, CustodyRows::of(id, ticket));
         rows.received.map_or(Ok(()), |key| self.index(Table::TicketsReceived, &key, &()))?;
         rows.on_offer.map_or(Ok(()), |key| self.index(Table::ResaleOffers, &key, &()))?;
+        if let Some(key) = crate::entry::transfers::resold::resold_key(id, ticket) {
+            let is_migrated = self.has_records(Default::default()) && self.state.fronts.refunds_upto.is_none();
+            self.index_once_migrated(is_migrated, Table::ResoldTickets, &key)?;
+        }
         let fits = match ticket.holding {
             Holding::Sold { .. } => {
                 (custody.holder.is_none() || custody.issue > 0) && lineage::transfers(custody.issue) <= custody.offers

@@ -55,7 +55,8 @@ pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use pages::{Cursor, CursorError, Page};
 pub use record::{Events, change, events, history};
 pub use refunds::{
-    is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines, refunds_of_order,
+    charge_account, is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines,
+    refunds_of_order, refunds_owed, shows_suspended,
 };
 pub use rooms::{
     CeilingSource, RoomCeiling, authorizations_waiting, next_pass_expiry_ms, pass, provider_rate, ranks_used,

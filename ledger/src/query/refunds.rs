@@ -1,7 +1,9 @@
 //! Queries about refunds of single tickets or of an amount, and about the requests that sellers decide.
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{Order, OrderRefund, RefundRequest, RefundSums};
+use crate::entities::{
+    ChargeAccount, Dispute, Order, OrderRefund, Payment, PaymentStatus, RefundRequest, RefundStatus, RefundSums, Show,
+};
 use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 use crate::state::State;
@@ -17,6 +19,54 @@ pub fn refunds_of_order<S: Read>(
     order: &Order,
 ) -> Result<Vec<(RefundId, OrderRefund)>, StoreError> {
     state.refunds_of(id, order)
+}
+
+/// Returns where the money of an order's payment is, or `None` if it was not captured.
+pub fn charge_account<S: Read>(
+    state: &State<S>,
+    payment: &Payment,
+    order: &Order,
+) -> Result<Option<ChargeAccount>, StoreError> {
+    let captured_minor = payment.amount_minor;
+    match payment.status {
+        PaymentStatus::Captured if order.refunds.count == 0 && !payment.has_money_back() => {
+            return Ok(Some(ChargeAccount { captured_minor, kept_minor: captured_minor, ..ChargeAccount::default() }));
+        }
+        PaymentStatus::Captured | PaymentStatus::Refunded => {}
+        _ => return Ok(None),
+    }
+    let (mut book, mint) = (state.refund_book(payment.order, order)?, &mut RefundId::default);
+    book.adopt_sums(mint, payment);
+    book.adopt_flags(mint, order, payment, RefundStatus::Requested);
+    if payment.dispute == Some(Dispute::Lost) {
+        book.charge_back(mint);
+    }
+    Ok(Some(book.account(captured_minor)))
+}
+
+/// Returns the refunds that are not done, by order, oldest first. Empty below version 7 of the cluster.
+pub fn refunds_owed<S: Read>(
+    state: &State<S>,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, RefundId, OrderRefund)>, StoreError> {
+    let list = List { table: Table::RefundsOwed, prefix: &[], order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        let order = OrderId(keys::id_at(key, 0).ok_or_else(|| damaged(list.table, key, "short key"))?);
+        Ok(Some((order, RefundId(id_at_end(list.table, key)?), state.row_required(Table::Refunds, key)?)))
+    })
+}
+
+/// Returns the shows whose sale is suspended, because a restore has undone their cancellation.
+pub fn shows_suspended<S: Read>(
+    state: &State<S>,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(ShowId, Show)>, StoreError> {
+    let list = List { table: Table::ShowsSuspended, prefix: &[], order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        Ok(Some((ShowId(id_at_end(list.table, key)?), state.row_required(Table::Shows, key)?)))
+    })
 }
 
 /// Returns the part of a ticket's price that an order has neither refunded nor reserved for a refund.

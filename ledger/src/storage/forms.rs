@@ -6,11 +6,11 @@ use serde::de::DeserializeOwned;
 
 use crate::entities::{
     Admission, ApiKey, AuditRow, Bootstrap, Category, Change, Deployment, IdempotencyRecord, LostCharge, NodeKey,
-    Order, Organiser, Payment, Personal, Picture, Place, Quotas, RefundRequest, Request, Sale, SaleRefund, Segment,
-    SegmentSeats, ServiceKey, Session, Show, Stock, Ticket, User, WaitingParty, Webhook,
+    Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Quotas, RefundChannel, RefundRequest, Request,
+    Sale, SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show, Stock, Ticket, User, WaitingParty, Webhook,
 };
 use crate::event::Event;
-use crate::id::{PlaceId, TicketId, UserId};
+use crate::id::{PlaceId, RefundId, TicketId, UserId};
 use crate::meta::Meta;
 use crate::storage::codec::{self, CodecError};
 use crate::version::{Feature, Version};
@@ -21,6 +21,7 @@ const ELSEWHERE: Version = Feature::PaymentsElsewhere.since();
 const INLINE: Version = Feature::InlineIndexes.since();
 const SHOWS: Version = Feature::Shows.since();
 const HOLDERS: Version = Feature::HoldersAdmitted.since();
+const REFUND_RECORDS: Version = Feature::RefundRecords.since();
 
 /// A value whose form may depend on the version.
 pub trait Versioned: Serialize + DeserializeOwned {
@@ -90,7 +91,6 @@ of_one_form!(
     AuditRow,
     Bootstrap,
     Change,
-    LostCharge,
     Quotas,
     IdempotencyRecord,
     NodeKey,
@@ -103,12 +103,12 @@ of_one_form!(
     TicketId,
     UserId,
 );
-of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Show, Stock, WaitingParty);
+of_one_form!(Category, Organiser, Picture, Sale, SaleRefund, Segment, SegmentSeats, Stock, WaitingParty);
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
-of_one_form!(crate::entities::OrderRefund, crate::entities::RefundSums, crate::entities::Takings);
+of_one_form!(crate::id::OrderId, crate::entities::RefundSums, crate::entities::Takings);
 of_one_form!(crate::entities::Conflict, crate::entities::DoorCounts, crate::entities::Gate, crate::entities::LastScan);
 of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Room);
@@ -131,12 +131,18 @@ of_several_forms! {
         INLINE: refunded_minor, last_changes;
         EXTENDED: refunded_minor;
     }
+    OrderRefund {
+        REFUND_RECORDS: channel, reference;
+    }
     Payment {
         INLINE: refunded_minor, refund, dispute, fault, tries, troubled, last_changes;
         EXTENDED: refunded_minor, refund, dispute, fault, tries, troubled;
     }
     RefundRequest {
         SHOWS: tickets, refusal;
+    }
+    Show {
+        REFUND_RECORDS: suspended;
     }
     Ticket {
         SHOWS: timing, details_version, refunded, last_changes, show, allocation, identity_version, changed_after_sale,
@@ -153,6 +159,28 @@ of_several_forms! {
     }
 }
 as_shipped!(Deployment, Event, Meta, Order, Payment, User, Webhook);
-as_shipped!(RefundRequest);
+as_shipped!(OrderRefund, RefundRequest, Show);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);
+
+/// A refund within another row, with the fields that its own first form leaves out.
+type InnerRefund = (RefundId, OrderRefund, RefundChannel, Option<String>);
+
+impl Versioned for LostCharge {
+    fn write(&self, version: Version, bytes: &mut Vec<u8>) {
+        if version < REFUND_RECORDS {
+            return codec::encode_into(bytes, self);
+        }
+        let refunds: Vec<_> = self.refunds.iter().map(|(id, it)| (id, it, it.channel, &it.reference)).collect();
+        codec::encode_as(bytes, REFUND_RECORDS, &(self, refunds, self.dispute));
+    }
+
+    fn read(bytes: &[u8]) -> Result<LostCharge, CodecError> {
+        if codec::form(bytes)? < REFUND_RECORDS {
+            return codec::decode(bytes);
+        }
+        let (charge, refunds, dispute): (LostCharge, Vec<InnerRefund>, _) = codec::decode_as(bytes, REFUND_RECORDS)?;
+        let whole = |(id, refund, channel, reference): InnerRefund| (id, OrderRefund { channel, reference, ..refund });
+        Ok(LostCharge { refunds: refunds.into_iter().map(whole).collect(), dispute, ..charge })
+    }
+}

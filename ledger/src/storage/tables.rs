@@ -206,6 +206,14 @@ tables! {
     RefundRequestsBySeller = 83,
     /// scope, seller, show, time, currency → [`Takings`](crate::entities::Takings). See `takings.rs`.
     Takings = 84,
+    /// order, refund → `()`, for refunds that are not done. Since version 7 of the cluster, like the next three.
+    RefundsOwed = 85,
+    /// `()` → the last order that has its refunds, while the sweep gives them to those from before version 7.
+    RefundMigration = 86,
+    /// listing, ticket → `()`, for loose tickets that were resold.
+    ResoldTickets = 87,
+    /// show → `()`, for shows whose sale is suspended.
+    ShowsSuspended = 88,
     /// show, seller → [`DoorCounts`](crate::entities::DoorCounts).
     Doors = 100,
     /// gate → [`Gate`](crate::entities::Gate).

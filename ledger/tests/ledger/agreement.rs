@@ -7,10 +7,11 @@ use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
+use holdfast_ledger::version::Feature;
 use proptest::prelude::*;
 
 use crate::model::Model;
-use crate::walk::{Walker, policy, versioned_walk};
+use crate::walk::{Walker, policy, versioned_walk, without_money_back};
 
 /// Checks that the state agrees with all that the model knows.
 fn agree(state: &State<MemoryStore>, model: &Model) -> Result<(), TestCaseError> {
@@ -103,6 +104,8 @@ proptest! {
     fn the_ledger_and_the_model_agree(policy in policy(), (version, steps) in versioned_walk(80)) {
         let mut state = State::open(MemoryStore::default()).expect("a store in memory");
         let (mut model, mut walker) = (Model::default(), Walker::at(version));
+        // `shows/trade_agreement.rs` compares the refunds of version 7 with their own model.
+        let steps = if Feature::RefundRecords.enabled(version) { without_money_back(&steps) } else { steps };
         let mut batches = walker.opening(&policy);
         for step in std::iter::once(None).chain(steps.iter().map(Some)) {
             batches.extend(step.map(|step| walker.batch(step)));

@@ -557,7 +557,7 @@ fn about_branding() -> BoxedStrategy<Command> {
 
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.
 fn about_refunds() -> BoxedStrategy<Command> {
-    use holdfast_ledger::command::{RefundPart, RefundResult};
+    use holdfast_ledger::command::{LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState};
     use holdfast_ledger::entities::RefundReason;
     let refund = || id().prop_map(holdfast_ledger::id::RefundId);
     let part = prop_oneof![
@@ -569,30 +569,46 @@ fn about_refunds() -> BoxedStrategy<Command> {
         prop::sample::select(vec![RefundResult::Pending, RefundResult::Done, RefundResult::KeyUsed]),
         text().prop_map(RefundResult::Failed),
     ];
-    prop_oneof![
-        (order(), part).prop_map(|(order, part)| Command::RefundLines { order, part }),
-        (order(), refund()).prop_map(|(order, refund)| Command::RetryRefund { order, refund }),
-        (order(), maybe(vec(ticket(), 0..3)), text()).prop_map(|(order, tickets, reason)| Command::AskTicketRefund {
-            order,
-            tickets,
-            reason
+    let reported = || {
+        let known = prop::sample::select(vec![ReportedState::Pending, ReportedState::Done]);
+        let refund = (name(), number(), prop_oneof![known, text().prop_map(ReportedState::Failed)]);
+        vec(refund.prop_map(|(id, amount_minor, state)| ReportedRefund { id, amount_minor, state }), 0..3)
+    };
+    let dispute = maybe(prop::sample::select(vec![Dispute::Opened, Dispute::Won, Dispute::Lost]));
+    let report = (maybe((order(), number(), currency())), reported(), dispute, number(), maybe((refund(), text())));
+    let since_version_7 = prop_oneof![
+        (payment(), small(), reported(), maybe(number())).prop_map(|(payment, version, refunds, disputed_minor)| {
+            Command::RecordProviderRefunds { payment, version: version.into(), refunds, disputed_minor }
         }),
-        (order(), any::<bool>(), text()).prop_map(|(order, grant, reason)| Command::AnswerRefundRequest {
-            order,
-            grant,
-            reason
+        (name(), report).prop_map(|(intent_id, (found, refunds, dispute, disputed_minor, rejected))| {
+            let report = Box::new(LostChargeReport { found, refunds, dispute, disputed_minor, rejected });
+            Command::ReportLostCharge { intent_id, report }
         }),
-        (payment(), refund(), small(), result).prop_map(|(payment, refund, attempt, result)| {
-            Command::RecordRefundResult { payment, refund, attempt, result }
-        }),
-        (payment(), refund(), vec(maybe(number()), 0..3)).prop_map(|(payment, refund, amounts)| {
-            Command::RecordLostRefund { payment, refund, reason: RefundReason::Operator, amounts }
-        }),
-        (payment(), number(), number(), maybe(text())).prop_map(|(payment, version, outside_minor, failure)| {
-            Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
-        }),
-    ]
-    .boxed()
+        (order(), refund()).prop_map(|(order, refund)| Command::RecordManualRefund { order, refund }),
+        id().prop_map(|show| Command::ResumeSale { show: holdfast_ledger::id::ShowId(show) }),
+    ];
+    let since_version_6 =
+        prop_oneof![
+            (order(), part).prop_map(|(order, part)| Command::RefundLines { order, part }),
+            (order(), refund()).prop_map(|(order, refund)| Command::RetryRefund { order, refund }),
+            (order(), maybe(vec(ticket(), 0..3)), text())
+                .prop_map(|(order, tickets, reason)| Command::AskTicketRefund { order, tickets, reason }),
+            (order(), any::<bool>(), text()).prop_map(|(order, grant, reason)| Command::AnswerRefundRequest {
+                order,
+                grant,
+                reason
+            }),
+            (payment(), refund(), small(), result).prop_map(|(payment, refund, attempt, result)| {
+                Command::RecordRefundResult { payment, refund, attempt, result }
+            }),
+            (payment(), refund(), vec(maybe(number()), 0..3)).prop_map(|(payment, refund, amounts)| {
+                Command::RecordLostRefund { payment, refund, reason: RefundReason::Operator, amounts }
+            }),
+            (payment(), number(), number(), maybe(text())).prop_map(|(payment, version, outside_minor, failure)| {
+                Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
+            }),
+        ];
+    prop_oneof![2 => since_version_6, 1 => since_version_7].boxed()
 }
 
 fn about_settings() -> BoxedStrategy<Command> {

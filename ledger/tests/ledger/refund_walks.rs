@@ -1,6 +1,8 @@
 //! Random refunds of one order, and the pace of many. The full scan checks every entry.
 
-use holdfast_ledger::command::{Actor, Batch, Command, NewTicket, RefundPart, RefundResult, Seen, Submitted, Wanted};
+use holdfast_ledger::command::{
+    Actor, Batch, Command, NewTicket, RefundPart, RefundResult, ReportedRefund, ReportedState, Seen, Submitted, Wanted,
+};
 use holdfast_ledger::entities::{Dispute, OrderRefund, RefundReason, RefundStatus, SignedIn, TicketDetails};
 use holdfast_ledger::id::{Id, OrderId, PaymentId, RefundId, TicketId};
 use holdfast_ledger::invariants::check_invariants;
@@ -10,7 +12,7 @@ use holdfast_ledger::outcome::{Reply, Settled};
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
-use holdfast_ledger::version::Feature;
+use holdfast_ledger::version::{Feature, Version};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -29,10 +31,10 @@ struct Purchase {
 }
 
 impl Ledger {
-    fn open() -> Ledger {
+    fn at(version: Version) -> Ledger {
         let state = State::open(MemoryStore::default()).unwrap();
         let mut ledger = Ledger { state, sellers: Vec::new(), buyer: Actor::Anonymous };
-        ledger.system(Command::RaiseVersion { to: Feature::LineRefunds.since(), certificate: None }).unwrap();
+        ledger.system(Command::RaiseVersion { to: version, certificate: None }).unwrap();
         ledger.sellers = vec![ledger.sign_up("ann"), ledger.sign_up("carol")];
         ledger.buyer = Actor::User(ledger.sign_up("bob"));
         ledger
@@ -85,6 +87,14 @@ impl Ledger {
         query::refunds_of_order(&self.state, id, &query::order(&self.state, id).unwrap().unwrap()).unwrap()
     }
 
+    /// Returns what the order and its payment say about the money.
+    fn sums(&self, bought: &Purchase) -> impl PartialEq + std::fmt::Debug + use<> {
+        let order = query::order(&self.state, bought.order).unwrap().unwrap();
+        let payment = query::payment(&self.state, bought.payment).unwrap().unwrap();
+        let account = query::charge_account(&self.state, &payment, &order).unwrap();
+        (order.status, order.refunded_minor, payment.status, payment.refunded_minor, payment.troubled, account)
+    }
+
     /// Returns the command of a random step. `pick` chooses among tickets, refunds and results.
     fn step(&self, bought: &Purchase, (kind, pick, minor): (u8, usize, u64)) -> (Actor, Command) {
         let Purchase { order, payment, .. } = *bought;
@@ -117,6 +127,18 @@ impl Ledger {
             10 if pick < 6 => Command::RecordRefunded { payment },
             10 => Command::RecordRefundFailed { payment, failure: "lost_card".into() },
             11 => return (self.buyer.clone(), Command::AskTicketRefund { order, tickets: Some(vec![ticket]), reason }),
+            13 | 14 => {
+                let state = [ReportedState::Pending, ReportedState::Done, ReportedState::Failed("lost_card".into())];
+                let refund = ReportedRefund {
+                    id: format!("re_{}", pick / 3),
+                    amount_minor: minor / 2,
+                    state: state[pick % 3].clone(),
+                };
+                let disputed_minor = (minor % 4 == 0).then_some(minor / 4);
+                Command::RecordProviderRefunds { payment, version, refunds: vec![refund], disputed_minor }
+            }
+            15 => Command::RecordManualRefund { order, refund },
+            16 => Command::RequestRefund { order },
             _ => {
                 let answer = Command::AnswerRefundRequest { order, grant: minor % 2 == 0, reason };
                 return (Actor::User(self.sellers[pick % 2]), answer);
@@ -130,26 +152,42 @@ const REASONS: [RefundReason; 4] =
     [RefundReason::Operator, RefundReason::Amount, RefundReason::Resale, RefundReason::Cancellation];
 
 proptest! {
+    /// The cluster begins at version 5 or 6, and reaches version 7 at any step, or never.
     #[test]
-    fn statements_add_up_to_what_is_left_of_the_charge(steps in vec((0..13u8, 0..12usize, 0..=8_000u64), 1..20)) {
-        let mut ledger = Ledger::open();
+    fn statements_add_up_to_what_is_left_of_the_charge(
+        steps in vec((0..17u8, 0..12usize, 0..=8_000u64), 1..24),
+        is_older in any::<bool>(),
+        raised_at in 0..16usize,
+    ) {
+        let mut ledger = Ledger::at(Feature::LineRefunds.since() - u8::from(is_older));
         let bought = ledger.buy(&[50, 25, 3]);
         ledger.system(Command::RaiseLineage { lineage: 1 }).unwrap();
-        for step in steps {
+        for (number, step) in steps.into_iter().enumerate() {
+            if number == raised_at {
+                let before = ledger.sums(&bought);
+                ledger.system(Command::RaiseVersion { to: Feature::RefundRecords.since(), certificate: None }).unwrap();
+                while ledger.state.has_due() {
+                    prop_assert_eq!(check_invariants(&ledger.state), Ok(()));
+                    ledger.system(Command::Tick).unwrap();
+                }
+                prop_assert_eq!(ledger.sums(&bought), before, "the upgrade changes no sum");
+            }
             let (actor, command) = ledger.step(&bought, step);
             let settled = ledger.apply(actor, command.clone());
             prop_assert_eq!(check_invariants(&ledger.state), Ok(()), "{:?} was {:?}", command, settled);
-            let takings = ledger.sellers.iter().flat_map(|it| query::takings_of_seller(&ledger.state, it.user).unwrap());
-            let earned: i128 = takings.map(|row| row.takings.earned_minor()).sum();
-            let refunded = query::order(&ledger.state, bought.order).unwrap().unwrap().refunded_minor;
-            prop_assert_eq!(earned, 7_800 - i128::from(refunded));
+            if query::sales_are_recorded(&ledger.state) {
+                let takings = ledger.sellers.iter().flat_map(|it| query::takings_of_seller(&ledger.state, it.user).unwrap());
+                let earned: i128 = takings.map(|row| row.takings.earned_minor()).sum();
+                let refunded = query::order(&ledger.state, bought.order).unwrap().unwrap().refunded_minor;
+                prop_assert_eq!(earned, 7_800 - i128::from(refunded));
+            }
         }
     }
 }
 
 #[test]
 fn twenty_refunds_wait_for_the_service_and_pending_or_failed_ones_make_room() {
-    let mut ledger = Ledger::open();
+    let mut ledger = Ledger::at(Feature::RefundRecords.since());
     let orders: Vec<Purchase> = (0..REFUNDS_REQUESTED_MAX + 3).map(|_| ledger.buy(&[10])).collect();
     for bought in &orders {
         ledger.system(Command::RefundLines { order: bought.order, part: RefundPart::All }).unwrap();

@@ -50,6 +50,7 @@ fn substance(state: &State<MemoryStore>, guests: &[Bytes], is_migrating: bool) -
         Table::Requests,
         Table::RequestsByEnd,
         Table::GuestsByEnd,
+        Table::RefundMigration,
     ];
     let is_swept = |table: &Table, key: &Bytes| match table {
         Table::Personal | Table::History => guests.iter().any(|guest| key.starts_with(guest)),

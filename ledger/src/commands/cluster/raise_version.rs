@@ -3,6 +3,7 @@
 //!
 //! With version 2 a buyer may try several cards, unless an operator has already set rules. The words of the search lose
 //! accents and widths. With version 6 the sweep brings tickets into shows: see `entry/shows/migration.rs`.
+//! With version 7 it turns sums and flags into refunds: see `entry/refunds/migration.rs`.
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
@@ -35,7 +36,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
         meta.guests_upto = Some(Default::default());
     }
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
+    let gets_refunds = Feature::RefundRecords.enabled(to) && !Feature::RefundRecords.enabled(meta.version);
     meta.version = to;
+    if gets_refunds {
+        entry.begin_refund_migration()?;
+    }
     if is_new && Feature::Quotas.enabled(to) {
         entry.state.put(Table::Quotas, &[], &Quotas::NEW_CLUSTER)?;
     }

@@ -43,6 +43,7 @@ pub(crate) fn run<'a, S: Write>(
             check_loose(id, &ticket)?;
         }
         entry.check_not_cancelled(ticket.show)?;
+        entry.check_not_suspended(ticket.show)?;
         check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
         entry.check_listing(user, id, &ticket)?;
         let ticket = checked_in_show(entry, user, wanted, ticket)?;

@@ -34,6 +34,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     }
     let cancelled = entry.cancelled_show_of(&order)?;
     entry.check_not_cancelled(cancelled)?;
+    entry.check_none_suspended(&order)?;
     if let Some(ticket) = entry.ticket_of_closed_seller(&order)? {
         return Err(Refusal::SellerBanned { ticket }.into());
     }

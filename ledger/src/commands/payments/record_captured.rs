@@ -26,7 +26,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     })?;
     entry.settle_resales(payment.order)?;
     // Refunds that were owed before the capture can be requested now.
-    if let Some(refunding) = entry.itemised_refunds(&payment)? {
+    let order = entry.order_required(payment.order)?;
+    if order.refunds.count > 0 {
+        let refunding = entry.open_refunds(payment.order, order)?;
         entry.save_refunds(refunding)?;
     }
     Ok(Reply::Done)

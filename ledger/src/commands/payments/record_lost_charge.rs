@@ -13,13 +13,14 @@ use super::{record_authorized, record_intent};
 use crate::entities::{LostCharge, LostChargeStatus, Order, OrderStatus, Payment, PaymentStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
-use crate::id::{OrderId, PaymentId};
+use crate::id::{OrderId, PaymentId, RefundId};
 use crate::limits::ORDER_PAYMENTS_MAX;
 use crate::money::Currency;
 use crate::outcome::{Field, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
 use crate::validate::check_provider_text;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -34,8 +35,7 @@ pub(crate) fn run<S: Write>(
     if entry.state.store.get(Table::LostCharges, intent_id.as_bytes())?.is_some() {
         return unchanged();
     }
-    let mut charge =
-        LostCharge { order: id, amount_minor, currency, found_ms: entry.now_ms(), status: LostChargeStatus::Open };
+    let mut charge = LostCharge::found(id, amount_minor, currency, entry.now_ms());
     if let Some(order) = entry.order(id)? {
         entry.reclaim_user(order.user)?;
         let order = entry.order_required(id)?;
@@ -61,6 +61,11 @@ pub(crate) fn run<S: Write>(
             }
         }
         charge.status = LostChargeStatus::Refunding;
+    }
+    if Feature::RefundRecords.enabled(entry.state.meta.version) {
+        let book = charge.book(&mut || RefundId(entry.mint()));
+        entry.save_lost_charge(intent_id, charge, book, false)?;
+        return Ok(Reply::Done);
     }
     entry.state.insert(Table::LostCharges, intent_id.as_bytes(), &charge)?;
     entry.state.mark(Table::LostChargesUnsettled, intent_id.as_bytes())?;

@@ -2,13 +2,19 @@
 //!
 //! An operator has it refunded, or keeps it. Only the payments service records that the money went back, which is final.
 //!
-//! Story: "a restored ledger is reconciled".
+//! Since version 7, a decision changes the charge's refunds, and the status follows from them. An operator can also
+//! record that the money of an open charge was paid back in another way.
+//!
+//! Stories: "a restored ledger is reconciled", "a lost charge has refunds like an order".
 
-use crate::entities::{LostCharge, LostChargeStatus};
+use crate::entities::{LostCharge, LostChargeStatus, RefundChannel};
+use crate::entry::refunds::outside_refunds::check_room;
 use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::id::RefundId;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -16,7 +22,9 @@ pub(crate) fn run<S: Write>(
     intent_id: &str,
     status: LostChargeStatus,
 ) -> Decided {
+    let has_records = Feature::RefundRecords.enabled(entry.state.meta.version);
     match status {
+        LostChargeStatus::Refunded if has_records => caller.operator_or_payments()?,
         LostChargeStatus::Refunded => caller.payments()?,
         LostChargeStatus::Open | LostChargeStatus::Refunding | LostChargeStatus::Kept => caller.operator()?,
     }
@@ -28,6 +36,9 @@ pub(crate) fn run<S: Write>(
     if charge.status == LostChargeStatus::Refunded || status == LostChargeStatus::Open {
         return Err(Refusal::PaymentConflict.into());
     }
+    if has_records {
+        return decide(entry, caller, intent_id, charge, status);
+    }
     match (charge.status.is_settled(), status.is_settled()) {
         (false, true) => entry.state.unmark(Table::LostChargesUnsettled, key)?,
         (true, false) => entry.state.mark(Table::LostChargesUnsettled, key)?,
@@ -35,4 +46,33 @@ pub(crate) fn run<S: Write>(
     }
     entry.state.put(Table::LostCharges, key, &LostCharge { status, ..charge })?;
     Ok(Reply::Done)
+}
+
+fn decide<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    intent_id: &str,
+    charge: LostCharge,
+    status: LostChargeStatus,
+) -> Decided {
+    let mint = &mut || RefundId(entry.mint());
+    let mut book = charge.book(mint);
+    match (status, caller.payments()) {
+        (LostChargeStatus::Refunded, Ok(())) => book.return_rest(mint, RefundChannel::Provider),
+        // The provider may be paying it.
+        (LostChargeStatus::Refunded, _) if charge.status == LostChargeStatus::Refunding => {
+            return Err(Refusal::RefundNotFailed.into());
+        }
+        (LostChargeStatus::Refunded, _) => book.return_rest(mint, RefundChannel::Manual),
+        (LostChargeStatus::Kept, _) => book.keep_rest(),
+        (LostChargeStatus::Open | LostChargeStatus::Refunding, _) => book.request_rest(mint),
+    }
+    let is_kept = status == LostChargeStatus::Kept;
+    // The provider would refund all that it holds, also what was paid in another way.
+    let pays_twice = status == LostChargeStatus::Refunding && book.done_by(RefundChannel::Manual) > 0;
+    if pays_twice || (is_kept && book.left_total() == 0) {
+        return Err(Refusal::PaymentConflict.into());
+    }
+    check_room(&book)?;
+    if entry.save_lost_charge(intent_id, charge, book, is_kept)? { Ok(Reply::Done) } else { unchanged() }
 }

@@ -6,6 +6,8 @@
 //! wins the dispute after all, the order stays refunded, because the seat may belong to another buyer. The payment then
 //! counts as one with a failed refund, so that an operator returns the money.
 //!
+//! Since version 7, the money of a lost dispute is a refund like any other.
+//!
 //! Stories: "a dispute is opened and lost", "a lost dispute ends the order".
 
 use crate::entities::{Dispute, OrderStatus, Payment, PaymentStatus, Refund};
@@ -17,7 +19,7 @@ use crate::storage::store::Write;
 use crate::version::Feature;
 
 /// The reason for the refund that is open after a dispute was lost and then won.
-const WON_AFTER_ALL: &str = "dispute_won";
+pub(crate) const WON_AFTER_ALL: &str = "dispute_won";
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, status: Dispute) -> Decided {
     caller.payments()?;
@@ -31,7 +33,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
     if let Some(mut refunding) = entry.itemised_refunds(&payment)? {
         let was_lost = refunding.is_charged_back();
         refunding.payment.iter_mut().for_each(|(_, payment)| payment.dispute = Some(status));
-        if was_lost {
+        if was_lost && refunding.has_records {
+            refunding.book.reverse_chargeback(WON_AFTER_ALL);
+        } else if was_lost {
             entry.reserve_returned(&mut refunding, u64::MAX, WON_AFTER_ALL);
         }
         entry.save_refunds(refunding)?;

@@ -4,7 +4,10 @@
 //! The refund is owed again under its old id, so the payments service finds it at the provider and pays nothing. If the
 //! same refund was owed again since the restore, that one ends without money. A repeated command changes nothing.
 //!
-//! Story: "a restored ledger refunds nothing twice".
+//! Since version 7, the ledger also follows its reason: see `entry/refunds/recovered.rs`.
+//!
+//! Stories: "a restored ledger refunds nothing twice", "a recovered cancellation suspends the sale", "a recovered
+//! resale retires its ticket".
 
 use crate::entities::{PaymentStatus, RefundReason};
 use crate::entry::{Caller, Decided, Entry, unchanged};
@@ -44,7 +47,10 @@ pub(crate) fn run<S: Write>(
     if amounts.len() != lines.len() || named.is_empty() || named.iter().any(|(_, minor)| *minor > PRICE_MINOR_MAX) {
         return Err(Refusal::Invalid { field: Field::Amount }.into());
     }
-    refunding.book.add_recovered(id, reason, &named);
+    if refunding.has_records {
+        entry.follow_recovered(&mut refunding, reason, named.iter().map(|(ticket, _)| *ticket))?;
+    }
+    refunding.book.add_recovered(id, reason, &named, refunding.has_records);
     entry.save_refunds(refunding)?;
     Ok(Reply::Payment { payment, order: row.order })
 }

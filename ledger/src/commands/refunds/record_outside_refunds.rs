@@ -5,6 +5,8 @@
 //! provider. Our own refunds shrink if too little of the charge is left for them. Money that came back because such a
 //! refund failed stays reserved for the payer, as a failed refund.
 //!
+//! Since version 7 only older payments services send it. The difference becomes a refund without the provider's id.
+//!
 //! Story: "refunds at the provider are counted apart".
 
 use crate::entry::{Caller, Decided, Entry, unchanged};
@@ -24,17 +26,14 @@ pub(crate) fn run<S: Write>(
     failure.map(|failure| check_provider_text(failure, Field::Failure)).transpose()?;
     let row = entry.payment(payment)?.ok_or(Refusal::PaymentNotFound)?;
     let mut refunding = entry.itemised_refunds(&row)?.ok_or(Refusal::PaymentConflict)?;
-    let outside_minor = outside_minor.min(row.amount_minor - refunding.book.done_total());
+    let outside_minor = outside_minor.min(row.amount_minor - refunding.own_minor());
     if outside_minor == refunding.outside_minor {
         return unchanged();
     }
     if row.version != version {
         return Err(Refusal::PaymentConflict.into());
     }
-    let returned_minor = std::mem::replace(&mut refunding.outside_minor, outside_minor).saturating_sub(outside_minor);
-    if let Some(failure) = failure {
-        entry.reserve_returned(&mut refunding, returned_minor, failure);
-    }
+    entry.set_outside_sum(&mut refunding, outside_minor, failure);
     entry.save_refunds(refunding)?;
     Ok(Reply::Payment { payment, order: row.order })
 }

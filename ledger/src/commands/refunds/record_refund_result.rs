@@ -8,6 +8,7 @@
 //! Stories: "a ticket or an amount is refunded", "a failed refund keeps its money reserved".
 
 use crate::command::RefundResult;
+use crate::entities::RefundChannel;
 use crate::entities::RefundStatus::{Done, Failed, Owed, Pending, Requested};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::{PaymentId, RefundId};
@@ -30,10 +31,12 @@ pub(crate) fn run<S: Write>(
     let mut refunding = entry.itemised_refunds(&row)?.ok_or(Refusal::RefundNotFound)?;
     let refund = refunding.book.get_mut(id).ok_or(Refusal::RefundNotFound)?;
     let has_failed = refund.status == Failed && attempt == refund.attempt;
-    if attempt < refund.attempt || has_failed || refund.amount_minor() == 0 {
+    let is_paid_otherwise = refund.channel != RefundChannel::Ledger;
+    if attempt < refund.attempt || has_failed || is_paid_otherwise || refund.amount_minor() == 0 {
         return unchanged();
     }
     refund.attempt = attempt;
+    refund.untagged &= !refunding.has_records;
     match (result, refund.status) {
         (RefundResult::Done, Owed | Requested | Pending | Failed) => (refund.status, refund.failure) = (Done, None),
         (RefundResult::Failed(failure), _) => refund.fail(failure),

@@ -5,11 +5,11 @@
 //!   Failed refunds of these tickets are retried.
 //! - An amount is divided among the tickets in proportion to what is left of their prices, and they stay valid. All
 //!   that is left refunds the whole order. More is rejected.
+//! - With Stripe, the amount must be one that a card can be refunded.
 //! - A refund of the whole order can be repeated, and then changes nothing.
 //!
 //! Stories: "a ticket or an amount is refunded", "a failed refund keeps its money reserved".
 
-use crate::card_amounts;
 use crate::command::RefundPart;
 use crate::commands::refunds::whole_order::request_refund;
 use crate::entities::{OrderStatus, Provider, RefundReason};
@@ -31,8 +31,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if refunding.payment.is_some() && !refunding.is_captured() {
         return Err(Refusal::NotRefundable { order: id }.into());
     }
-    let has_ended = refunding.order.status == OrderStatus::Refunded && refunding.order.refunds.count == 0;
+    let has_ended = refunding.order.status == OrderStatus::Refunded && refunding.book.refunds.is_empty();
     match part {
+        // This ends an order whose dispute was lost before version 4.
+        RefundPart::All if refunding.is_charged_back() && refunding.has_records => {
+            let reply = refunding.reply();
+            entry.save_refunds(refunding)?;
+            Ok(reply)
+        }
         RefundPart::All if refunding.is_charged_back() && refunding.order.refunds.count == 0 => {
             request_refund::run(entry, caller, id)
         }
@@ -80,7 +86,7 @@ fn refund_amount<S: Write>(entry: &mut Entry<S>, refunding: Refunding, amount: D
         return Err(Refusal::RefundTooLarge { left_minor, currency }.into());
     }
     let is_sandbox = entry.state.deployment()?.provider == Provider::Sandbox;
-    let is_payable = |minor: &u64| *minor > 0 && (is_sandbox || card_amounts::to_stripe(currency, *minor).is_some());
+    let is_payable = |minor: &u64| *minor > 0 && (is_sandbox || minor.is_multiple_of(refunding.book.step));
     let amount_minor = amount.to_minor(currency).ok().filter(is_payable);
     let amount_minor = amount_minor.ok_or(Refusal::Invalid { field: Field::Amount })?;
     if amount_minor == left_minor {

@@ -35,7 +35,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, m
     }
     let version = entry.update_show(id, EventType::ShowCancelled, |show| {
         show.status = ShowStatus::Cancelled;
-        show.reminder_ms = None;
+        (show.reminder_ms, show.suspended) = (None, false);
     })?;
     let job = JobId(entry.mint());
     entry.begin_job(id, job, JobKind::Cancellation, message)?;

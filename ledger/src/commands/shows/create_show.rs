@@ -47,6 +47,7 @@ pub(crate) fn run<S: Write>(
         reminder_ms: None,
         successor: None,
         room_active: false,
+        suspended: false,
         created_ms: entry.now_ms(),
     };
     let id = ShowId(entry.mint());

@@ -9,6 +9,7 @@ pub(super) mod message_buyers;
 pub(super) mod publish_show;
 pub(super) mod put_category;
 pub(super) mod put_picture;
+pub(super) mod resume_sale;
 pub(super) mod revise_show;
 pub(super) mod set_organiser;
 pub(super) mod set_show_policy;

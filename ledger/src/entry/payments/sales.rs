@@ -6,7 +6,7 @@
 use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings};
 use crate::entry::Entry;
 use crate::id::{OrderId, TicketId, UserId};
-use crate::refund_book::shares;
+use crate::refund_book::{shares, unit};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -61,7 +61,7 @@ impl<S: Write> Entry<'_, S> {
         let sign = if refunded_minor < was_minor { -1 } else { 1 };
         let room = |sale: &Sale| if sign < 0 { sale.refunded_minor } else { sale.price_minor - sale.refunded_minor };
         let weights: Vec<u64> = sales.iter().map(room).collect();
-        let shares = shares(refunded_minor.abs_diff(was_minor), &weights, order.currency);
+        let shares = shares(refunded_minor.abs_diff(was_minor), &weights, unit(order.currency));
         for (line, share) in order.lines.iter().zip(shares).filter(|(_, share)| *share > 0) {
             self.record_sale_refund(id, line.ticket, (sign * share as i64, cause), refunded_ms)?;
         }

@@ -1,17 +1,17 @@
-//! Refunds of single tickets or of an amount: owes them, and writes their changes. Since version 6 of the cluster.
+//! Refunds of single tickets or of an amount: reads and owes them. Since version 6 of the cluster.
 //!
-//! A command opens the order's [`Refunding`], changes its [book](crate::refund_book), and saves it. Everything else
-//! follows from the book: the sales, the payment, the order, its tickets, the sums of each show, and the queue.
+//! A command opens the order's [`Refunding`], changes its [book](crate::refund_book), and has `save.rs` write it.
+//!
+//! Since version 7, the book of every captured payment is complete once it is open: see `refund_book/earlier.rs`.
 
 use crate::entities::{
-    Dispute, Order, OrderRefund, OrderRefunds, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundCause,
-    RefundReason, RefundStatus,
+    Dispute, Order, OrderStatus, Payment, PaymentStatus, Refund, RefundChannel, RefundReason, RefundStatus,
 };
 use crate::entry::{Entry, Stop};
-use crate::event::EventType;
 use crate::id::{OrderId, PaymentId, RefundId, TicketId};
-use crate::outcome::Refusal;
-use crate::refund_book::{BookLine, RefundBook};
+use crate::limits::REFUNDS_REQUESTED_MAX;
+use crate::outcome::{Refusal, Reply};
+use crate::refund_book::{Mint, RefundBook};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
@@ -26,7 +26,15 @@ pub(crate) struct Refunding {
     pub book: RefundBook,
     /// The sum of the refunds that were made at the provider, without the ledger.
     pub outside_minor: u64,
-    stored: RefundBook,
+    /// Whether the cluster is at version 7, so that such refunds are in the book too.
+    pub has_records: bool,
+    /// The provider's code for a refund that failed before version 7, while its amount is not known.
+    pub failure_without_amount: Option<String>,
+    /// Tickets that go back whatever becomes of their money.
+    pub retired: Vec<TicketId>,
+    pub(super) stored: RefundBook,
+    /// The book as the sales count it.
+    pub(super) counted: RefundBook,
 }
 
 impl Refunding {
@@ -41,15 +49,43 @@ impl Refunding {
 
     /// Returns whether the whole order is refunded, or being refunded, by the rules of version 5.
     pub fn is_refunded_whole(&self) -> bool {
-        self.order.refunds.count == 0 && self.payment.as_ref().is_some_and(|(_, payment)| payment.is_given_back())
+        self.book.refunds.is_empty() && self.payment.as_ref().is_some_and(|(_, payment)| payment.is_given_back())
     }
 
-    fn is_unpaid(&self) -> bool {
+    /// Returns the reply that names the payment. The caller has checked that there is one.
+    pub fn reply(&self) -> Reply {
+        Reply::Payment { payment: self.payment.as_ref().expect("the refunds of a payment").0, order: self.id }
+    }
+
+    pub fn has_changed(&self) -> bool {
+        self.book != self.stored
+    }
+
+    /// Returns the amount that our own requests have returned.
+    pub fn own_minor(&self) -> u64 {
+        self.book.done_by(RefundChannel::Ledger)
+    }
+
+    /// Returns the amount that the payment counts as refunded: all that the provider has returned, apart from a
+    /// dispute about the whole charge.
+    pub(super) fn refunded_minor(&self) -> u64 {
+        let disputed_minor = if self.is_charged_back() { 0 } else { self.book.done_by(RefundChannel::Dispute) };
+        let recorded_minor = self.book.done_by(RefundChannel::Provider) + disputed_minor;
+        self.own_minor() + if self.has_records { recorded_minor } else { self.outside_minor }
+    }
+
+    pub(super) fn is_unpaid(&self) -> bool {
         self.payment.as_ref().is_some_and(|(_, payment)| payment.status == PaymentStatus::Voided)
     }
 
     /// Brings the book in line with the money that went back outside the ledger.
-    pub fn balance(&mut self) {
+    pub(super) fn balance(&mut self, mint: Mint) {
+        if self.has_records && !self.is_unpaid() {
+            if self.is_charged_back() {
+                self.book.charge_back(mint);
+            }
+            return;
+        }
         let is_gone = self.is_charged_back() || self.is_unpaid();
         self.book.set_outside(if is_gone { u64::MAX } else { self.outside_minor });
     }
@@ -165,153 +201,74 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Reserves money that came back to the seller for the payer, as a failed refund that an operator can retry.
+    /// Below version 7 only.
     pub fn reserve_returned(&mut self, refunding: &mut Refunding, amount_minor: u64, failure: &str) {
-        refunding.balance();
+        refunding.balance(&mut || RefundId(self.mint()));
         let amounts = refunding.book.divide(amount_minor);
         if !amounts.is_empty() {
             refunding.book.add(RefundId(self.mint()), RefundReason::Provider, &amounts).fail(failure);
         }
     }
 
+    /// Sets the sum of the refunds that were made at the provider. With a `failure`, a decrease stays owed.
+    pub fn set_outside_sum(&mut self, refunding: &mut Refunding, outside_minor: u64, failure: Option<&str>) {
+        let was_minor = std::mem::replace(&mut refunding.outside_minor, outside_minor);
+        if refunding.has_records {
+            refunding.book.change_sum(&mut || RefundId(self.mint()), (was_minor, outside_minor), failure);
+        } else if let Some(failure) = failure {
+            self.reserve_returned(refunding, was_minor.saturating_sub(outside_minor), failure);
+        }
+    }
+
     /// Reads the refunds of a paid order. It writes nothing.
-    pub fn open_refunds(&self, id: OrderId, order: Order) -> Result<Refunding, StoreError> {
+    pub fn open_refunds(&mut self, id: OrderId, order: Order) -> Result<Refunding, StoreError> {
         let payment = |id: &PaymentId| Ok((*id, self.state.row_required(Table::Payments, id.as_bytes())?));
         let payment: Option<(PaymentId, Payment)> = order.payments.last().map(payment).transpose()?;
         let book = self.state.refund_book(id, &order)?;
-        let outside_minor = payment.as_ref().map_or(0, |(_, it)| it.refunded_minor.saturating_sub(book.done_total()));
-        Ok(Refunding { id, order, payment, stored: book.clone(), book, outside_minor })
+        let mut refunding = Refunding {
+            id,
+            order,
+            outside_minor: payment.as_ref().map_or(0, |(_, it)| it.refunded_minor.saturating_sub(book.done_total())),
+            payment,
+            has_records: Feature::RefundRecords.enabled(self.state.meta.version),
+            failure_without_amount: None,
+            retired: Vec::new(),
+            stored: book.clone(),
+            counted: book.clone(),
+            book,
+        };
+        if refunding.has_records && refunding.is_captured() {
+            self.adopt_earlier(&mut refunding);
+        }
+        Ok(refunding)
     }
 
-    /// Reads the refunds of a captured payment's order, or returns `None` if it has none.
-    pub fn itemised_refunds(&self, payment: &Payment) -> Result<Option<Refunding>, StoreError> {
+    /// Adds the refunds that earlier versions have stored as sums and flags.
+    fn adopt_earlier(&mut self, refunding: &mut Refunding) {
+        let Refunding { order, payment: Some((_, payment)), book, .. } = refunding else { return };
+        let has_room = self.state.meta.shows.refunds.requested < REFUNDS_REQUESTED_MAX;
+        let mint = &mut || RefundId(self.mint());
+        book.adopt_sums(mint, payment);
+        refunding.counted = book.clone();
+        book.adopt_flags(mint, order, payment, if has_room { RefundStatus::Requested } else { RefundStatus::Owed });
+        if let (Some(Refund::Failed { reason }), None) =
+            (&payment.refund, book.with_status(RefundStatus::Failed).next())
+        {
+            refunding.failure_without_amount = Some(reason.clone());
+        }
+        refunding.outside_minor = refunding.refunded_minor() - refunding.own_minor();
+    }
+
+    /// Reads the refunds of a captured payment's order. Returns `None` for any other payment, and below version 7 for
+    /// one whose order has none.
+    pub fn itemised_refunds(&mut self, payment: &Payment) -> Result<Option<Refunding>, StoreError> {
+        let version = self.state.meta.version;
         let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
-        if !is_captured || !Feature::LineRefunds.enabled(self.state.meta.version) {
+        if !is_captured || !Feature::LineRefunds.enabled(version) {
             return Ok(None);
         }
         let order = self.order_required(payment.order)?;
-        (order.refunds.count > 0).then(|| self.open_refunds(payment.order, order)).transpose()
-    }
-
-    /// Writes the changes of the book, and all that follows from them.
-    pub fn save_refunds(&mut self, mut refunding: Refunding) -> Result<(), StoreError> {
-        self.migrate_order(refunding.id, &refunding.order)?;
-        refunding.balance();
-        refunding.book.complete_empty();
-        self.save_refunded_sales(&refunding)?;
-        self.save_refunded_payment(&mut refunding)?;
-        self.save_refunded_order(&mut refunding)?;
-        for (id, refund) in &refunding.book.refunds {
-            let stored = refunding.stored.get(*id);
-            if stored != Some(refund) {
-                self.write_refund((refunding.id, &refunding.order), *id, stored, refund.clone())?;
-            }
-        }
-        self.queue_refunds(refunding.id, &refunding.book, refunding.is_captured())
-    }
-
-    fn save_refunded_sales(&mut self, refunding: &Refunding) -> Result<(), StoreError> {
-        let Refunding { id, book, stored, .. } = refunding;
-        let outside_cause = match (refunding.is_unpaid(), refunding.is_charged_back()) {
-            (true, _) => RefundCause::NotCaptured,
-            (_, true) => RefundCause::Chargeback,
-            _ => RefundCause::Refund,
-        };
-        for (line, was) in book.lines.iter().zip(&stored.lines) {
-            let done = |refund: &OrderRefund| match refund.status {
-                RefundStatus::Done => refund.amount_of(line.ticket).unwrap_or(0) as i64,
-                _ => 0,
-            };
-            let change = |(id, refund): &(RefundId, OrderRefund)| {
-                let is_resale = refund.reason == RefundReason::Resale;
-                let cause = if is_resale { RefundCause::Resale } else { RefundCause::Refund };
-                (done(refund) - stored.get(*id).map_or(0, done), cause)
-            };
-            let mut changes: Vec<_> = book.refunds.iter().map(change).collect();
-            changes.push((line.outside_minor as i64 - was.outside_minor as i64, outside_cause));
-            // Reversals come first, so that a sale never has more refunds than its price.
-            changes.sort_by_key(|(amount_minor, _)| *amount_minor > 0);
-            for change in changes.into_iter().filter(|(amount_minor, _)| *amount_minor != 0) {
-                self.record_sale_refund(*id, line.ticket, change, self.now_ms())?;
-            }
-        }
-        Ok(())
-    }
-
-    /// A payment reports its failed refund before its pending one, because that needs an operator.
-    fn save_refunded_payment(&mut self, refunding: &mut Refunding) -> Result<(), StoreError> {
-        let is_captured = refunding.is_captured();
-        let Refunding { payment: Some((id, payment)), book, stored, outside_minor, .. } = refunding else {
-            return Ok(());
-        };
-        if !is_captured {
-            return Ok(());
-        }
-        let refunded_minor = (book.done_total() + *outside_minor).min(payment.amount_minor);
-        let is_all = refunded_minor == payment.amount_minor;
-        let failure = book.with_status(RefundStatus::Failed).find_map(|(_, refund)| refund.failure.clone());
-        let pending = book.with_status(RefundStatus::Pending).next().map(|_| Refund::Pending);
-        // A payments service that knows no refund ids takes its idempotency key from the number of tries.
-        let is_retry = book.with_status(RefundStatus::Owed).any(|(id, _)| match stored.get(id) {
-            Some(stored) => stored.status == RefundStatus::Failed,
-            None => matches!(payment.refund, Some(Refund::Failed { .. })),
-        });
-        let after = Payment {
-            status: if is_all { PaymentStatus::Refunded } else { PaymentStatus::Captured },
-            next: book.current().map(|_| PaymentStep::Refund),
-            refunded_minor,
-            refund: failure.map(|reason| Refund::Failed { reason }).or(pending),
-            tries: payment.tries.saturating_add(is_retry.into()),
-            ..payment.clone()
-        };
-        if after == self.state.row_required(Table::Payments, id.as_bytes())? {
-            return Ok(());
-        }
-        self.update_payment(*id, payment, EventType::PaymentUpdated, |payment| {
-            *payment = Payment { version: payment.version, fault: None, ..after };
-        })
-    }
-
-    fn save_refunded_order(&mut self, refunding: &mut Refunding) -> Result<(), StoreError> {
-        if refunding.is_unpaid() {
-            // `cancel_unpaid` ends the order, and takes its tickets.
-            refunding.order.refunds.refunding.clear();
-            return self.state.put(Table::Orders, refunding.id.as_bytes(), &refunding.order);
-        }
-        let is_charged_back = refunding.is_charged_back();
-        let Refunding { id, order, book, .. } = refunding;
-        let refunded_minor = book.done_total() + book.outside_total();
-        // Money that went back outside the ledger names no tickets. With the last money, all of them go back.
-        let is_last = refunded_minor == book.price_total() && refunded_minor > order.refunded_minor;
-        let ends = is_last && book.outside_total() > 0;
-        let lines = book.lines.iter();
-        let is_back = |line: &&BookLine| ends || is_charged_back || book.is_refunded(line);
-        let taken: Vec<_> = lines.filter(is_back).map(|it| it.ticket).filter(|it| !order.has_returned(*it)).collect();
-        let tickets = || book.lines.iter().map(|line| line.ticket);
-        let returned: Vec<_> = tickets().filter(|it| order.has_returned(*it) || taken.contains(it)).collect();
-        let refunding = tickets().filter(|it| book.is_refunding(*it) && !returned.contains(it)).collect();
-        let refunds = OrderRefunds { count: book.refunds.len() as u32, refunding, returned };
-        let voided: Vec<_> = refunds.refunding.iter().chain(&taken).copied().collect();
-        if is_charged_back && !taken.is_empty() {
-            self.drop_refund_request(*id, order)?;
-        }
-        self.grant_requested_tickets(*id, order, &refunds)?;
-        if refunds == order.refunds && refunded_minor == order.refunded_minor {
-            return Ok(());
-        }
-        let more = refunded_minor > order.refunded_minor || !taken.is_empty();
-        let event_type = if more { EventType::OrderRefunded } else { EventType::OrderUpdated };
-        self.update_order(*id, order, event_type, |order| {
-            if refunds.returned.len() == order.lines.len() {
-                order.status = OrderStatus::Refunded;
-            }
-            (order.refunded_minor, order.refunds) = (refunded_minor, refunds);
-        })?;
-        for line in order.lines.iter().filter(|line| voided.contains(&line.ticket)) {
-            match taken.contains(&line.ticket) {
-                true => self.take_ticket_back(*id, line)?,
-                false => self.end_transfer_and_listing(line.ticket)?,
-            }
-        }
-        Ok(())
+        let is_itemised = order.refunds.count > 0 || Feature::RefundRecords.enabled(version);
+        is_itemised.then(|| self.open_refunds(payment.order, order)).transpose()
     }
 }

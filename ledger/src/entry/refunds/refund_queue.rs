@@ -17,6 +17,7 @@ use crate::refund_book::RefundBook;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The lanes of the queue, in the order in which they are served. The numbers are part of stored keys.
 const SINGLE: u8 = 0;
@@ -57,9 +58,7 @@ impl<S: Write> Entry<'_, S> {
         stored: Option<&OrderRefund>,
         mut refund: OrderRefund,
     ) -> Result<(), StoreError> {
-        refund.changed_ms = self.now_ms();
-        refund.created_ms = stored.map_or(self.now_ms(), |stored| stored.created_ms);
-        refund.version = stored.map_or(0, |stored| self.next_version(id.0, stored.version));
+        self.stamp_refund(id, stored, &mut refund);
         if refund.status == RefundStatus::Done && stored.is_none_or(|stored| stored.status != RefundStatus::Done) {
             refund.order_version = Some(order.version);
         }
@@ -78,8 +77,16 @@ impl<S: Write> Entry<'_, S> {
             attempt: refund.attempt,
             failure: refund.failure.clone(),
         };
-        let event_type = if stored.is_none() { EventType::RefundRequested } else { EventType::RefundUpdated };
-        self.emit(Emitted { event_type, entity: id.0, version: refund.version, body, more: More::Nothing })?;
+        let has_records = Feature::RefundRecords.enabled(self.state.meta.version);
+        let began_outside = refund.reason == RefundReason::Provider && !refund.recovered;
+        let began_earlier = refund.untagged || refund.status == RefundStatus::Failed || refund.reference.is_some();
+        let event_type = match stored {
+            Some(_) => EventType::RefundUpdated,
+            None if has_records && (began_outside || began_earlier) => EventType::RefundRecorded,
+            None => EventType::RefundRequested,
+        };
+        let more = if has_records { More::Refund { channel: refund.channel } } else { More::Nothing };
+        self.emit(Emitted { event_type, entity: id.0, version: refund.version, body, more })?;
         self.state.put(Table::Refunds, &keys::pair(order_id.0, id.0), &refund)
     }
 

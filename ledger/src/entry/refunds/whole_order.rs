@@ -5,7 +5,8 @@
 //!
 //! Since version 4, a lost dispute ends the order like a full refund, because the bank has returned the money.
 //!
-//! Since version 6, an order with refunds of single tickets follows them in `owed_refunds.rs` instead.
+//! Since version 6, an order with refunds of single tickets follows them in `save.rs` instead, and since
+//! version 7 every order does.
 
 use crate::entities::{
     CancelReason, Dispute, Holding, Order, OrderLine, OrderStatus, Payment, PaymentStatus, PaymentStep, RefundCause,
@@ -75,7 +76,8 @@ impl<S: Write> Entry<'_, S> {
         let mut order = self.order_required(id)?;
         assert!(order.status == OrderStatus::Complete, "only a complete order has lost its authorisation");
         if order.refunds.count > 0 {
-            self.save_refunds(self.open_refunds(id, order)?)?;
+            let refunding = self.open_refunds(id, order)?;
+            self.save_refunds(refunding)?;
             order = self.order_required(id)?;
         }
         self.migrate_order(id, &order)?;

@@ -43,7 +43,7 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    fn rows_after(&self, table: Table, upto: Id, limit: usize) -> Result<Vec<(Id, Bytes)>, StoreError> {
+    pub fn rows_after(&self, table: Table, upto: Id, limit: usize) -> Result<Vec<(Id, Bytes)>, StoreError> {
         let rows =
             self.state.store.range(table, &[upto.as_bytes(), &[0][..]].concat(), None, Direction::Ascending, limit)?;
         let id = |key: &[u8]| keys::id_at(key, 0).ok_or_else(|| damaged(table, key, "short key"));

@@ -202,6 +202,7 @@ pub(crate) fn index_keys(id: ShowId, show: &Show) -> Vec<(Table, Vec<u8>)> {
     let mut rows = Vec::new();
     rows.extend(show.organiser.map(|user| (Table::ShowsBySeller, keys::show_of_seller(user, starts_ms, id))));
     rows.extend(show.reminder_ms.map(|at_ms| (Table::ShowReminders, keys::deadline(at_ms, id.0).to_vec())));
+    rows.extend(show.suspended.then(|| (Table::ShowsSuspended, id.as_bytes().to_vec())));
     // A cancelled open show keeps its key, so that nobody lists tickets for it again. An organiser may start anew.
     if show.status == ShowStatus::Published || show.organiser.is_none() {
         rows.push((Table::ShowsByKey, [&identity::key_of_show(&show.details)[..], id.as_bytes()].concat()));
@@ -225,6 +226,7 @@ pub(crate) fn why_closed(show: &Show, organiser_stands: bool, now_ms: u64) -> Op
     match show.details.sale_starts_ms {
         _ if show.status == ShowStatus::Draft => Some(Closed::Draft),
         _ if show.is_cancelled() => Some(Closed::Cancelled),
+        _ if show.suspended => Some(Closed::Suspended),
         _ if now_ms >= show.sale_ends_ms() => Some(Closed::Ended),
         _ if !organiser_stands => Some(Closed::Organiser),
         Some(sale_starts_ms) if now_ms < sale_starts_ms => Some(Closed::NotStarted { sale_starts_ms }),

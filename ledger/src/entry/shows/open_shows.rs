@@ -91,6 +91,7 @@ impl<S: Write> Entry<'_, S> {
             reminder_ms: None,
             successor: None,
             room_active: false,
+            suspended: false,
             created_ms: self.now_ms(),
         };
         show.schedule_reminder(self.now_ms());

@@ -4,6 +4,7 @@ pub(crate) mod custody;
 mod requested;
 pub(crate) mod resale_ends;
 mod resales;
+pub(crate) mod resold;
 
 use crate::entities::{Custody, Offer, OfferEnd, Ticket, Transfer, TransferStatus};
 use crate::entry::Entry;

@@ -188,6 +188,7 @@ impl<S: Write> Entry<'_, S> {
         self.update_ticket(resale.ticket, &mut old, None, |old| {
             (old.custody.offer, old.custody.resold_as) = (None, Some(resale.listing));
         })?;
+        self.link_resold(resale.ticket, &old)?;
         let Some((show, seat)) = new.show.zip(new.allocation.and_then(|it| it.seat)) else { return Ok(()) };
         let key = keys::segment(show, seat.segment);
         let mut seats: SegmentSeats = self.state.row_required(Table::Seats, &key)?;

@@ -13,6 +13,7 @@ mod line;
 mod orders;
 mod payments;
 mod tickets;
+pub mod trade;
 mod users;
 
 use std::collections::{BTreeMap, BTreeSet};

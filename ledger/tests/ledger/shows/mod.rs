@@ -8,6 +8,7 @@ mod email_search;
 mod rooms;
 mod sections;
 mod sizes;
+mod trade_agreement;
 mod walks;
 
 use holdfast_ledger::command::{Actor, Batch, Command, NewCategory, NewSegment, Party, Preference, Submitted};

@@ -162,7 +162,7 @@ impl Names {
             EmailInUse | CurrenciesDiffer | StaleFence | PaymentConflict | IdempotencyKeyReused => String::new(),
             OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
-            RefundAsked | RefundRefused | RefundNotAsked => String::new(),
+            RefundAsked | RefundRefused | RefundNotAsked | RefundNotFailed => String::new(),
             RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),
             AlreadyRefunded { ticket: t } | RefundDeadlinePassed { ticket: t, .. } => ticket(t),
             RefundFailed { refund } => self.of(refund.0),

@@ -219,7 +219,7 @@ impl<S: Write> Story<S> {
                 EventType::OrderCreated => self.names.number("o", event.entity),
                 EventType::TransferOffered => self.names.number("x", event.entity),
                 EventType::ResaleListed => self.names.number("y", event.entity),
-                EventType::RefundRequested => self.names.number("f", event.entity),
+                EventType::RefundRequested | EventType::RefundRecorded => self.names.number("f", event.entity),
                 EventType::NoticeCreated => self.names.number("n", event.entity),
                 _ => {}
             }
@@ -281,7 +281,11 @@ impl<S: Write> Story<S> {
             "troubled" => self.names.troubled(self.state().store())?,
             "open_payments" => self.names.open_payments(self.state().store())?,
             "audit" => self.names.audit(self.state().store())?,
-            "refunds" | "takings" | "refund_sums" | "requests" => self.printed_about_refunds(name, arguments)?,
+            "refunds" | "takings" | "refund_sums" | "requests" | "account" => {
+                self.printed_about_refunds(name, arguments)?
+            }
+            "owed" => self.printed_owed()?,
+            "lost" => self.printed_lost(arguments)?,
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,
             "room" => self.printed_room(arguments)?,

@@ -239,6 +239,19 @@ pub fn without_lines(steps: &[Step]) -> Vec<Step> {
     steps.iter().map(|step| Step { clock_ms: step.clock_ms, asks: asks(step) }).collect()
 }
 
+/// Returns the same walk without refunds and disputes.
+pub fn without_money_back(steps: &[Step]) -> Vec<Step> {
+    use Says::{Disputed, RefundFailed, RefundPending, Refunded, RefundedOutside};
+    let returns_money = |ask: &Ask| match ask {
+        Ask::Bank { says, .. } => {
+            matches!(says, Refunded | RefundPending | RefundFailed | RefundedOutside(_) | Disputed(_))
+        }
+        _ => matches!(ask, Ask::Refund { .. }),
+    };
+    let asks = |step: &Step| step.asks.iter().filter(|ask| !returns_money(ask)).cloned().collect();
+    steps.iter().map(|step| Step { clock_ms: step.clock_ms, asks: asks(step) }).collect()
+}
+
 /// Generates policies with bounds so low that short walks reach them.
 pub fn policy() -> impl Strategy<Value = Policy> {
     (1u32..3, 0u32..3, 1u32..6, 1u32..4, 1u32..5, 1u32..4, (1u32..4, 1u32..3)).prop_map(

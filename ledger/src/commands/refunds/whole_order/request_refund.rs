@@ -7,7 +7,8 @@
 //! Since version 4, no money is requested for a payment whose dispute was lost, because the bank has returned it. If
 //! the order is older than that version, it ends now.
 //!
-//! Since version 6, the API proposes `RefundLines` instead. An order that has such refunds gets another one here.
+//! Since version 6, the API proposes `RefundLines` instead. An order that has such refunds gets another one here,
+//! and since version 7 every order does.
 //!
 //! Stories: "an operator requests a refund", "a failed refund can be requested again", "a buyer asks for a refund".
 
@@ -22,7 +23,7 @@ use crate::version::Feature;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     caller.operator()?;
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
-    if order.refunds.count > 0 {
+    if order.refunds.count > 0 || Feature::RefundRecords.enabled(entry.state.meta.version) {
         return crate::commands::refunds::refund_lines::run(entry, caller, id, &RefundPart::All);
     }
     if order.status == OrderStatus::Complete && order.total_minor() == 0 {

@@ -1,41 +1,57 @@
-//! The records of a payments service that knows no refund ids, for a payment that has refunds of version 6.
+//! The records of a payments service that knows no refund ids, for a payment that has refunds of version 6, and since
+//! version 7 for every payment.
 //!
 //! Such a service can only refund all that is left of a charge, and is shown only refunds of that size. Its records
 //! count where they can mean just one refund. All others are rejected, and wait for a service that knows the ids.
 //!
 //! Story: "an old payments service refunds only whole charges".
 
-use crate::entities::RefundStatus;
+use crate::entities::{OrderRefund, RefundChannel, RefundStatus};
 use crate::entry::refunds::owed_refunds::Refunding;
 use crate::entry::{Decided, Entry, unchanged};
-use crate::id::{PaymentId, RefundId};
+use crate::id::RefundId;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 
 /// Records that the refund of all that was left is pending or done.
 pub(crate) fn progress<S: Write>(entry: &mut Entry<S>, mut refunding: Refunding, status: RefundStatus) -> Decided {
+    let returned_minor = refunding.own_minor() + refunding.outside_minor;
     let book = &mut refunding.book;
     let Some(refund) = book.current_if_whole().and_then(|id| book.get_mut(id)) else {
-        let is_refunded = book.done_total() + refunding.outside_minor == book.price_total();
-        return if is_refunded { unchanged() } else { Err(Refusal::PaymentConflict.into()) };
+        let is_refunded = returned_minor == book.price_total();
+        return match (is_refunded, refunding.has_changed()) {
+            // The refund is older than version 7, and its order may not have followed it yet.
+            (true, true) => entry.save_refunds(refunding).map(|()| Reply::Done).map_err(Into::into),
+            (true, false) => unchanged(),
+            (false, _) => Err(Refusal::PaymentConflict.into()),
+        };
     };
     if refund.status == status {
         return unchanged();
     }
     (refund.status, refund.untagged) = (status, true);
-    let reply = reply(&refunding);
+    let reply = refunding.reply();
     entry.save_refunds(refunding)?;
     Ok(if status == RefundStatus::Done { Reply::Done } else { reply })
 }
 
 pub(crate) fn failed<S: Write>(entry: &mut Entry<S>, mut refunding: Refunding, failure: &str) -> Decided {
+    let is_of_provider =
+        refunding.book.current().is_none() && refunding.own_minor() == 0 && refunding.outside_minor > 0;
+    if refunding.has_records && is_of_provider {
+        // The service reports next how much of the provider's refunds is left, which settles that part again.
+        entry.set_outside_sum(&mut refunding, 0, Some(failure));
+        let reply = refunding.reply();
+        entry.save_refunds(refunding)?;
+        return Ok(reply);
+    }
     let Some(refund) = failing(&refunding).and_then(|id| refunding.book.get_mut(id)) else {
         let book = &refunding.book;
         let is_known = book.with_status(RefundStatus::Failed).next().is_some() && book.done_total() == 0;
         return if is_known { unchanged() } else { Err(Refusal::PaymentConflict.into()) };
     };
     refund.fail(failure);
-    let reply = reply(&refunding);
+    let reply = refunding.reply();
     entry.save_refunds(refunding)?;
     Ok(reply)
 }
@@ -45,7 +61,8 @@ fn failing(Refunding { book, outside_minor, .. }: &Refunding) -> Option<RefundId
     if book.current().is_some() {
         return book.current_if_whole();
     }
-    let done: Vec<_> = book.with_status(RefundStatus::Done).filter(|(_, it)| it.amount_minor() > 0).collect();
+    let is_ours = |(_, it): &(RefundId, &OrderRefund)| it.amount_minor() > 0 && it.channel == RefundChannel::Ledger;
+    let done: Vec<_> = book.with_status(RefundStatus::Done).filter(is_ours).collect();
     let only = done.first().filter(|_| done.len() == 1 && *outside_minor == 0);
     done.iter().find(|(_, refund)| refund.untagged).or(only).map(|(id, _)| *id)
 }
@@ -56,7 +73,7 @@ pub(crate) fn total<S: Write>(entry: &mut Entry<S>, mut refunding: Refunding, re
     if refunded_minor > book.price_total() {
         return Err(Refusal::Invalid { field: Field::Price }.into());
     }
-    let outside_minor = refunded_minor.saturating_sub(book.done_total());
+    let outside_minor = refunded_minor.saturating_sub(refunding.own_minor());
     if outside_minor <= refunding.outside_minor {
         return unchanged();
     }
@@ -64,13 +81,8 @@ pub(crate) fn total<S: Write>(entry: &mut Entry<S>, mut refunding: Refunding, re
     if book.current().is_some() && refunded_minor < book.price_total() {
         return Err(Refusal::PaymentConflict.into());
     }
-    refunding.outside_minor = outside_minor;
-    let reply = reply(&refunding);
+    entry.set_outside_sum(&mut refunding, outside_minor, None);
+    let reply = refunding.reply();
     entry.save_refunds(refunding)?;
     Ok(reply)
-}
-
-fn reply(refunding: &Refunding) -> Reply {
-    let payment: PaymentId = refunding.payment.as_ref().expect("the refunds of a payment").0;
-    Reply::Payment { payment, order: refunding.id }
 }

@@ -1,11 +1,22 @@
-//! The arithmetic of one order's refunds. `entry/refunds/owed_refunds.rs` writes the results.
+//! The arithmetic of one charge's refunds.
 //!
-//! The price of each line is divided into four parts: refunds that are done, money that went back outside the ledger,
-//! refunds that are reserved (in progress or failed), and what is left. Every change keeps the first three within the
-//! price, so the refunds of a payment never exceed its charge.
+//! The price of each line is divided into three parts: refunds that are done, refunds that are reserved (in progress or
+//! failed), and what is left. Every change keeps the first two within the price, so the refunds of a payment never
+//! exceed its charge.
+//!
+//! Since version 7 of the cluster, all money that goes back is a refund. Before, money that went back outside the
+//! ledger was a fourth part, a sum without a record.
+
+mod earlier;
+mod lost;
+mod outside;
+
+pub(crate) use earlier::lags_behind;
 
 use crate::card_amounts;
-use crate::entities::{Order, OrderRefund, RefundLine, RefundReason, RefundStatus, Sale, Ticket};
+use crate::entities::{
+    ChargeAccount, Order, OrderRefund, RefundChannel, RefundLine, RefundReason, RefundStatus, Sale, Ticket,
+};
 use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, TicketId};
 use crate::money::Currency;
 use crate::state::State;
@@ -13,20 +24,33 @@ use crate::storage::keys;
 use crate::storage::rows::damaged;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
+use crate::version::Feature;
+
+/// Returns the id of a new refund.
+pub(crate) type Mint<'a> = &'a mut dyn FnMut() -> RefundId;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct BookLine {
     pub ticket: TicketId,
     pub show: Option<ShowId>,
     pub price_minor: u64,
-    /// The line's share of refunds made at the provider, and of a lost dispute.
+    /// The line's share of a payment that was never captured. Before version 7 also that of refunds made at the
+    /// provider, and of a lost dispute.
     pub outside_minor: u64,
+}
+
+impl BookLine {
+    fn refunded(&self, amount_minor: u64) -> RefundLine {
+        RefundLine { ticket: self.ticket, show: self.show, amount_minor }
+    }
 }
 
 /// The lines and refunds of an order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RefundBook {
     pub currency: Currency,
+    /// A card is refunded in multiples of this many minor units.
+    pub step: u64,
     pub lines: Vec<BookLine>,
     /// The stored ones, oldest first, and then the added ones.
     pub refunds: Vec<(RefundId, OrderRefund)>,
@@ -47,10 +71,13 @@ impl<S: Read> State<S> {
 
     /// Returns the book of a paid order.
     pub(crate) fn refund_book(&self, id: OrderId, order: &Order) -> Result<RefundBook, StoreError> {
-        let mut book = RefundBook { currency: order.currency, lines: Vec::new(), refunds: self.refunds_of(id, order)? };
+        let (currency, refunds) = (order.currency, self.refunds_of(id, order)?);
+        let is_exact = Feature::RefundRecords.enabled(self.meta.version);
+        let step = if is_exact { card_amounts::step(currency) } else { unit(currency) };
+        let mut book = RefundBook { currency, step, lines: Vec::new(), refunds };
         let prices: Vec<u64> = order.lines.iter().map(|line| line.price_minor).collect();
         // The migration will record these shares, if it has not reached the order yet.
-        for (line, share) in order.lines.iter().zip(shares(order.refunded_minor, &prices, order.currency)) {
+        for (line, share) in order.lines.iter().zip(shares(order.refunded_minor, &prices, unit(currency))) {
             let ticket: Ticket = self.row_required(Table::Tickets, line.ticket.as_bytes())?;
             let sale: Option<Sale> = self.row(Table::Sales, &keys::sale(ticket.seller, id, line.ticket))?;
             let outside_minor = sale.map_or(share, |sale| sale.refunded_minor).saturating_sub(book.done(line.ticket));
@@ -73,6 +100,28 @@ impl RefundBook {
 
     pub fn done_total(&self) -> u64 {
         self.lines.iter().map(|line| self.done(line.ticket)).sum()
+    }
+
+    /// Returns the amount of the refunds for which `counts` is true.
+    pub fn total(&self, counts: impl Fn(&OrderRefund) -> bool) -> u64 {
+        self.refunds.iter().filter(|(_, refund)| counts(refund)).map(|(_, refund)| refund.amount_minor()).sum()
+    }
+
+    /// Returns the amount that has reached the payer through one channel.
+    pub fn done_by(&self, channel: RefundChannel) -> u64 {
+        self.total(|refund| refund.status == RefundStatus::Done && refund.channel == channel)
+    }
+
+    /// Returns where the money of a charge with this book is.
+    pub fn account(&self, captured_minor: u64) -> ChargeAccount {
+        ChargeAccount {
+            captured_minor,
+            kept_minor: self.left_total(),
+            returned_minor: self.done_total() + self.outside_total(),
+            owed_minor: self.total(|refund| refund.status != RefundStatus::Done),
+            failed_minor: self.total(|refund| refund.status == RefundStatus::Failed),
+            manual_minor: self.done_by(RefundChannel::Manual),
+        }
     }
 
     pub fn outside_total(&self) -> u64 {
@@ -105,14 +154,15 @@ impl RefundBook {
         self.refunds.iter_mut().find(|(other, _)| *other == id).map(|(_, refund)| refund)
     }
 
-    /// Returns the one refund that the provider has, or that waits for the payments service.
+    /// Returns the one refund of ours that the provider has, or that waits for the payments service.
     pub fn current(&self) -> Option<(RefundId, &OrderRefund)> {
-        self.refunds.iter().find(|(_, refund)| refund.status.is_at_provider()).map(|(id, refund)| (*id, refund))
+        self.refunds.iter().find(|(_, refund)| refund.is_current()).map(|(id, refund)| (*id, refund))
     }
 
     /// Returns the current refund, if it is for all that the provider still holds of the charge.
     pub fn current_if_whole(&self) -> Option<RefundId> {
         let held_minor = self.price_total() - self.done_total() - self.outside_total();
+        let held_minor = held_minor + self.done_by(RefundChannel::Manual);
         self.current().filter(|(_, refund)| refund.amount_minor() == held_minor).map(|(id, _)| id)
     }
 
@@ -137,7 +187,7 @@ impl RefundBook {
     /// Divides an amount among the lines, in proportion to what is left of each.
     pub fn divide(&self, amount_minor: u64) -> Vec<(TicketId, u64)> {
         let left: Vec<u64> = self.lines.iter().map(|line| self.left(line)).collect();
-        let shares = shares(amount_minor.min(self.left_total()), &left, self.currency);
+        let shares = shares(amount_minor.min(self.left_total()), &left, self.step);
         self.lines.iter().map(|line| line.ticket).zip(shares).filter(|(_, share)| *share > 0).collect()
     }
 
@@ -145,13 +195,23 @@ impl RefundBook {
     pub fn add(&mut self, id: RefundId, reason: RefundReason, amounts: &[(TicketId, u64)]) -> &mut OrderRefund {
         let line = |line: &BookLine| {
             let (_, amount_minor) = *amounts.iter().find(|(ticket, _)| *ticket == line.ticket)?;
-            Some(RefundLine { ticket: line.ticket, show: line.show, amount_minor })
+            Some(line.refunded(amount_minor))
         };
+        self.push(id, reason, self.lines.iter().filter_map(line).collect())
+    }
+
+    /// Adds an owed refund of all that is left, with all tickets.
+    pub fn add_whole(&mut self, mint: Mint) -> &mut OrderRefund {
+        let lines = self.lines.iter().map(|line| line.refunded(self.left(line))).collect();
+        self.push(mint(), RefundReason::Operator, lines)
+    }
+
+    fn push(&mut self, id: RefundId, reason: RefundReason, lines: Vec<RefundLine>) -> &mut OrderRefund {
         let refund = OrderRefund {
             version: 0,
             reason,
             status: RefundStatus::Owed,
-            lines: self.lines.iter().filter_map(line).collect(),
+            lines,
             currency: self.currency,
             attempt: 0,
             failure: None,
@@ -160,6 +220,8 @@ impl RefundBook {
             order_version: None,
             created_ms: 0,
             changed_ms: 0,
+            channel: RefundChannel::Ledger,
+            reference: None,
         };
         assert!(!refund.lines.is_empty(), "a refund has a line");
         self.refunds.push((id, refund));
@@ -168,7 +230,15 @@ impl RefundBook {
 
     /// Adds a refund that the provider has and a restore lost. It replaces one for the same reason and amounts that
     /// was owed again since the restore, and has priority over all others.
-    pub fn add_recovered(&mut self, id: RefundId, reason: RefundReason, amounts: &[(TicketId, u64)]) {
+    ///
+    /// `has_records`: the cluster is at version 7.
+    pub fn add_recovered(
+        &mut self,
+        id: RefundId,
+        reason: RefundReason,
+        amounts: &[(TicketId, u64)],
+        has_records: bool,
+    ) {
         let repeats = |(other, refund): &&mut (RefundId, OrderRefund)| {
             let is_unsent = matches!(refund.status, RefundStatus::Owed | RefundStatus::Requested) && !refund.recovered;
             let lines = refund.lines.iter().map(|line| (line.ticket, line.amount_minor));
@@ -178,6 +248,9 @@ impl RefundBook {
             repeated.lines.iter_mut().for_each(|line| line.amount_minor = 0);
         }
         self.add(id, reason, amounts).recovered = true;
+        if has_records {
+            return self.make_room();
+        }
         let outside_minor = self.outside_total();
         for at in 0..self.lines.len() {
             let line = &self.lines[at];
@@ -193,7 +266,7 @@ impl RefundBook {
         let target_minor = outside_minor.min(self.price_total() - self.done_total());
         let surplus_minor = self.outside_total().saturating_sub(target_minor);
         let weights: Vec<u64> = self.lines.iter().map(|line| line.outside_minor).collect();
-        for (line, share) in self.lines.iter_mut().zip(shares(surplus_minor, &weights, self.currency)) {
+        for (line, share) in self.lines.iter_mut().zip(shares(surplus_minor, &weights, self.step)) {
             line.outside_minor -= share;
         }
         self.raise_outside(target_minor, RefundBook::left);
@@ -205,7 +278,7 @@ impl RefundBook {
     fn raise_outside(&mut self, target_minor: u64, room: fn(&RefundBook, &BookLine) -> u64) {
         let weights: Vec<u64> = self.lines.iter().map(|line| room(self, line)).collect();
         let amount_minor = (target_minor - self.outside_total()).min(weights.iter().sum());
-        for (line, share) in self.lines.iter_mut().zip(shares(amount_minor, &weights, self.currency)) {
+        for (line, share) in self.lines.iter_mut().zip(shares(amount_minor, &weights, self.step)) {
             line.outside_minor += share;
         }
     }
@@ -242,6 +315,12 @@ impl RefundBook {
 impl OrderRefund {
     pub(crate) fn fail(&mut self, failure: &str) {
         (self.status, self.failure) = (RefundStatus::Failed, Some(failure.to_string()));
+        (self.recovered, self.untagged, self.channel) = (false, false, RefundChannel::Ledger);
+    }
+
+    /// Records that the money travels without a request of the ledger.
+    pub(crate) fn go_by(&mut self, channel: RefundChannel, status: RefundStatus) {
+        (self.channel, self.status, self.failure) = (channel, status, None);
         (self.recovered, self.untagged) = (false, false);
     }
 
@@ -252,12 +331,16 @@ impl OrderRefund {
     }
 }
 
+/// Returns the smallest amount that Stripe's units can express, in minor units. Versions below 7 divide by it.
+pub(crate) fn unit(currency: Currency) -> u64 {
+    [1, 10, 100].into_iter().find(|step| card_amounts::to_stripe(currency, *step).is_some()).unwrap_or(1)
+}
+
 /// Divides an amount in proportion to weights whose sum is at least the amount. The shares add up exactly, and none
-/// exceeds its weight. If a card can be refunded the amount and each weight, it can be refunded each share too.
-pub(crate) fn shares(amount: u64, weights: &[u64], currency: Currency) -> Vec<u64> {
-    let step = [1, 10, 100].into_iter().find(|step| card_amounts::to_stripe(currency, *step).is_some());
+/// exceeds its weight. If the amount and each weight are multiples of `step`, each share is one too.
+pub(crate) fn shares(amount: u64, weights: &[u64], step: u64) -> Vec<u64> {
     let divides = |step: &u64| weights.iter().chain([&amount]).all(|minor| minor.is_multiple_of(*step));
-    let step = step.filter(divides).unwrap_or(1);
+    let step = Some(step).filter(divides).unwrap_or(1);
     let total = u128::from(weights.iter().sum::<u64>().max(1));
     let (mut weighed, mut given) = (0, 0);
     let share = |weight: &u64| {
@@ -274,10 +357,11 @@ mod tests {
 
     #[test]
     fn shares_add_up_and_stay_within_their_weights() {
-        assert_eq!(shares(5_000, &[5_000, 5_000], Currency::USD), [2_500, 2_500]);
+        assert_eq!(shares(5_000, &[5_000, 5_000], 1), [2_500, 2_500]);
+        assert_eq!(shares(1_010, &[5_000, 5_000], 10), [500, 510]);
         let weights = [333, 0, 1, 666];
         for amount in 0..=1_000 {
-            let shares = shares(amount, &weights, Currency::USD);
+            let shares = shares(amount, &weights, 1);
             assert_eq!(shares.iter().sum::<u64>(), amount);
             assert!(shares.iter().zip(weights).all(|(share, weight)| *share <= weight), "{amount}: {shares:?}");
         }

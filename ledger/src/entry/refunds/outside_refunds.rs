@@ -1,0 +1,68 @@
+//! The bounds on what the provider reports, and the rows of lost charges. Since version 7 of the cluster.
+
+use crate::command::{ReportedRefund, ReportedState};
+use crate::entities::{LostCharge, OrderRefund};
+use crate::entry::Entry;
+use crate::id::RefundId;
+use crate::limits::REFUNDS_PER_CHARGE_MAX;
+use crate::outcome::{Bound, Field, Refusal};
+use crate::refund_book::RefundBook;
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+use crate::validate::check_provider_text;
+
+const TOO_MANY: Refusal = Refusal::TooMany { what: Bound::Refunds, max: REFUNDS_PER_CHARGE_MAX as u32 };
+
+pub(crate) fn check_reported(refunds: &[ReportedRefund]) -> Result<(), Refusal> {
+    if refunds.len() > REFUNDS_PER_CHARGE_MAX {
+        return Err(TOO_MANY);
+    }
+    refunds.iter().try_for_each(|refund| match &refund.state {
+        ReportedState::Failed(failure) => {
+            check_provider_text(&refund.id, Field::IntentId).and(check_provider_text(failure, Field::Failure))
+        }
+        ReportedState::Pending | ReportedState::Done => check_provider_text(&refund.id, Field::IntentId),
+    })
+}
+
+/// Rejects a book to which the provider has added more refunds than a charge may have.
+pub(crate) fn check_room(book: &RefundBook) -> Result<(), Refusal> {
+    if book.refunds.len() > REFUNDS_PER_CHARGE_MAX { Err(TOO_MANY) } else { Ok(()) }
+}
+
+impl<S: Write> Entry<'_, S> {
+    /// Writes a lost charge with the refunds of `book`, and the status that follows from them. Returns whether that has
+    /// changed anything. `is_kept`: an operator has decided to keep what is left.
+    pub fn save_lost_charge(
+        &mut self,
+        intent_id: &str,
+        charge: LostCharge,
+        mut book: RefundBook,
+        is_kept: bool,
+    ) -> Result<bool, StoreError> {
+        let key = intent_id.as_bytes();
+        // One without money matters only for the provider's id, which must not count again.
+        book.refunds.retain(|(_, refund)| refund.amount_minor() > 0 || refund.reference.is_some());
+        book.complete_empty();
+        assert!(book.account(charge.amount_minor).is_balanced(), "the refunds of {intent_id} fit its charge");
+        for (id, refund) in &mut book.refunds {
+            let stored = charge.refunds.iter().find(|(other, _)| other == id).map(|(_, stored)| stored);
+            if stored != Some(refund) {
+                self.stamp_refund(*id, stored, refund);
+            }
+        }
+        let charge = LostCharge { status: book.lost_status(is_kept), refunds: book.refunds, ..charge };
+        if self.state.row(Table::LostCharges, key)?.as_ref() == Some(&charge) {
+            return Ok(false);
+        }
+        self.state.set_mark(Table::LostChargesUnsettled, key, !charge.status.is_settled())?;
+        self.state.put(Table::LostCharges, key, &charge).map(|()| true)
+    }
+
+    /// Gives a new or changed refund its version and its times.
+    pub(super) fn stamp_refund(&self, id: RefundId, stored: Option<&OrderRefund>, refund: &mut OrderRefund) {
+        refund.changed_ms = self.now_ms();
+        refund.created_ms = stored.map_or(self.now_ms(), |stored| stored.created_ms);
+        refund.version = stored.map_or(0, |stored| self.next_version(id.0, stored.version));
+    }
+}

@@ -1,0 +1,76 @@
+//! What a refund that a restore has lost says about the lost history. Since version 7 of the cluster.
+//!
+//! | the refund is for | what had happened | what the ledger does |
+//! |---|---|---|
+//! | a resale | another buyer has paid for the seat | takes the reseller's ticket back, whatever the price was |
+//! | a cancellation | the show was cancelled | suspends its sale, until an operator cancels it again |
+
+use super::owed_refunds::Refunding;
+use crate::entities::{Holding, Offer, Order, OrderStatus, RefundReason, ShowStatus, Ticket};
+use crate::entry::{Entry, Stop};
+use crate::event::EventType;
+use crate::id::{ShowId, TicketId};
+use crate::outcome::{Closed, Refusal};
+use crate::storage::store::{StoreError, Write};
+
+impl<S: Write> Entry<'_, S> {
+    /// Follows a recovered refund of these tickets. The caller saves `refunding`.
+    pub fn follow_recovered(
+        &mut self,
+        refunding: &mut Refunding,
+        reason: RefundReason,
+        tickets: impl Iterator<Item = TicketId>,
+    ) -> Result<(), Stop> {
+        for id in tickets {
+            let ticket = self.ticket_required(id)?;
+            let is_held = ticket.holding == Holding::Sold { order: refunding.id } && !ticket.is_resold();
+            match (reason, ticket.show) {
+                (RefundReason::Resale, _) if is_held && !self.is_listing_paid(&ticket)? => refunding.retired.push(id),
+                (RefundReason::Cancellation, Some(show)) => self.suspend_sale(show)?,
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether a buyer has paid for the ticket's listing. Rejects the command while their charge may still
+    /// complete their order, because the end of the listing would cancel that order.
+    fn is_listing_paid(&mut self, ticket: &Ticket) -> Result<bool, Stop> {
+        let Some(Offer::Resale(resale)) = ticket.custody.offer else { return Ok(false) };
+        let is_undecided = match self.ticket_required(self.resale_required(resale)?.listing)?.holding {
+            Holding::Sold { .. } => return Ok(true),
+            Holding::Locked { order } => self.order_required(order)?.status == OrderStatus::AwaitingPayment,
+            Holding::Free | Holding::Offered { .. } => false,
+        };
+        match is_undecided || self.state.deployment()?.unreconciled_from.is_some() {
+            true => Err(Refusal::PaymentConflict.into()),
+            false => Ok(false),
+        }
+    }
+
+    fn suspend_sale(&mut self, id: ShowId) -> Result<(), StoreError> {
+        let show = self.show_required(id)?;
+        if show.status != ShowStatus::Published || show.suspended {
+            return Ok(());
+        }
+        self.update_show(id, EventType::ShowUpdated, |show| show.suspended = true).map(drop)
+    }
+
+    /// Rejects the purchase of a ticket whose show is suspended.
+    pub fn check_not_suspended(&mut self, show: Option<ShowId>) -> Result<(), Stop> {
+        match show {
+            Some(show) if self.show_required(show)?.suspended => {
+                Err(Refusal::NotOnSale { show, reason: Closed::Suspended }.into())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Rejects the payment of an order with such a ticket. Only a restored ledger has any.
+    pub fn check_none_suspended(&mut self, order: &Order) -> Result<(), Stop> {
+        if self.state.meta.lineage == 0 {
+            return Ok(());
+        }
+        order.lines.iter().try_for_each(|line| self.check_not_suspended(self.ticket_required(line.ticket)?.show))
+    }
+}
