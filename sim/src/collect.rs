@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
     Holding, LostChargeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundRequest, Ticket,
@@ -55,6 +56,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let (number, node) = live.iter().next()?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
     let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
+    let unheard = peek(node, |state| unheard_mishap(state, world))?;
     let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
     let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
@@ -67,6 +69,9 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     }
     if !is_reconciled {
         return Some("the restored ledger is not reconciled with the bank".into());
+    }
+    if let Some(intent) = unheard {
+        return Some(format!("the ledger has not followed the mishaps of {intent}"));
     }
     if Feature::Shows.enabled(meta.version) && !is_migrated {
         return Some(format!("the migration is at {:?}", meta.shows.migration));
@@ -94,6 +99,26 @@ fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, 
         }
     }
     Ok(true)
+}
+
+/// Returns a charge whose refunds or dispute the provider has changed, and the ledger has not followed yet.
+fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<String>, StoreError> {
+    if !world.env.has_mishaps {
+        return Ok(None);
+    }
+    for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| line.mishap_ns.is_some()) {
+        let Some(payment) = query::payment(state, line.payment)? else { continue };
+        let Some(order) = query::order(state, payment.order)? else { continue };
+        let refunds = query::refunds_of_order(state, payment.order, &order)?;
+        let is_named = |at: usize| refunds.iter().any(|(_, it)| it.reference == Some(format!("re_{at}")));
+        let knows_all = line.refunds.iter().enumerate().all(|(at, refund)| refund.tag.is_some() || is_named(at));
+        let dispute = payment.dispute.map(holdfast_events::wire::convert::dispute_status);
+        let has_sum = dispute == Some(DisputeStatus::Lost) || payment.refunded_minor == line.refunded_minor();
+        if !knows_all || !has_sum || dispute != line.dispute {
+            return Ok(Some(intent));
+        }
+    }
+    Ok(None)
 }
 
 /// Collects everything but the calls.

@@ -167,6 +167,12 @@ async fn work(
         let (clients, schedule) = (world.clients.clone(), schedule.clone());
         working.push(machine.spawn(cast::play(role, number, clients, schedule, on_sale.clone())));
     }
+    if let Some(pause_ms) = work.trading.as_ref().map(|trading| trading.mishap_ms).filter(|pause_ms| *pause_ms > 0) {
+        let (bank, rng, closing) =
+            (world.env.bank.clone(), crate::random::stream(schedule.seed, "mishaps"), closing.clone());
+        let is_over = move || closing.load(Ordering::Relaxed);
+        working.push(madsim::task::spawn(async move { bank.cause_mishaps(rng, pause_ms, is_over).await }));
+    }
     let faults = schedule.faults.iter().cloned();
     watching.extend(faults.map(|fault| madsim::task::spawn(world.clone().carry_out(fault, began))));
     let end = began + Duration::from_millis(schedule.duration_ms) + Duration::from_millis(1);

@@ -70,6 +70,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         settings: settings(schedule),
         network: Arc::new(NetworkFaults::new(schedule.seed, trace.clone())),
         bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone())),
+        has_mishaps: schedule.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0),
         broker: Arc::new(SimBroker::new(schedule.seed, trace.clone())),
         sent_mail: Arc::new(RecordedEmail::new(schedule.seed, trace.clone())),
         ticket_copy: TicketCopy::default(),

@@ -33,6 +33,10 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
         };
         // The request ends with an order whose money could not be taken.
         let Some(end) = evidence.orders.get(order).filter(|end| end.complete) else { continue };
+        if evidence.charges.values().any(|line| line.order == *order && line.dispute.is_some()) {
+            // It also ends when the payer's bank returns the money.
+            continue;
+        }
         let may_be_granted = end.refunded || reopened.contains(order.as_str());
         match end.refund_request {
             None if !is_refused && end.tickets.iter().any(|ticket| transferred.contains(ticket)) => {}

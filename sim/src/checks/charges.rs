@@ -62,6 +62,8 @@ fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'st
         ChargeStatus::Captured if !evidence.orders.contains_key(&line.order) => {
             Some("was charged, and there is no order")
         }
+        // The check `balances` judges these.
+        ChargeStatus::Captured | ChargeStatus::Refunded if line.mishap_ns.is_some() => None,
         ChargeStatus::Captured if line.refunded_minor() > 0 && !may_be_refunded(evidence, &line.order) => {
             (!is_before_restore(evidence, line.created_ns)).then_some("was refunded in part without a request")
         }

@@ -163,6 +163,7 @@ pub enum Subject {
         /// The locked price of each ticket.
         prices_minor: Vec<u64>,
         stage: Stage,
+        refunded_minor: u64,
     },
     /// A payment whose money is captured.
     Payment {
@@ -212,6 +213,9 @@ pub struct Refund {
     /// The amount for each ticket, in minor units.
     pub lines: Vec<(String, u64)>,
     pub is_done: bool,
+    pub has_failed: bool,
+    /// `None` below version 7.
+    pub channel: Option<holdfast_ledger::entities::RefundChannel>,
 }
 
 impl Refund {

@@ -89,6 +89,7 @@ pub const CHECKS: &[Check] = &[
     Check::safety("guests", shows::guests),
     Check::safety("codes", trading::codes::codes),
     Check::safety("refunds", trading::refunds::refunds),
+    Check::safety("balances", trading::balances::balances),
     Check::safety("resales", trading::refunds::resales),
     Check::safety("cancellations", trading::cancellations::cancellations),
     Check::safety("passes", room::passes),

@@ -18,6 +18,14 @@ pub struct Trading {
     pub cancel_ms: u64,
     /// Percentage of the organiser's reads of the stock after which the show moves to another date.
     pub move_percent: u32,
+    /// The mean pause between two mishaps at the provider, in milliseconds: a pending refund arrives, a refund fails,
+    /// the dashboard refunds, or a buyer disputes.
+    #[serde(skip_serializing_if = "is_off")]
+    pub mishap_ms: u64,
+}
+
+fn is_off(pause_ms: &u64) -> bool {
+    *pause_ms == 0
 }
 
 impl Trading {
@@ -28,6 +36,7 @@ impl Trading {
             refund_ms: rng.random_range(500..2_000),
             cancel_ms: if rng.random_range(0..4) > 0 { rng.random_range(4_000..12_000) } else { 0 },
             move_percent: rng.random_range(0..10),
+            mishap_ms: 0,
         }
     }
 
@@ -38,6 +47,7 @@ impl Trading {
             ("scan_ms", self.scan_ms, 3_600_000),
             ("refund_ms", self.refund_ms, 3_600_000),
             ("cancel_ms", self.cancel_ms, 3_600_000),
+            ("mishap_ms", self.mishap_ms, 3_600_000),
             ("move_percent", self.move_percent.into(), 100),
         ];
         let wrong = limits.into_iter().filter(|(_, value, max)| value > max);

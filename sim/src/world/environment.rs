@@ -91,6 +91,8 @@ pub struct Environment {
     pub trace: Arc<Trace>,
     pub network: Arc<NetworkFaults>,
     pub bank: Arc<SimProvider>,
+    /// Whether the provider has mishaps in this run, and sends webhooks about them.
+    pub has_mishaps: bool,
     pub broker: Arc<SimBroker>,
     pub sent_mail: Arc<RecordedEmail>,
     pub ticket_copy: TicketCopy,

@@ -6,7 +6,7 @@ use holdfast_ledger::entities::{
     CancelReason, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus, ResaleStatus,
     ShowStatus, TransferStatus,
 };
-use holdfast_ledger::event::{Event, EventBody, EventType};
+use holdfast_ledger::event::{Event, EventBody, EventType, More};
 
 use crate::checks::evidence::{Cause, Refund, Resale, ResaleStage, Row, Stage, Subject};
 use crate::clients::request::Listing;
@@ -14,7 +14,7 @@ use crate::clients::request::Listing;
 /// Converts an event. `clusters` has the cluster id of each lineage.
 pub(super) fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
     let cluster = clusters.get(&event.lineage).map_or("", String::as_str);
-    let subject = subject(event.event_type, &event.body);
+    let subject = subject(event.event_type, &event.body, &event.more);
     let (user, detail) = match event.body {
         EventBody::Ticket { user, price_version, .. } => {
             (user.to_string(), if price_version == event.version { "price" } else { "" })
@@ -70,7 +70,7 @@ fn cause(reason: RefundReason) -> Cause {
     }
 }
 
-fn subject(event_type: EventType, body: &EventBody) -> Subject {
+fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
     match body {
         EventBody::Ticket { title, withdrawn, .. } => Listing::from_title(title)
             .map_or(Subject::Other, |listing| Subject::Listing { place: listing.place, is_withdrawn: *withdrawn }),
@@ -82,7 +82,11 @@ fn subject(event_type: EventType, body: &EventBody) -> Subject {
                 OrderStatus::Refunded => Stage::Refunded,
             };
             let (tickets, prices_minor) = tickets.iter().map(|(ticket, price)| (ticket.to_string(), *price)).unzip();
-            Subject::Order { tickets, prices_minor, stage }
+            let refunded_minor = match more {
+                More::Order { refunded_minor } | More::RefundRequest { refunded_minor, .. } => *refunded_minor,
+                _ => 0,
+            };
+            Subject::Order { tickets, prices_minor, stage, refunded_minor }
         }
         EventBody::Payment {
             order,
@@ -98,6 +102,8 @@ fn subject(event_type: EventType, body: &EventBody) -> Subject {
             cause: cause(*reason),
             lines: lines.iter().map(|line| (line.ticket.to_string(), line.amount_minor)).collect(),
             is_done: *status == RefundStatus::Done,
+            has_failed: *status == RefundStatus::Failed,
+            channel: if let More::Refund { channel } = more { Some(*channel) } else { None },
         }),
         EventBody::Transfer { tickets, status: TransferStatus::Accepted { by }, .. }
             if event_type == EventType::TransferAccepted =>

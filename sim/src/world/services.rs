@@ -107,13 +107,21 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let saga_settings = payments::Settings { sweep_age_ms: SWEEP_AGE_MS, pauses, ..payments::Settings::default() };
     let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
     let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
-    let (_webhooks, watching) = account.start();
+    let (account, watching) = account.start();
+    let webhooks = async {
+        // Like the provider's retries, the webhooks that a dead instance has missed come again.
+        let mut delivered = 0;
+        while env.has_mishaps {
+            sleep(RETRY_INTERVAL).await;
+            delivered += env.bank.webhooks(delivered).into_iter().take_while(|id| account.enqueue(id.clone())).count();
+        }
+    };
     let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
     let follow = EventHandler { saga: saga.clone() };
     let settings = settings(PAYMENTS, Some(wire::filter("payment")));
     let consumer = Consumer::new(env.broker.broker(), settings, inbox, follow);
     let (_never, stop) = watch::channel(false);
-    futures_util::future::join3(consumer.run(stop), saga.run(std::future::pending()), watching).await;
+    futures_util::future::join4(consumer.run(stop), saga.run(std::future::pending()), watching, webhooks).await;
 }
 
 async fn notify(env: Arc<Environment>, copy: u32) {

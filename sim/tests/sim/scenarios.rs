@@ -29,6 +29,16 @@ const TELL: &[(&str, &[&str])] = &[
         &["Some(\"transferred\")", "Some(\"admitted\")", "transfer_used", "mail resale-sold", "Trade(Relist"],
     ),
     ("refunds-are-retried-while-payments-die", &["Trade(RefundTicket", "refund_too_large", "payments 2 starts"]),
+    (
+        "refunds-fail-and-are-made-at-the-bank",
+        &[
+            "was Pending is Arrived",
+            "was Pending is Failed",
+            "was Arrived is Failed",
+            "the dashboard refunds",
+            "Some(Lost)",
+        ],
+    ),
     ("waiting-room-opens-while-leaders-die", &["not_your_turn", "pass_required", "rank_used", "asks Pay"]),
     ("waiting-room-right-after-the-raise", &["operator raises the version: Ok(Ok(6))", "rank_used"]),
     ("show-is-cancelled-while-buyers-pay", &["show_cancelled", "Some(\"cancelled\")"]),

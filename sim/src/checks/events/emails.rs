@@ -13,7 +13,11 @@ pub(super) fn required(row: &Row) -> Vec<(&'static str, &str)> {
         ("order:completed" | "order:reinstated", ..) => "confirmed",
         ("order:cancelled", "expired", _) => "expired",
         ("payment:updated", "refunded", _) => "refunded",
+        ("refund:recorded", ..) => return Vec::new(),
+        (.., Subject::Refund(refund)) if refund.has_failed => "refund-failed",
         (.., Subject::Refund(refund)) if refund.is_done && refund.amount_minor() > 0 => match refund.cause {
+            // The order's event reports it.
+            Cause::Provider if refund.channel.is_some_and(|channel| channel.is_providers_own()) => return Vec::new(),
             // Its notice has named the sum.
             Cause::Cancellation => return Vec::new(),
             Cause::Amount => "partly-refunded",
@@ -107,9 +111,17 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// Returns whether money of an order has gone back at the provider, or before version 7.
+    fn has_outside_money(&self, order: &str) -> bool {
+        self.sales
+            .refunds
+            .values()
+            .any(|(_, it)| it.order == order && it.channel.is_some_and(|it| it.is_providers_own()))
+    }
+
     /// Returns whether the event is about a payment whose refunds have emails of their own.
     fn is_itemised(&self, row: &Row) -> bool {
-        matches!(&row.subject, Subject::Payment { order, .. } if self.sales.itemised.contains(order.as_str()))
+        matches!(&row.subject, Subject::Payment { order, .. } if self.sales.itemised.contains_key(order.as_str()))
     }
 }
 
@@ -134,6 +146,19 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
     }
     for row in seen.rows.iter().chain(&seen.lost) {
         possible.extend(optional(row).iter().map(|template| name(template, row)));
+        match &row.subject {
+            // Its refund got an id only at the raise to version 7, perhaps before the email was written.
+            Subject::Payment { order, .. } if context.is_itemised(row) && !context.sales.is_itemised(order, row) => {
+                possible.insert(name("refunded", row));
+            }
+            Subject::Order { .. } if row.kind == "order:refunded" && context.has_outside_money(&row.entity) => {
+                possible.extend(["refunded", "partly-refunded"].map(|template| name(template, row)));
+            }
+            _ => {}
+        }
+        if evidence.charges.values().any(|line| line.dispute.is_some() && line.payment.to_string() == row.entity) {
+            possible.insert(format!("charged-back.{}", row.entity));
+        }
         if matches!(row.subject, Subject::Order { .. }) && context.may_vary(row) {
             possible.insert(format!("corrected.{}", row.entity));
         }

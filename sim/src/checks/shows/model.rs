@@ -63,7 +63,7 @@ impl<'a> State<'a> {
             Subject::Order { tickets, stage, .. } if tickets.iter().any(is_of_show) => {
                 self.orders.insert(&row.entity, Hold { user: &row.user, tickets, stage: *stage });
             }
-            Subject::Refund(refund) if refund.is_done => {
+            Subject::Refund(refund) => {
                 let is_returned = |ticket: &&String| {
                     let by = sales.sale(ticket, &refund.order).and_then(|sale| sale.returned_by());
                     by.is_some_and(|by| by.seq == row.seq)

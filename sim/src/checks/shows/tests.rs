@@ -81,7 +81,7 @@ impl Run {
 
     fn order(self, order: &str, tickets: &[&str], stage: Stage) -> Run {
         let (tickets, prices_minor) = tickets.iter().map(|ticket| (ticket.to_string(), 500)).unzip();
-        self.event(order, Subject::Order { tickets, prices_minor, stage })
+        self.event(order, Subject::Order { tickets, prices_minor, stage, refunded_minor: 0 })
     }
 
     fn best(mut self, category: &str, tickets: &[&str]) -> Run {

@@ -13,7 +13,8 @@ fn admit(span_ns: (u64, u64), answer: CallResult) -> Call {
 
 /// Admits the sold ticket, after the event of its sale.
 fn admitted(run: &mut Evidence) {
-    let subject = Subject::Order { tickets: vec!["t1".into()], prices_minor: vec![500], stage: Stage::Sold };
+    let subject =
+        Subject::Order { tickets: vec!["t1".into()], prices_minor: vec![500], stage: Stage::Sold, refunded_minor: 0 };
     let (id, kind, detail, time_ms, version) = Default::default();
     let (entity, user) = ("o1".into(), "ua".into());
     run.events.rows.push(Row { seq: 1, index: 13, time_ms, id, kind, entity, version, user, detail, subject });

@@ -58,6 +58,8 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
         captured_ns: None,
         refunds: Vec::new(),
         excess_refunds: 0,
+        dispute: None,
+        mishap_ns: None,
     }
 }
 

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_ledger::entities::RefundChannel;
+
 use super::codes::admitted;
 use super::model::Model;
 use super::refunds::refunded_at_bank;
@@ -69,12 +71,18 @@ fn money(evidence: &Evidence, model: &Model) -> Vec<String> {
     for sale in model.sales.iter().filter(|sale| evidence.orders.get(sale.order).is_some_and(|end| end.complete)) {
         let (prices_minor, others_minor) = due.entry(sale.order).or_default();
         match model.cancellation_of(evidence, sale.ticket) {
+            // The ledger no longer knows that the ticket was resold, so its reseller is not owed the rest.
+            Some(_) if sale.last().is_retired => *others_minor += model.refunded_minor(sale),
             Some(_) => *prices_minor += sale.price_minor,
             None => *others_minor += model.refunded_minor(sale),
         }
     }
     for (order, (prices_minor, others_minor)) in due.into_iter().filter(|_| evidence.events.at_rest) {
-        let paid_minor = refunded_at_bank(evidence, order).saturating_sub(others_minor);
+        // Money of a lost dispute is back too, and that of a failed refund waits for an operator.
+        let own = model.refunds.values().map(|(_, refund)| *refund).filter(|refund| refund.order == order);
+        let elsewhere = own.filter(|refund| refund.has_failed || refund.channel == Some(RefundChannel::Dispute));
+        let elsewhere_minor: u64 = elsewhere.map(|refund| refund.amount_minor()).sum();
+        let paid_minor = (refunded_at_bank(evidence, order) + elsewhere_minor).saturating_sub(others_minor);
         if paid_minor < prices_minor {
             wrong.push(format!("order {order} paid {prices_minor} for a cancelled show, and got {paid_minor} back"));
         }

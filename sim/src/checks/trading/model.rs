@@ -15,15 +15,19 @@ pub struct Status<'a> {
     pub issue: u32,
     is_listed: bool,
     pub is_resold: bool,
-    /// Whether a refund or the show's cancellation has voided it.
+    /// Whether a refund without an id, or the show's cancellation, has voided it.
     is_void: bool,
+    /// Whether a refund in progress will take it back.
+    is_refunding: bool,
+    /// Whether it went back because a restored ledger has found the refund of its resale.
+    pub is_retired: bool,
     /// Whether the order no longer has the ticket.
     is_returned: bool,
 }
 
 impl Status<'_> {
     pub fn is_valid(&self) -> bool {
-        !(self.is_listed || self.is_resold || self.is_void || self.is_returned)
+        !(self.is_listed || self.is_resold || self.is_void || self.is_refunding || self.is_returned)
     }
 }
 
@@ -73,23 +77,25 @@ pub struct Model<'a> {
     pub resales: BTreeMap<&'a str, (&'a Row, &'a Resale)>,
     /// The cancelled shows, each with its event.
     pub cancelled: BTreeMap<&'a str, &'a Row>,
-    /// The orders whose refunds have ids. The others are refunded whole, as before version 6.
-    pub itemised: BTreeSet<&'a str>,
+    /// The orders whose refunds have ids. Each has the index of the first of them. Until then it is refunded
+    /// whole, as before version 6.
+    pub itemised: BTreeMap<&'a str, u64>,
 }
 
 impl<'a> Model<'a> {
     pub fn of(evidence: &'a Evidence) -> Model<'a> {
         let rows = &evidence.events.rows;
-        let refunded =
-            |row: &'a Row| if let Subject::Refund(refund) = &row.subject { Some(&*refund.order) } else { None };
-        let mut model = Model { itemised: rows.iter().filter_map(refunded).collect(), ..Model::default() };
+        let refunded = |row: &'a Row| {
+            if let Subject::Refund(refund) = &row.subject { Some((&*refund.order, row.index)) } else { None }
+        };
+        let mut model = Model { itemised: rows.iter().rev().filter_map(refunded).collect(), ..Model::default() };
         rows.iter().for_each(|row| model.apply(evidence, row));
         model
     }
 
     fn apply(&mut self, evidence: &'a Evidence, row: &'a Row) {
         match &row.subject {
-            Subject::Order { tickets, prices_minor, stage: Stage::Sold } => {
+            Subject::Order { tickets, prices_minor, stage: Stage::Sold, .. } => {
                 tickets.iter().zip(prices_minor).for_each(|(ticket, price)| self.sell(evidence, row, ticket, *price));
             }
             Subject::Order { tickets, stage: Stage::Released | Stage::Refunded, .. } => {
@@ -97,10 +103,10 @@ impl<'a> Model<'a> {
                     self.change(row, self.position(ticket, &row.entity), |status| status.is_returned = true);
                 }
             }
-            Subject::Payment { order, is_refunding: true } if !self.itemised.contains(order.as_str()) => {
+            Subject::Payment { order, is_refunding: true } if !self.is_itemised(order, row) => {
                 self.void(row, |sale| sale.order == order);
             }
-            Subject::Refund(refund) => self.refund(row, refund),
+            Subject::Refund(refund) => self.refund(evidence, row, refund),
             Subject::Transfer { tickets, issues, recipient } => {
                 for (ticket, issue) in tickets.iter().zip(issues) {
                     // After a restore, the upper half of an issue is the lineage.
@@ -138,18 +144,31 @@ impl<'a> Model<'a> {
         self.sales.push(Sale { ticket, order: &row.entity, price_minor, first, changes });
     }
 
-    fn refund(&mut self, row: &'a Row, refund: &'a Refund) {
+    /// Returns whether an order's refunds have ids at the time of an event.
+    pub fn is_itemised(&self, order: &str, row: &Row) -> bool {
+        self.itemised.get(order).is_some_and(|index| *index <= row.index)
+    }
+
+    fn refund(&mut self, evidence: &Evidence, row: &'a Row, refund: &'a Refund) {
         self.refunds.entry(&row.entity).or_insert((row, refund)).1 = refund;
-        let takes_tickets = matches!(refund.cause, Cause::Tickets | Cause::Cancellation);
-        for (ticket, _) in &refund.lines {
+        let takes_tickets = |refund: &Refund| matches!(refund.cause, Cause::Tickets | Cause::Cancellation);
+        let is_recovered = refund.channel.is_some() && row.version == 0 && evidence.is_lost(&row.entity);
+        // Money that names no ticket may complete the price of any of the order's.
+        let tickets: Vec<&str> =
+            self.sales.iter().filter(|sale| sale.order == refund.order).map(|sale| sale.ticket).collect();
+        for ticket in tickets {
             let Some(sale) = self.sale(ticket, &refund.order) else { continue };
             let done = || self.refunds_of(sale).filter(|(refund, _)| refund.is_done);
             // A reseller keeps the retired ticket while a cancellation would still owe them something.
             let is_paid_out = done().any(|(refund, _)| refund.cause == Cause::Resale)
                 && done().map(|(_, amount_minor)| amount_minor).sum::<u64>() == sale.price_minor;
+            let is_taken = takes_tickets(refund) && refund.is_done && refund.amount_of(ticket).is_some();
+            let is_retired = is_recovered && refund.cause == Cause::Resale && refund.amount_of(ticket).is_some();
+            let is_refunding = self.refunds_of(sale).any(|(it, _)| takes_tickets(it) && !it.is_done && !it.has_failed);
             self.change(row, self.position(ticket, &refund.order), |status| {
-                status.is_void |= takes_tickets;
-                status.is_returned |= is_paid_out || takes_tickets && refund.is_done;
+                status.is_refunding = is_refunding;
+                status.is_retired |= is_retired && !status.is_resold && !status.is_listed;
+                status.is_returned |= is_paid_out || status.is_retired || is_taken;
             });
         }
     }
@@ -192,12 +211,16 @@ impl<'a> Model<'a> {
         own.filter_map(|(_, refund)| Some((*refund, refund.amount_of(sale.ticket)?)))
     }
 
-    /// Returns the refunds with this cause, each with its first event. Those that were found at the provider after a
+    /// Returns the refunds with this cause as they were first owed. Those that were found at the provider after a
     /// restore are left out, because the restore has undone their cause.
     pub fn refunds_for(&self, evidence: &Evidence, cause: Cause) -> impl Iterator<Item = (&'a Row, &'a Refund)> {
+        let first = |(row, _): &(&'a Row, &'a Refund)| match &row.subject {
+            Subject::Refund(refund) => Some((*row, refund)),
+            _ => None,
+        };
         self.refunds
             .values()
-            .copied()
+            .filter_map(first)
             .filter(move |(row, refund)| refund.cause == cause && !evidence.is_lost(&row.entity))
     }
 

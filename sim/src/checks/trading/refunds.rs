@@ -34,21 +34,26 @@ fn at_bank(evidence: &Evidence, model: &Model) -> Vec<String> {
     let mut paid = BTreeSet::new();
     let mut wrong = Vec::new();
     for (intent, line) in &evidence.charges {
-        // A restored ledger may not know the refunds of the lost one yet.
-        if line.refunded_minor() > line.amount_minor || line.excess_refunds > 0 && !is_restored {
+        // The ledger may not know the refunds of a lost lineage or of the dashboard yet.
+        if line.refunded_minor() > line.amount_minor
+            || line.excess_refunds > 0 && !is_restored && line.mishap_ns.is_none()
+        {
             wrong.push(format!("a refund of {intent} of order {} exceeds its charge", line.order));
         }
-        for (id, amount_minor) in line.refunds.iter().filter_map(|refund| Some((refund.id()?, refund.amount_minor))) {
+        let live = line.refunds.iter().filter(|refund| !refund.has_failed());
+        for (id, amount_minor) in live.filter_map(|refund| Some((refund.id()?, refund.amount_minor))) {
             if !paid.insert(id.clone()) {
                 wrong.push(format!("refund {id} of order {} was paid twice", line.order));
             }
             let owed = model.refunds.get(id.as_str()).map(|(_, refund)| (&refund.order, refund.amount_minor()));
-            if owed != Some((&line.order, amount_minor)) && !evidence.is_lost(&id) {
+            if owed != Some((&line.order, amount_minor)) && !evidence.is_lost(&id) && line.dispute.is_none() {
                 wrong.push(format!("refund {id} paid {amount_minor} for order {}, and is {owed:?}", line.order));
             }
         }
     }
-    for order in &model.itemised {
+    // The check `balances` judges the others.
+    let has_no_mishap = |order: &&&str| charges_of(evidence, order).all(|line| line.mishap_ns.is_none());
+    for order in model.itemised.keys().filter(has_no_mishap) {
         let done = model.refunds.values().filter(|(_, refund)| refund.order == *order && refund.is_done);
         let done_minor: u64 = done.map(|(_, refund)| refund.amount_minor()).sum();
         let paid_minor = refunded_at_bank(evidence, order);
@@ -98,6 +103,8 @@ fn requested(evidence: &Evidence, model: &Model) -> Vec<String> {
     for (id, refund) in as_owed(model) {
         let is_requested = |line: &str| requests.iter().any(|request| may_refund(request, refund, line));
         let has_cause = match refund.cause {
+            // It began at the provider, or before version 7.
+            _ if model.refunds[id].0.kind == "refund:recorded" => true,
             Cause::Tickets => refund.lines.iter().all(|(ticket, _)| is_requested(ticket)),
             Cause::Amount => {
                 let request = requests.iter().position(|request| is_for_amount(request, refund));

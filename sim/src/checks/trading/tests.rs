@@ -70,7 +70,7 @@ impl Run {
         let amount_minor = PRICE * tickets.len() as u64;
         self.evidence.charges.insert(id.into(), Line { amount_minor, ..line(id, ChargeStatus::Captured) });
         let (tickets, prices_minor) = tickets.iter().map(|ticket| (ticket.to_string(), PRICE)).unzip();
-        self.event(id, Subject::Order { tickets, prices_minor, stage: Stage::Sold })
+        self.event(id, Subject::Order { tickets, prices_minor, stage: Stage::Sold, refunded_minor: 0 })
     }
 
     fn charge(&mut self, order: &str) -> &mut Line {
@@ -86,8 +86,20 @@ impl Run {
     fn refund(mut self, cause: Cause, ticket: &str, amount_minor: u64) -> Run {
         let (id, at_ns) = (RefundId(Id::mint(0, self.index, 0)), self.index);
         let tag = Some(RefundTag { id, attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() });
-        self.charge("o1").refunds.push(SimRefund { tag, amount_minor, at_ns });
-        let refund = Refund { order: "o1".into(), cause, lines: vec![(ticket.into(), amount_minor)], is_done: true };
+        self.charge("o1").refunds.push(SimRefund {
+            tag,
+            amount_minor,
+            at_ns,
+            state: holdfast_services::payments::provider::Refund::Arrived,
+        });
+        let refund = Refund {
+            order: "o1".into(),
+            cause,
+            lines: vec![(ticket.into(), amount_minor)],
+            is_done: true,
+            has_failed: false,
+            channel: None,
+        };
         self.event(&id.to_string(), Subject::Refund(refund))
     }
 

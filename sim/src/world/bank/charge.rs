@@ -1,7 +1,10 @@
 //! The provider's record of one charge, with its refunds.
 
+use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_services::payments::provider::{self, Charge, Intent, ProviderRefund, RefundTag};
+use holdfast_services::payments::provider::{
+    self, Charge, Dispute, Intent, MoneyBack, ProviderRefund, Refund, RefundTag,
+};
 
 use crate::world::clocks::EPOCH_MS;
 
@@ -38,6 +41,10 @@ pub struct Line {
     pub refunds: Vec<SimRefund>,
     /// The number of refunds that were rejected because less was left. Each is an error of the caller.
     pub excess_refunds: u32,
+    /// The dispute about its whole amount.
+    pub dispute: Option<DisputeStatus>,
+    /// The time of its last [mishap](super::mishaps).
+    pub mishap_ns: Option<u64>,
 }
 
 /// One refund.
@@ -48,9 +55,14 @@ pub struct SimRefund {
     pub amount_minor: u64,
     /// The time at which it was paid, since the run began.
     pub at_ns: u64,
+    pub state: Refund,
 }
 
 impl SimRefund {
+    pub fn has_failed(&self) -> bool {
+        matches!(self.state, Refund::Failed(_))
+    }
+
     /// Returns the ledger's id for it.
     pub fn id(&self) -> Option<String> {
         self.tag.as_ref().map(|tag| tag.id.to_string())
@@ -72,18 +84,46 @@ impl Line {
             captured_ns: None,
             refunds: Vec::new(),
             excess_refunds: 0,
+            dispute: None,
+            mishap_ns: None,
         }
     }
 
+    /// Returns the amount of the refunds that have arrived or are pending.
     pub fn refunded_minor(&self) -> u64 {
-        self.refunds.iter().map(|refund| refund.amount_minor).sum()
+        self.refunds.iter().filter(|refund| !refund.has_failed()).map(|refund| refund.amount_minor).sum()
     }
 
-    /// Pays a refund, or returns the code of its rejection. As at Stripe, a charge takes any number of refunds until
+    pub fn arrived_minor(&self) -> u64 {
+        self.refunds.iter().filter(|refund| refund.state == Refund::Arrived).map(|refund| refund.amount_minor).sum()
+    }
+
+    pub(super) fn find_refund(&self, state: &Refund) -> Option<usize> {
+        self.refunds.iter().position(|refund| refund.state == *state)
+    }
+
+    /// Lets a refund arrive, or come back (<https://docs.stripe.com/refunds#failed-refunds>).
+    pub(super) fn settle(&mut self, at: usize, state: Refund) {
+        self.refunds[at].state = state;
+        self.mishap_ns = Some(super::now_ns());
+        if self.refunded_minor() < self.amount_minor {
+            self.standing = ChargeStatus::Captured;
+        }
+    }
+
+    pub(super) fn money_back(&self) -> MoneyBack {
+        let dispute = self.dispute.map(|status| Dispute { status, amount_minor: self.amount_minor });
+        MoneyBack::of(self.amount_minor, self.listed_refunds(), dispute.as_slice())
+    }
+
+    /// Makes a refund and returns its position, or the code of its rejection. As at Stripe, a charge takes any number of refunds until
     /// nothing is left (<https://docs.stripe.com/api/refunds/create>).
-    pub(super) fn refund(&mut self, refund: SimRefund, asked_ns: u64) -> Result<(), &'static str> {
+    pub(super) fn refund(&mut self, refund: SimRefund, asked_ns: u64) -> Result<usize, &'static str> {
         if !matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
             return Err("payment_intent_unexpected_state");
+        }
+        if self.dispute.is_some_and(|status| status != DisputeStatus::Won) {
+            return Err("charge_disputed");
         }
         if self.refunded_minor() + refund.amount_minor > self.amount_minor {
             self.excess_refunds += 1;
@@ -93,17 +133,18 @@ impl Line {
         if self.refunded_minor() == self.amount_minor {
             (self.standing, self.asked_ns) = (ChargeStatus::Refunded, asked_ns);
         }
-        Ok(())
+        Ok(self.refunds.len() - 1)
     }
 
     /// Returns the refunds as the payments service reads them, the newest first.
     pub(super) fn listed_refunds(&self) -> Vec<ProviderRefund> {
-        let listed = |SimRefund { tag, amount_minor, .. }: &SimRefund| ProviderRefund {
+        let listed = |(at, SimRefund { tag, amount_minor, state, .. }): (usize, &SimRefund)| ProviderRefund {
+            id: format!("re_{at}"),
             tag: tag.clone(),
             amount_minor: *amount_minor,
-            state: provider::Refund::Arrived,
+            state: state.clone(),
         };
-        self.refunds.iter().rev().map(listed).collect()
+        self.refunds.iter().enumerate().rev().map(listed).collect()
     }
 
     pub(super) fn intent(&self, id: &str) -> Intent {
@@ -122,7 +163,7 @@ impl Line {
             ledger: Some(self.ledger.clone()),
             created_s: Some(epoch_s(self.created_ns)),
             refunded_minor: self.refunded_minor(),
-            disputed: false,
+            disputed: self.dispute.is_some(),
             amount_minor: self.amount_minor,
             currency: self.currency.clone(),
             standing,

@@ -5,6 +5,7 @@
 //! survives every crash, and the checks compare the ledger with its records.
 
 mod charge;
+mod mishaps;
 #[cfg(test)]
 mod tests;
 
@@ -67,6 +68,10 @@ struct Accounts {
     outages: u32,
     authorisation_delay: Duration,
     lines: Lines,
+    /// Decides which refunds are pending, while mishaps go on.
+    mishaps: Option<SmallRng>,
+    /// The charge of each mishap, in their order.
+    webhooks: Vec<String>,
     /// The response to each key, and the time from which new requests no longer get it.
     answered: BTreeMap<String, (Result<String, String>, Duration)>,
 }
@@ -78,6 +83,8 @@ impl SimProvider {
             outages: 0,
             authorisation_delay: Duration::ZERO,
             lines: BTreeMap::new(),
+            mishaps: None,
+            webhooks: Vec::new(),
             answered: BTreeMap::new(),
         };
         let mut mood = stream(seed, "bank's mood");
@@ -159,6 +166,17 @@ impl SimProvider {
             response.map_err(ProviderError::Refused)
         }
         .boxed()
+    }
+
+    /// Returns the current state of a refund, as a client reads it after a repeated response.
+    fn state_of(&self, intent_id: &str, position: &str) -> Refund {
+        let at: usize = position.parse().expect("the response to a refund is its position");
+        self.accounts().lines[intent_id].refunds[at].state.clone()
+    }
+
+    /// Returns the state in which the next refund begins.
+    fn first_state(&self) -> Refund {
+        mishaps::first_state(self.accounts().mishaps.as_mut())
     }
 
     /// Reads a charge, late.
@@ -250,10 +268,10 @@ impl PaymentProvider for SimProvider {
             if amount_minor == 0 {
                 return unexpected();
             }
-            line.refund(SimRefund { tag: None, amount_minor, at_ns: now_ns() }, asked_ns)?;
-            Ok(String::new())
+            let refund = SimRefund { tag: None, amount_minor, at_ns: now_ns(), state: Refund::Arrived };
+            Ok(line.refund(refund, asked_ns)?.to_string())
         });
-        step.map(|result| result.map(|_| Refund::Arrived)).boxed()
+        step.map(move |result| result.map(|position| self.state_of(intent_id, &position))).boxed()
     }
 
     fn refund_part<'a>(
@@ -262,15 +280,15 @@ impl PaymentProvider for SimProvider {
         intent_id: &'a str,
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
-        let amount_minor = refund.amount_minor;
+        let (amount_minor, state) = (refund.amount_minor, self.first_state());
         let step = self.step_with_ttl(key, REFUND_KEY_TTL, move |lines, asked_ns| {
-            let paid = SimRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns() };
-            lines.get_mut(intent_id).ok_or(MISSING)?.refund(paid, asked_ns)?;
-            Ok(amount_minor.to_string())
+            let line = lines.get_mut(intent_id).ok_or(MISSING)?;
+            let paid = SimRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns(), state };
+            Ok(format!("{amount_minor} {}", line.refund(paid, asked_ns)?))
         });
-        let submission = move |paid: String| match paid == amount_minor.to_string() {
-            true => Submission::Made(Refund::Arrived),
-            false => Submission::KeyUsed,
+        let submission = move |paid: String| match paid.strip_prefix(&format!("{amount_minor} ")) {
+            Some(position) => Submission::Made(self.state_of(intent_id, position)),
+            None => Submission::KeyUsed,
         };
         step.map(move |result| result.map(submission)).boxed()
     }
@@ -284,14 +302,16 @@ impl PaymentProvider for SimProvider {
     }
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
-        self.read(&intent.id, |line| MoneyBack::of(line.amount_minor, line.listed_refunds(), &[])).boxed()
+        self.read(&intent.id, Line::money_back).boxed()
     }
 
     fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
         async move {
             self.take_time().await?;
             let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
-            let refunded = self.lines().into_iter().filter(|(_, line)| line.refunds.iter().any(is_recent));
+            let has_mishap = |line: &Line| line.mishap_ns.is_some_and(|at_ns| epoch_s(at_ns) >= since_s);
+            let refunded =
+                self.lines().into_iter().filter(|(_, it)| it.refunds.iter().any(is_recent) || has_mishap(it));
             Ok(refunded.map(|(id, _)| id).collect())
         }
         .boxed()
