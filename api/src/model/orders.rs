@@ -107,8 +107,8 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub from_waiting_list: bool,
-    /// The refunds of tickets and amounts, oldest first. Refunds made directly at the payment provider appear only in
-    /// `refunded`.
+    /// The refunds of tickets and amounts, oldest first. Below cluster version 7, refunds made directly at the payment
+    /// provider appear only in `refunded`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<RefundView>,
     /// The buyer's refund request, if there is one.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_events::wire::{Price, types};
-use holdfast_ledger::id::{OrderId, PaymentId, UserId};
+use holdfast_ledger::id::{OrderId, PaymentId, RefundId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -97,6 +97,11 @@ pub struct OpenPaymentView<'a> {
     /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_failure: Option<Cow<'a, str>>,
+    /// The sum of the failed refunds, which the buyer is still owed. Absent if there are none, or if the ledger does not
+    /// know the amount of a refund that failed before cluster version 7.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub failed_amount: Option<Price>,
     /// `opened`, `won` or `lost`, from the seller's point of view.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
@@ -108,6 +113,19 @@ pub struct OpenPaymentView<'a> {
     pub open_for_seconds: u64,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
+}
+
+/// Where the money of a captured charge is, in minor units. What was captured equals what is kept, plus what was
+/// returned, plus what is owed.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ChargeBalance {
+    pub captured_minor: u64,
+    pub kept_minor: u64,
+    pub returned_minor: u64,
+    pub owed_minor: u64,
+    /// The part of `returnedMinor` that was paid in another way, and that the provider still holds.
+    pub manual_minor: u64,
 }
 
 /// The status of a lost charge. It is `open` until an operator decides.
@@ -136,6 +154,24 @@ pub struct LostChargeView<'a> {
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     pub status: StatusName,
+    /// The part of `amount` that has not gone back, and is not on its way.
+    #[schema(value_type = Amount)]
+    pub left: Price,
+    pub balance: ChargeBalance,
+    /// `opened`, `won` or `lost`, from the seller's point of view. Requires cluster version 7, like the fields below.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub dispute: Option<DisputeStatus>,
+    /// The provider's error code, if one of its refunds has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_failure: Option<String>,
+    /// The refund that waits for the payments service. Part of the provider's idempotency key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub refund_id: Option<RefundId>,
+    /// Present and true if it is being refunded, and the provider has all its refunds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub awaits_provider: Option<bool>,
     #[schema(value_type = Time)]
     pub found_at: Rfc3339,
 }

@@ -3,9 +3,9 @@
 use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::refunds::{RefundReason, RefundState};
+use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::time::Rfc3339;
-use holdfast_ledger::id::{OrderId, RefundId, TicketId};
+use holdfast_ledger::id::{OrderId, RefundId, ShowId, TicketId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -28,6 +28,11 @@ pub struct RefundView {
     /// `provider` they are not.
     #[schema(value_type = String)]
     pub reason: RefundReason,
+    /// How the money travels, unless the ledger requests it: `provider` (a refund made there), `dispute`, or `manual`
+    /// (paid in another way).
+    #[serde(default, skip_serializing_if = "RefundChannel::is_ledger")]
+    #[schema(value_type = Option<String>)]
+    pub channel: RefundChannel,
     /// It decreases if the buyer is repaid in another way first.
     #[schema(value_type = Amount)]
     pub amount: Price,
@@ -53,6 +58,26 @@ pub struct RefundLineView {
     #[schema(value_type = Amount)]
     pub amount: Price,
     pub amount_minor: u64,
+}
+
+/// A refund that has not reached its payer.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OwedRefund {
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub refund: RefundView,
+}
+
+/// A show that sells nothing, because a restore has undone its cancellation.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct SuspendedShow<'a> {
+    #[schema(value_type = EntityId)]
+    pub id: ShowId,
+    pub name: Cow<'a, str>,
+    pub venue: Cow<'a, str>,
 }
 
 /// What a refund does to a ticket.

@@ -38,6 +38,8 @@ pub enum SaleClosed {
     Ended,
     SellerGone,
     Cancelled,
+    /// A restore has undone its cancellation, and an operator has to decide.
+    Suspended,
 }
 
 /// The paths of a show's picture: JPEG, 16:9, at most 640 and 1,280 pixels wide.

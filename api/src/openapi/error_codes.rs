@@ -137,7 +137,7 @@ const MISSING: [(&str, &str); 7] = [
 
 const PRICES: &str = "currency_not_charged price_not_charged price_too_small";
 const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ticket sale_ended sale_not_started \
-    seller_banned show_cancelled show_not_published too_many_guest_orders too_many_locks too_many_locks_from_address \
+    sale_suspended seller_banned show_cancelled show_not_published too_many_guest_orders too_many_locks too_many_locks_from_address \
     too_many_tickets verified_account_required";
 const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_listed ticket_offered ticket_refunded \
     ticket_resold ticket_transferred too_many_offers transfer_closed";
@@ -353,6 +353,8 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/refund-requests/{id}/grant",
         &["not_refundable order_not_found refund_failed refund_not_asked ticket_transferred"],
     ),
+    ("post /api/operator/orders/{id}/refunds/{refundId}/paid", &["refund_not_failed refund_not_found"]),
+    ("post /api/operator/suspended-shows/{id}/resume", &["show_not_found"]),
     ("post /api/refund-requests/{id}/refuse", &["order_not_found refund_not_asked"]),
     ("get /api/sales/totals", &["sales_not_recorded"]),
     ("get /api/sales/shows", &["sales_not_recorded"]),
@@ -368,9 +370,11 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("delete /api/operator/service-keys/{key}", &["key_not_found"]),
     ("post /api/operator/webhooks", &["too_many_webhooks"]),
     ("post /api/operator/webhooks/{id}/resend", &["broker_away no_broker"]),
-    ("post /api/services/payments/{id}/{step}", &["payment_conflict refund_not_found stale_fence"]),
+    ("post /api/services/payments/{id}/{step}", &["payment_conflict refund_not_found stale_fence too_many_refunds"]),
     ("post /api/operator/lost-charges/{key}/refund", &["payment_conflict payment_not_found"]),
     ("post /api/operator/lost-charges/{key}/keep", &["payment_conflict payment_not_found"]),
+    ("post /api/operator/lost-charges/{key}/paid", &["payment_conflict payment_not_found refund_not_failed"]),
+    ("post /api/services/lost-charges/{key}/report", &["payment_not_found too_many_refunds"]),
     ("post /api/services/lost-charges/{key}/refunded", &["payment_conflict payment_not_found"]),
     ("post /api/services/users/{id}/link", &["request_not_found"]),
 ];
@@ -394,6 +398,7 @@ pub fn of_operation(method: &str, path: &str) -> Vec<&'static str> {
     let listed = OF_OPERATIONS.iter().filter(|(operation, _)| operation.split_once(' ') == Some((method, path)));
     let listed = listed.flat_map(|(_, groups)| groups.iter().flat_map(|codes| codes.split_whitespace()));
     let mut codes: Vec<_> = missing.chain(listed).collect();
+    codes.extend(((method, path) == ("post", "/api/payments")).then_some("sale_suspended"));
     codes.extend(CLOSED_BY_CANCELLATION.contains(&format!("{method} {path}").as_str()).then_some("show_cancelled"));
     codes.sort_unstable();
     codes.dedup();

@@ -70,6 +70,25 @@ pub async fn keep(
     settle(&app, operator, &headers, intent_id, LostChargeStatus::Kept).await
 }
 
+/// `POST /api/operator/lost-charges/:key/paid`: records that what is left of the charge was paid back in another way,
+/// such as by a bank transfer. It moves no money. Requires cluster version 7.
+#[utoipa::path(
+    post, path = "/api/operator/lost-charges/{key}/paid", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam),
+    responses(
+        (status = 200, description = "It counts as refunded", body = LostChargeView),
+        (status = 409, description = "Its refund is in progress", body = Problem),
+    )
+)]
+pub async fn record_paid(
+    State(app): State<App>,
+    operator: Operator,
+    PathText(intent_id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    settle(&app, operator, &headers, intent_id, LostChargeStatus::Refunded).await
+}
+
 async fn settle(
     app: &App,
     Operator(caller): Operator,

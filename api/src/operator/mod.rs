@@ -14,6 +14,7 @@ mod lost_charges;
 mod orders;
 mod outbox;
 mod payments;
+mod refunds;
 mod rooms;
 mod shows;
 mod users;
@@ -34,6 +35,10 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(orders::release))
         .routes(routes!(orders::refund))
         .routes(routes!(orders::retry_refund))
+        .routes(routes!(refunds::record_manual_refund))
+        .routes(routes!(refunds::refunds_owed))
+        .routes(routes!(refunds::suspended_shows))
+        .routes(routes!(refunds::resume_sale))
         .routes(routes!(orders::refuse_refund))
         .routes(routes!(orders::refund_requests))
         .routes(routes!(users::search))
@@ -49,6 +54,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(lost_charges::list))
         .routes(routes!(lost_charges::refund))
         .routes(routes!(lost_charges::keep))
+        .routes(routes!(lost_charges::record_paid))
         .routes(routes!(deployment::show, deployment::change))
         .routes(routes!(shows::duplicate_seats))
         .routes(routes!(shows::policy, shows::set_policy))

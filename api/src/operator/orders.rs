@@ -342,7 +342,7 @@ pub async fn refuse_refund(
 }
 
 /// Proposes a change of an order, and responds with the changed order.
-async fn act(
+pub(super) async fn act(
     app: &App,
     Operator(caller): Operator,
     headers: &HeaderMap,

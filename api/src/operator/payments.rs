@@ -9,7 +9,8 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Payment;
 use holdfast_ledger::id::PaymentId;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, Page};
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
@@ -31,8 +32,21 @@ const STUCK_S: u64 = 60;
 /// The maximum that a caller can specify: a year.
 const STUCK_S_MAX: u64 = 366 * 86_400;
 
+/// A payment, with the sum of its failed refunds in minor units.
+type Found = (Payment, u64);
+
+fn with_failed(state: &Ledger, payment: Payment) -> Result<Found, StoreError> {
+    let order = if payment.troubled { query::order(state, payment.order)? } else { None };
+    let account = order.map(|order| query::charge_account(state, &payment, &order)).transpose()?.flatten();
+    Ok((payment, account.map_or(0, |account| account.failed_minor)))
+}
+
+fn find(state: &Ledger, id: PaymentId) -> Result<Option<Found>, StoreError> {
+    query::payment(state, id)?.map(|payment| with_failed(state, payment)).transpose()
+}
+
 impl<'a> OpenPaymentView<'a> {
-    fn new(id: PaymentId, payment: &'a Payment, now_ms: u64) -> OpenPaymentView<'a> {
+    fn new(id: PaymentId, (payment, failed_minor): &'a Found, now_ms: u64) -> OpenPaymentView<'a> {
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
         OpenPaymentView {
             id,
@@ -47,6 +61,7 @@ impl<'a> OpenPaymentView<'a> {
             failure: payment.failure.as_deref().map(Cow::from),
             refund,
             refund_failure: refund_failure.map(Cow::from),
+            failed_amount: (*failed_minor > 0).then(|| Price::new(*failed_minor, payment.currency)),
             dispute: payment.dispute.map(dispute_status),
             fault: payment.fault.as_deref().map(Cow::from),
             open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
@@ -91,9 +106,13 @@ pub async fn stuck(
         Some("troubled") => true,
         Some(_) => return Err(ApiError::bad_field("state", "invalid", "state must be troubled, or omitted")),
     };
-    let find = |state: &Ledger, after: Option<&_>, limit| match is_troubled {
-        true => query::payments_troubled(state, after, limit),
-        false => query::payments_stuck(state, open_s * 1_000, after, limit),
+    let find = |state: &Ledger, after: Option<&_>, limit| {
+        let page = match is_troubled {
+            true => query::payments_troubled(state, after, limit)?,
+            false => query::payments_stuck(state, open_s * 1_000, after, limit)?,
+        };
+        let rows = page.rows.into_iter().map(|(id, payment)| Ok((id, with_failed(state, payment)?)));
+        Ok(Page { rows: rows.collect::<Result<_, StoreError>>()?, next: page.next })
     };
     let seen = listing.read(&app, find).await?;
     Ok(listing.respond(&seen, |(id, payment)| OpenPaymentView::new(*id, payment, seen.now_ms)))
@@ -115,14 +134,14 @@ pub async fn show(
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
-    let seen = app.read(Consistency::Linearizable, |state| query::payment(state, id)).await?;
+    let seen = app.read(Consistency::Linearizable, |state| find(state, id)).await?;
     let known = seen.value.as_ref().and_then(|payment| tag(payment).not_modified(&headers, seen.index));
     known.map_or_else(|| respond(StatusCode::OK, id, &seen), Ok)
 }
 
 /// Returns the entity tag of a payment. It is weak, because the response contains an elapsed time.
-fn tag(payment: &Payment) -> Tag {
-    Tag::of(payment.version).with(&[payment.changed_ms]).weak()
+fn tag((payment, failed_minor): &Found) -> Tag {
+    Tag::of(payment.version).with(&[payment.changed_ms, *failed_minor]).weak()
 }
 
 /// `POST /api/operator/payments/:id/capture`: retries a failed capture.
@@ -142,11 +161,11 @@ pub async fn retry_capture(
 ) -> Result<Response, ApiError> {
     let payment = path_id(&id, "id")?;
     let done = idempotency::once(&app, &caller, &headers, Command::RetryCapture { payment }).await??;
-    let seen = app.read_own(done.index, |state| query::payment(state, payment)).await?;
+    let seen = app.read_own(done.index, |state| find(state, payment)).await?;
     Ok(marked(respond(StatusCode::ACCEPTED, payment, &seen)?, done.replayed))
 }
 
-fn respond(status: StatusCode, id: PaymentId, seen: &Reading<Option<Payment>>) -> Result<Response, ApiError> {
+fn respond(status: StatusCode, id: PaymentId, seen: &Reading<Option<Found>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("payment_not_found").log_index(seen.index);
     let payment = seen.value.as_ref().ok_or_else(not_found)?;
     let mut response = json(status, &OpenPaymentView::new(id, payment, seen.now_ms), seen.index);

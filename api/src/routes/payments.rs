@@ -85,7 +85,7 @@ impl<'a> PaymentView<'a> {
             version: payment.version,
             intent_id: payment.intent_id.as_deref().map(Cow::from),
             next_action: payment.action_url.as_deref().map(|url| NextAction { url: url.into() }),
-            failure: payment.failure.as_deref().or(price_fault(payment)).map(Cow::from),
+            failure: payment.failure.as_deref().map(for_buyer).or(price_fault(payment)).map(Cow::from),
             refunded: (payment.refunded_minor > 0).then(|| Price::new(payment.refunded_minor, payment.currency)),
             refund: match payment.next {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
@@ -105,6 +105,15 @@ pub const PRICE_FAULTS: [&str; 3] = ["amount_too_small", "amount_too_large", "in
 /// told.
 fn price_fault(payment: &Payment) -> Option<&str> {
     payment.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault))
+}
+
+/// Returns a decline code as the buyer may see it. Those that suspect the card appear as a general decline, as
+/// <https://docs.stripe.com/declines/codes> asks. Operators see the real one.
+fn for_buyer(code: &str) -> &str {
+    match code {
+        "fraudulent" | "lost_card" | "merchant_blacklist" | "stolen_card" => "generic_decline",
+        other => other,
+    }
 }
 
 /// Returns the state of a refund, and the provider's code if it failed.
@@ -145,7 +154,7 @@ enum Decision {
 
 fn decision(payment: &Payment, order: &Order) -> Decision {
     match payment.status {
-        PaymentStatus::Declined => Decision::Declined(payment.failure.clone().unwrap_or_else(|| "declined".into())),
+        PaymentStatus::Declined => Decision::Declined(payment.failure.as_deref().map_or("declined", for_buyer).into()),
         PaymentStatus::Voided => Decision::TooLate(order.status),
         _ if payment.next == Some(PaymentStep::Void) => Decision::TooLate(order.status),
         PaymentStatus::Requested if payment.action_url.is_some() || price_fault(payment).is_some() => {

@@ -1,6 +1,7 @@
 //! The refunds of an order, as its buyer and operators see them. Requires cluster version 6.
 
 use holdfast_events::wire::Price;
+use holdfast_events::wire::refunds::RefundReason;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{Order, OrderRefund, OrderStatus, RefundLine};
 use holdfast_ledger::id::{OrderId, RefundId, TicketId};
@@ -12,7 +13,7 @@ use crate::app::Ledger;
 use crate::model::refunds::{RefundLineView, RefundView, TicketRefund};
 
 impl RefundView {
-    fn new((id, refund): (RefundId, OrderRefund)) -> RefundView {
+    pub fn new((id, refund): (RefundId, OrderRefund)) -> RefundView {
         let line = |&RefundLine { ticket, amount_minor, .. }: &RefundLine| RefundLineView {
             ticket_id: ticket,
             amount: Price::new(amount_minor, refund.currency),
@@ -23,6 +24,7 @@ impl RefundView {
             version: refund.version,
             status: refund.status.into(),
             reason: refund.reason.into(),
+            channel: refund.channel.into(),
             amount: Price::new(refund.amount_minor(), refund.currency),
             amount_minor: refund.amount_minor(),
             tickets: refund.lines.iter().map(line).collect(),
@@ -31,6 +33,12 @@ impl RefundView {
             created_at: rfc3339(refund.created_ms),
         }
     }
+}
+
+/// A refund of the provider whose money other refunds have taken over only keeps its id from counting again.
+fn is_shown(refund: &OrderRefund) -> bool {
+    let is_providers = refund.reference.is_some() || refund.channel.is_providers_own();
+    refund.amount_minor() > 0 || !(is_providers && RefundReason::from(refund.reason) == RefundReason::Provider)
 }
 
 impl TicketRefund {
@@ -58,8 +66,9 @@ impl MoneyBack {
             return Ok(None);
         }
         let tickets = order.lines.iter().map(|line| line.ticket);
+        let refunds = query::refunds_of_order(state, id, order)?.into_iter().filter(|(_, refund)| is_shown(refund));
         Ok(Some(MoneyBack {
-            refunds: query::refunds_of_order(state, id, order)?.into_iter().map(RefundView::new).collect(),
+            refunds: refunds.map(RefundView::new).collect(),
             refundable_minor: tickets.zip(query::refundable_lines(state, id, order)?).collect(),
         }))
     }

@@ -4,21 +4,24 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::command::{Actor, Command, LostChargeReport, Service};
 use holdfast_ledger::entities::{LostCharge, LostChargeStatus};
-use holdfast_ledger::id::OrderId;
+use holdfast_ledger::id::{OrderId, RefundId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
+use super::payments::parse_dispute;
+use super::payments_refunds::ReportedBody;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PageQuery, PathText, QueryOf, precondition};
 use crate::model::payments::{LostChargeView, StatusName};
+use crate::routes::payments::dispute_status;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 use crate::wire::shapes::{CurrencyCode, EntityId};
@@ -32,12 +35,20 @@ impl<'a> LostChargeView<'a> {
             LostChargeStatus::Kept => StatusName::Kept,
         };
         let (order_id, currency, found_at) = (charge.order, charge.currency, rfc3339(charge.found_ms));
+        let (account, refund_id) = (charge.account(), charge.requested_refund());
+        let is_sent = charge.status == LostChargeStatus::Refunding && !charge.refunds.is_empty() && refund_id.is_none();
         LostChargeView {
             intent_id: intent_id.into(),
             order_id,
             amount: Price::new(charge.amount_minor, currency),
             currency,
             status,
+            left: Price::new(account.kept_minor + account.failed_minor, currency),
+            balance: account.into(),
+            dispute: charge.dispute.map(dispute_status),
+            refund_failure: charge.refunds.iter().find_map(|(_, refund)| refund.failure.clone()),
+            refund_id,
+            awaits_provider: is_sent.then_some(true),
             found_at,
         }
     }
@@ -126,6 +137,69 @@ pub async fn record_refunded(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     propose(&app, &headers, Command::SettleLostCharge { intent_id, status: LostChargeStatus::Refunded }).await
+}
+
+/// What the provider knows about a lost charge.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = LostChargeReport)]
+#[serde(rename_all = "camelCase")]
+struct ReportBody {
+    /// With this, a charge that is not listed becomes a lost one.
+    found: Option<FoundCharge>,
+    /// All its refunds, oldest first.
+    refunds: Vec<ReportedBody>,
+    /// `opened`, `won` or `lost`.
+    dispute: Option<String>,
+    /// The cost of lost disputes about a part of the charge.
+    #[serde(default)]
+    disputed_minor: u64,
+    rejected: Option<RejectedRefund>,
+}
+
+/// A charge whose money has gone back.
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct FoundCharge {
+    #[schema(value_type = EntityId)]
+    order_id: OrderId,
+    amount_minor: u64,
+    #[schema(value_type = CurrencyCode)]
+    currency: Currency,
+}
+
+/// A requested refund that the provider does not make.
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct RejectedRefund {
+    #[schema(value_type = EntityId)]
+    refund_id: RefundId,
+    failure: String,
+}
+
+/// `POST /api/services/lost-charges/:key/report`: records the refunds and the dispute of a lost charge. Its status
+/// follows from them. Requires cluster version 7.
+#[utoipa::path(
+    post, path = "/api/services/lost-charges/{key}/report", tag = "services", security(("service" = [])),
+    request_body = ReportBody, responses((status = 200, description = "Recorded, or already recorded"))
+)]
+pub async fn report_lost_charge(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(intent_id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let ReportBody { found, refunds, dispute, disputed_minor, rejected } = body.parse()?;
+    let unknown = || ApiError::bad_field("dispute", "invalid", "dispute must be opened, won or lost");
+    let report = LostChargeReport {
+        found: found.map(|found| (found.order_id, found.amount_minor, found.currency)),
+        refunds: refunds.into_iter().map(Into::into).collect(),
+        dispute: dispute.map(|name| parse_dispute(&name).ok_or_else(unknown)).transpose()?,
+        disputed_minor,
+        rejected: rejected.map(|rejected| (rejected.refund_id, rejected.failure)),
+    };
+    propose(&app, &headers, Command::ReportLostCharge { intent_id, report: Box::new(report) }).await
 }
 
 async fn propose(app: &App, headers: &HeaderMap, command: Command) -> Result<Response, ApiError> {

@@ -31,6 +31,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(deployment::show, deployment::record))
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
+        .routes(routes!(lost_charges::report_lost_charge))
         .routes(routes!(directory::order))
         .routes(routes!(notices::show))
         .routes(routes!(directory::contact))

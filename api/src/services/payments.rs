@@ -12,7 +12,7 @@ use holdfast_events::wire::convert;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::entities::{Dispute, Fence, Order, OrderRefund, Payment, Provider};
+use holdfast_ledger::entities::{ChargeAccount, Dispute, Fence, Order, OrderRefund, Payment, Provider, RefundChannel};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
@@ -29,6 +29,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Listing;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
+use crate::model::payments::ChargeBalance;
 use crate::routes::payments::{dispute_status, payment_and_order, refund_status};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, path_id};
@@ -75,9 +76,15 @@ struct PaymentRow<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     refund: Option<RefundStatus>,
-    /// Requires cluster version 6, oldest first.
+    /// The refunds that the ledger requests. Requires cluster version 6, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     refunds: Vec<RefundRow>,
+    /// The refunds of all other channels. Requires cluster version 7.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    other_refunds: Vec<RefundRow>,
+    /// Present once the payment is captured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    balance: Option<ChargeBalance>,
     /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_failure: Option<&'a str>,
@@ -110,6 +117,7 @@ struct PaymentAndOrder {
     payment: Payment,
     order: Order,
     refunds: Vec<(RefundId, OrderRefund)>,
+    account: Option<ChargeAccount>,
     cluster_version: Version,
     lineage: u16,
     provider: Provider,
@@ -125,13 +133,14 @@ impl PaymentAndOrder {
         let is_last = payment.attempt as usize == order.payments.len();
         let refunds = if is_last { query::refunds_of_order(state, payment.order, &order)? } else { Vec::new() };
         let (cluster_version, lineage) = (state.meta().version, state.meta().lineage);
-        Ok(PaymentAndOrder { payment, order, refunds, cluster_version, lineage, provider })
+        let account = query::charge_account(state, &payment, &order)?;
+        Ok(PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider })
     }
 
     /// Returns whether the next step is a partial refund of the remaining amount.
     fn refunds_a_part(&self) -> bool {
         let held_minor = self.payment.amount_minor - self.payment.refunded_minor;
-        self.refunds.iter().any(|(_, refund)| refund.status.is_at_provider() && refund.amount_minor() != held_minor)
+        self.refunds.iter().any(|(_, refund)| refund.is_current() && refund.amount_minor() != held_minor)
     }
 
     /// Returns the entity tag of the payment. It is weak, because the response contains elapsed times.
@@ -144,7 +153,11 @@ impl PaymentAndOrder {
 
 impl<'a> PaymentRow<'a> {
     fn new(id: PaymentId, found: &'a PaymentAndOrder, now_ms: u64) -> PaymentRow<'a> {
-        let PaymentAndOrder { payment, order, refunds, cluster_version, lineage, provider } = found;
+        let PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider } = found;
+        let rows = |is_ours: bool| {
+            let refunds = refunds.iter().filter(|(_, it)| (it.channel == RefundChannel::Ledger) == is_ours);
+            refunds.map(|refund| RefundRow::new(refund, order)).collect()
+        };
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
         PaymentRow {
             id,
@@ -163,7 +176,9 @@ impl<'a> PaymentRow<'a> {
             failure: payment.failure.as_deref(),
             refunded_minor: payment.refunded_minor,
             refund,
-            refunds: refunds.iter().map(|refund| RefundRow::new(refund, order)).collect(),
+            refunds: rows(true),
+            other_refunds: rows(false),
+            balance: account.map(Into::into),
             refund_failure,
             dispute: payment.dispute.map(dispute_status),
             fault: payment.fault.as_deref(),
@@ -295,6 +310,8 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 /// `dispute` has `status`, and `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (`pending`,
 /// `done`, `failed` with `failure`, or `key_used`). `lost-refund` has `refundId`, `reason` and `amounts`.
 /// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
+/// `provider-refunds` has the payment's `version`, `refunds` (each with `id`, `amountMinor`, `result` and `failure`,
+/// oldest first), and optionally `disputedMinor`, the cost of disputes about a part.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = PaymentRecord)]
 struct RecordBody<'a> {
@@ -366,7 +383,7 @@ impl RecordBody<'_> {
     }
 }
 
-fn parse_dispute(name: &str) -> Option<Dispute> {
+pub(super) fn parse_dispute(name: &str) -> Option<Dispute> {
     match name {
         "opened" => Some(Dispute::Opened),
         "won" => Some(Dispute::Won),
@@ -379,8 +396,8 @@ fn parse_dispute(name: &str) -> Option<Dispute> {
 ///
 /// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Cluster
 /// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
-/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`. Below those versions
-/// they return 409 `version_too_low`. The response is also 409 if the state of the payment or of the lock does not
+/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, and version 7
+/// `provider-refunds`. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the payment or of the lock does not
 /// allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),

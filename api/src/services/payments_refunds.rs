@@ -1,13 +1,14 @@
 //! Partial refunds, by ticket or by amount, as the payments service reads and records them.
 
-use holdfast_events::wire::refunds::{RefundReason, RefundState};
-use holdfast_ledger::command::{Command, RefundResult};
-use holdfast_ledger::entities::{Order, OrderRefund};
+use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
+use holdfast_ledger::command::{Command, RefundResult, ReportedRefund, ReportedState};
+use holdfast_ledger::entities::{ChargeAccount, Order, OrderRefund};
 use holdfast_ledger::id::{PaymentId, RefundId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
+use crate::model::payments::ChargeBalance;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::EntityId;
 
@@ -30,6 +31,61 @@ pub(super) struct RefundRow {
     amounts: Vec<Option<u64>>,
     /// Whether it was made by an older service that does not support refund ids.
     untagged: bool,
+    /// Absent for `ledger`.
+    #[serde(skip_serializing_if = "RefundChannel::is_ledger")]
+    #[schema(value_type = Option<String>)]
+    channel: RefundChannel,
+    /// The provider's id of the refund that was made there for this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reference: Option<String>,
+}
+
+impl From<ChargeAccount> for ChargeBalance {
+    fn from(account: ChargeAccount) -> ChargeBalance {
+        let ChargeAccount { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, .. } = account;
+        ChargeBalance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor }
+    }
+}
+
+/// A refund as the provider lists it.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ReportedRefund)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct ReportedBody {
+    /// The provider's id.
+    id: String,
+    amount_minor: u64,
+    /// `pending`, `done`, or `failed` with `failure`.
+    #[schema(value_type = String)]
+    result: ReportedName,
+    failure: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum ReportedName {
+    Pending,
+    Done,
+    Failed,
+}
+
+impl From<ReportedBody> for ReportedRefund {
+    fn from(ReportedBody { id, amount_minor, result, failure }: ReportedBody) -> ReportedRefund {
+        let state = match result {
+            ReportedName::Pending => ReportedState::Pending,
+            ReportedName::Done => ReportedState::Done,
+            ReportedName::Failed => ReportedState::Failed(failure.unwrap_or_default()),
+        };
+        ReportedRefund { id, amount_minor, state }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ProviderBody {
+    version: u64,
+    refunds: Vec<ReportedBody>,
+    disputed_minor: Option<u64>,
 }
 
 impl RefundRow {
@@ -42,6 +98,8 @@ impl RefundRow {
             amount_minor: refund.amount_minor(),
             amounts: order.lines.iter().map(|line| refund.amount_of(line.ticket)).collect(),
             untagged: refund.untagged,
+            channel: refund.channel.into(),
+            reference: refund.reference.clone(),
         }
     }
 }
@@ -100,6 +158,11 @@ pub(super) fn command(payment: PaymentId, step: &str, body: &JsonBody) -> Result
         "outside-refunds" => {
             let OutsideBody { version, outside_minor, failure } = body.parse()?;
             Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
+        }
+        "provider-refunds" => {
+            let ProviderBody { version, refunds, disputed_minor } = body.parse()?;
+            let refunds = refunds.into_iter().map(Into::into).collect();
+            Command::RecordProviderRefunds { payment, version, refunds, disputed_minor }
         }
         _ => return Ok(None),
     }))

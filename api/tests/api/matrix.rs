@@ -218,6 +218,7 @@ impl Things {
             ("PUT", "/api/operator/room-ceiling") => json!({"passesPerSecond": 25}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
+            ("POST", "/api/services/lost-charges/{key}/report") => json!({"refunds": []}),
             ("POST", "/api/services/lost-charges") => {
                 json!({"intentId": format!("pi_{}", caller.id), "orderId": NO_SUCH_ID, "amountMinor": 2_000, "currency": "USD"})
             }

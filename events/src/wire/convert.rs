@@ -45,6 +45,7 @@ impl Body {
                     user_id: *user,
                     reason: (*reason).into(),
                     status: (*status).into(),
+                    channel: Default::default(),
                     amount: Price::new(lines.iter().map(|line| line.amount_minor).sum(), *currency),
                     currency: *currency,
                     tickets: lines.iter().map(|line| super::refunds::RefundTicket::of(line, *currency)).collect(),
@@ -168,6 +169,7 @@ impl Body {
                 body.dispute = dispute.map(dispute_status);
                 body.fault = fault.clone();
             }
+            (Body::Refund(body), More::Refund { channel }) => body.channel = (*channel).into(),
             _ => {}
         }
     }
@@ -192,7 +194,7 @@ fn refund_status(refund: &entities::Refund) -> (Option<RefundStatus>, Option<Str
     }
 }
 
-fn dispute_status(dispute: entities::Dispute) -> DisputeStatus {
+pub fn dispute_status(dispute: entities::Dispute) -> DisputeStatus {
     match dispute {
         entities::Dispute::Opened => DisputeStatus::Opened,
         entities::Dispute::Won => DisputeStatus::Won,

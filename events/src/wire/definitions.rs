@@ -78,6 +78,9 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::PaymentCreated => "A payment was authorised and completed its order. The money is captured next.",
         EventType::PaymentUpdated => "A payment changed its status.",
         EventType::RefundRequested => "A payer is owed money for tickets or an amount. A free ticket's refund is done.",
+        EventType::RefundRecorded => {
+            "A refund that began at the provider, or before cluster version 7, has its record."
+        }
         EventType::RefundUpdated => "A refund changed its status, or its amount shrank.",
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
@@ -124,7 +127,9 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::OrderReinstated
         | EventType::OrderRefunded => of::<Order>(),
         EventType::ExpirationComplete => of::<Expiration>(),
-        EventType::RefundRequested | EventType::RefundUpdated => of::<super::types::Refund>(),
+        EventType::RefundRequested | EventType::RefundUpdated | EventType::RefundRecorded => {
+            of::<super::types::Refund>()
+        }
         EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => of::<Payment>(),
         EventType::UserSalesSummarised => of::<User>(),
         EventType::UserCreated

@@ -111,7 +111,9 @@ impl Message {
             | EventType::OrderCompleted
             | EventType::OrderReinstated
             | EventType::OrderRefunded => Body::Order(json(&envelope, body)?),
-            EventType::RefundRequested | EventType::RefundUpdated => Body::Refund(json(&envelope, body)?),
+            EventType::RefundRequested | EventType::RefundUpdated | EventType::RefundRecorded => {
+                Body::Refund(json(&envelope, body)?)
+            }
             EventType::ExpirationComplete => Body::Expiration(json(&envelope, body)?),
             EventType::PaymentRequested | EventType::PaymentCreated | EventType::PaymentUpdated => {
                 Body::Payment(json(&envelope, body)?)

@@ -46,6 +46,24 @@ mirrored! {
     RefundReason of RefundReason { Operator, Request, Resale, Cancellation, Move, Amount, Provider }
 }
 
+mirrored! {
+    /// How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback,
+    /// and `manual` in another way.
+    RefundChannel of RefundChannel { Ledger, Provider, Dispute, Manual }
+}
+
+impl Default for RefundChannel {
+    fn default() -> RefundChannel {
+        entities::RefundChannel::default().into()
+    }
+}
+
+impl RefundChannel {
+    pub fn is_ledger(&self) -> bool {
+        *self == RefundChannel::Ledger
+    }
+}
+
 /// The part of a refund that concerns one ticket.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -83,6 +101,9 @@ pub struct Refund {
     pub user_id: UserId,
     pub reason: RefundReason,
     pub status: RefundState,
+    /// Absent for `ledger`.
+    #[serde(default, skip_serializing_if = "RefundChannel::is_ledger")]
+    pub channel: RefundChannel,
     /// It shrinks if the money reaches the payer in another way first.
     pub amount: Price,
     #[schemars(with = "CurrencyCode")]

@@ -183,7 +183,7 @@ pub fn samples() -> Vec<Event> {
         EventType::LineOffered => {
             event(*event_type, id(6), place(PlaceStatus::Offered { deadline_ms: 1_700_000_900_000 }))
         }
-        EventType::RefundRequested | EventType::RefundUpdated => refund_event(*event_type),
+        EventType::RefundRequested | EventType::RefundUpdated | EventType::RefundRecorded => refund_event(*event_type),
         EventType::LineTaken => event(*event_type, id(6), place(PlaceStatus::Taken { order })),
         EventType::LineLeft => event(*event_type, id(6), place(PlaceStatus::Left(LeftReason::Closed))),
         EventType::LinePassed => event(*event_type, id(6), place(PlaceStatus::Passed)),

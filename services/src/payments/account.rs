@@ -10,14 +10,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep};
+use holdfast_ledger::id::OrderId;
 use serde::Serialize;
 use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
+use super::deployment::Deployment;
 use super::lost_charges;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
+use super::reconcile::ReconcileError;
 use super::refunds::{self, Refunds};
 use super::row::{PaymentRow, payments_of};
 use super::saga::Saga;
@@ -77,6 +80,13 @@ impl LastReadError {
     }
 }
 
+/// What this process has taken from the payments that need an operator.
+#[derive(Default)]
+struct TroubledRead {
+    disputes: bool,
+    failed_refunds: bool,
+}
+
 /// Checks charges that were refunded or disputed.
 pub struct AccountWatch {
     pub api: Signed,
@@ -96,7 +106,7 @@ impl AccountWatch {
     async fn run(self, mut queue: mpsc::Receiver<String>) {
         let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
-        let (mut are_disputes_read, mut events_due) = (false, next);
+        let (mut troubled, mut events_due) = (TroubledRead::default(), next);
         let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { INTERVAL };
         let mut reconciled_since = self.saga.reconciled_since();
         loop {
@@ -112,7 +122,7 @@ impl AccountWatch {
                     (next, events_due) = (Instant::now(), Instant::now());
                 }
                 () = sleep_until(next) => {
-                    are_disputes_read = are_disputes_read || self.add_open_disputes(&mut waiting).await;
+                    self.add_troubled(&mut waiting, &mut troubled).await;
                     if events_due <= Instant::now() {
                         since_s = self.read_events(since_s, &mut waiting, &mut unread).await;
                         let is_down = matches!(unread.0, Some(ProviderError::Unreachable(_)));
@@ -129,14 +139,19 @@ impl AccountWatch {
         }
     }
 
-    /// Adds the charges whose disputes are open in the ledger. The issuer may have decided them while the service was
-    /// down, before the period of the first poll. Returns whether the ledger has responded.
-    async fn add_open_disputes(&self, waiting: &mut BTreeSet<String>) -> bool {
+    /// Adds the charges whose disputes are open in the ledger, once. The issuer may have decided them while the service
+    /// was down, before the period of the first poll. When the cluster has reached version 7, it also adds those whose
+    /// failed refund has no amount.
+    async fn add_troubled(&self, waiting: &mut BTreeSet<String>, read: &mut TroubledRead) {
+        if read.disputes && read.failed_refunds {
+            return;
+        }
         let path = "/api/services/payments?state=troubled";
-        let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return false };
-        let open = rows.into_iter().filter(|row| row.dispute == Some(DisputeStatus::Opened));
-        waiting.extend(open.filter_map(|row| row.intent_id));
-        true
+        let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return };
+        let is_open = |row: &PaymentRow| !read.disputes && row.dispute == Some(DisputeStatus::Opened);
+        let wanted = rows.iter().filter(|row| is_open(row) || row.lacks_failed_amount());
+        waiting.extend(wanted.filter_map(|row| row.intent_id.clone()));
+        *read = TroubledRead { disputes: true, failed_refunds: rows.iter().any(PaymentRow::has_refund_records) };
     }
 
     /// Adds the charges of new events, and returns the time from which the next poll reads.
@@ -184,16 +199,37 @@ impl AccountWatch {
         };
         match rows.into_iter().find(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             Some(row) => self.settle(row, intent).await,
-            None if intent.standing == ChargeStatus::Refunded => {
-                lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()
+            None => match Deployment::read(&self.api).await {
+                Ok(deployment) if deployment.has_refund_records() => {
+                    deployment.lineage == 0 || self.report_lost(intent, None).await
+                }
+                Ok(_) if intent.standing == ChargeStatus::Refunded => {
+                    lost_charges::record_refunded(&self.api, &intent.id).await.is_ok()
+                }
+                read => read.is_ok(),
+            },
+        }
+    }
+
+    /// Reports the refunds of a charge that has paid for no order. Returns `false` if that must be retried.
+    async fn report_lost(&self, intent: &Intent, found: Option<OrderId>) -> bool {
+        match lost_charges::report(&self.api, &*self.provider, intent, found, None).await {
+            Ok(()) => true,
+            Err(
+                ReconcileError::Provider(ProviderError::Unreachable(_))
+                | ReconcileError::Ledger(RequestError::Unreachable(_)),
+            ) => false,
+            Err(why) => {
+                error!(intent = intent.id, %why, "refunds and disputes of a lost charge cannot be recorded");
+                true
             }
-            None => true,
         }
     }
 
     /// Brings the ledger in line with the charge. Returns `false` if that must be retried.
     async fn settle(&self, row: PaymentRow, intent: &Intent) -> bool {
-        if !row.refunds.is_empty() && matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
+        let is_itemised = !row.refunds.is_empty() || row.has_refund_records();
+        if is_itemised && matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
             return self.settle_refunds(row, intent).await;
         }
         if let Some(step) = row.next {
@@ -204,6 +240,13 @@ impl AccountWatch {
             PaymentStatus::Captured | PaymentStatus::Refunded => {}
             PaymentStatus::CaptureFailed if intent.standing == ChargeStatus::Voided && row.takes_reports() => {
                 return self.end_authorization(&row).await;
+            }
+            // The void of a restored ledger has found the money captured, and has refunded it.
+            PaymentStatus::Voided
+                if row.has_refund_records()
+                    && matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded) =>
+            {
+                return self.report_lost(intent, Some(row.order_id)).await;
             }
             _ => return true,
         }

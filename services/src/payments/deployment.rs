@@ -61,6 +61,11 @@ impl Deployment {
         Feature::Deployment.enabled(self.cluster_version)
     }
 
+    /// Returns whether the ledger records the refunds of lost charges.
+    pub fn has_refund_records(&self) -> bool {
+        Feature::RefundRecords.enabled(self.cluster_version)
+    }
+
     /// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
     fn provider(&self) -> ProviderKind {
         let is_stripes = self.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));

@@ -1,18 +1,24 @@
 //! The ledger's list of lost charges: money that was captured after a backup, and that no order of the restored ledger
 //! accounts for. The service refunds those that the ledger or an operator has marked for it.
+//!
+//! From cluster version 7, the ledger is told of all their refunds and disputes, and derives their status.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
-use holdfast_ledger::id::OrderId;
+use holdfast_events::wire::types::DisputeStatus;
+use holdfast_ledger::id::{OrderId, RefundId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
+use super::balances::Balance;
+use super::outside_refunds::reported;
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
-use super::reconcile::ROWS_MAX;
+use super::reconcile::{ROWS_MAX, ReconcileError};
+use super::step::cut;
 use crate::client::{RequestError, Signed};
 
 const PATH: &str = "/api/services/lost-charges";
@@ -22,15 +28,23 @@ const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_sec
 /// A row of the list.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct LostCharge {
-    intent_id: String,
-    order_id: OrderId,
-    status: Status,
+pub(super) struct LostCharge {
+    pub intent_id: String,
+    pub order_id: OrderId,
+    pub currency: String,
+    pub status: Status,
+    pub balance: Option<Balance>,
+    pub dispute: Option<DisputeStatus>,
+    /// The refund that waits for this service.
+    refund_id: Option<RefundId>,
+    /// Whether the provider has all its refunds already.
+    #[serde(default)]
+    awaits_provider: bool,
 }
 
 #[derive(Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-enum Status {
+pub(super) enum Status {
     Open,
     Refunding,
     Refunded,
@@ -63,50 +77,103 @@ pub(super) async fn record_refunded(api: &Signed, intent_id: &str) -> Result<(),
     }
 }
 
-/// Returns the ids of the charges whose money an operator has decided to keep.
-pub(super) async fn kept(api: &Signed) -> Result<BTreeSet<String>, RequestError> {
-    let rows = api.pages::<LostCharge>(&format!("{PATH}?state=all"), ROWS_MAX).await?;
-    Ok(rows.into_iter().filter(|row| row.status == Status::Kept).map(|row| row.intent_id).collect())
+/// Reports the refunds and disputes of a charge, if it is a lost one. With `found`, its order, it becomes one.
+/// `rejected` is a requested refund that the provider does not make, with the reason.
+pub(super) async fn report(
+    api: &Signed,
+    provider: &dyn PaymentProvider,
+    intent: &Intent,
+    found: Option<OrderId>,
+    rejected: Option<(RefundId, &str)>,
+) -> Result<(), ReconcileError> {
+    let back = provider.money_back(intent).await?;
+    let found =
+        found.map(|order| json!({ "orderId": order, "amountMinor": intent.amount_minor, "currency": intent.currency }));
+    let rejected = rejected.map(|(refund, why)| json!({ "refundId": refund, "failure": cut(why) }));
+    let body = json!({
+        "found": found, "refunds": reported(back.refunds.iter()), "dispute": back.dispute,
+        "disputedMinor": back.disputed_minor, "rejected": rejected,
+    });
+    match api.post::<Value>(&format!("{PATH}/{}/report", intent.id), &body).await {
+        Err(error) if error.code() == Some("payment_not_found") => Ok(()),
+        recorded => Ok(recorded.map(drop)?),
+    }
+}
+
+/// Returns all lost charges, with the settled ones.
+pub(super) async fn all(api: &Signed) -> Result<Vec<LostCharge>, RequestError> {
+    api.pages(&format!("{PATH}?state=all"), ROWS_MAX).await
 }
 
 /// Carries out the refunds of lost charges.
 #[derive(Default)]
 pub(super) struct Refunds {
     /// The last delay and the next attempt of each refund that has not arrived.
-    retries: BTreeMap<String, (Duration, Instant)>,
+    retries: BTreeMap<(String, Option<RefundId>), (Duration, Instant)>,
 }
 
 impl Refunds {
-    /// Reads the unsettled charges, and requests the refunds that are due.
-    pub(super) async fn poll(&mut self, api: &Signed, provider: &dyn PaymentProvider) -> Result<(), RequestError> {
+    /// Reads the unsettled charges, and requests the refunds that are due. `has_records`: the cluster is at version 7.
+    pub(super) async fn poll(
+        &mut self,
+        api: &Signed,
+        provider: &dyn PaymentProvider,
+        has_records: bool,
+    ) -> Result<(), RequestError> {
         let rows = api.pages::<LostCharge>(PATH, ROWS_MAX).await?;
         gauge().set(rows.len() as f64);
         let earlier = std::mem::take(&mut self.retries);
-        for LostCharge { intent_id, order_id, .. } in rows.into_iter().filter(|row| row.status == Status::Refunding) {
-            let retry = earlier.get(&intent_id).copied();
+        for row in rows.into_iter().filter(|row| row.status == Status::Refunding) {
+            let key = (row.intent_id.clone(), row.refund_id);
+            let retry = earlier.get(&key).copied();
             if let Some(retry) = retry.filter(|(_, due)| *due > Instant::now()) {
-                self.retries.insert(intent_id, retry);
+                self.retries.insert(key, retry);
                 continue;
             }
-            match refund(provider, order_id, &intent_id).await {
-                Ok(Refund::Arrived) => {
-                    record_refunded(api, &intent_id).await?;
-                    info!(intent = intent_id, order = %order_id, "a lost charge was refunded");
-                    continue;
-                }
-                Ok(Refund::Pending) => {}
-                Ok(Refund::Failed(why)) => warn!(intent = intent_id, why, "the refund of a lost charge has failed"),
-                Err(why) => warn!(intent = intent_id, %why, "a lost charge cannot be refunded; retrying with backoff"),
+            if let Err(why) = advance(api, provider, &row, has_records).await {
+                warn!(intent = row.intent_id, %why, "a lost charge cannot be refunded; retrying with backoff");
             }
             let delay = BACKOFF.after(retry.map(|(delay, _)| delay));
-            self.retries.insert(intent_id, (delay, Instant::now() + delay));
+            self.retries.insert(key, (delay, Instant::now() + delay));
         }
         Ok(())
     }
 }
 
-async fn refund(provider: &dyn PaymentProvider, order: OrderId, intent_id: &str) -> Result<Refund, ProviderError> {
-    match provider.refund(&provider_key(order, "refund", intent_id), intent_id).await {
+/// Requests the refund of a charge unless the provider has it, and records its state.
+async fn advance(
+    api: &Signed,
+    provider: &dyn PaymentProvider,
+    row: &LostCharge,
+    has_records: bool,
+) -> Result<(), ReconcileError> {
+    let intent_id = row.intent_id.as_str();
+    let state = match row.awaits_provider {
+        true => Refund::Pending,
+        false => match refund(provider, row).await {
+            Err(ProviderError::Refused(why) | ProviderError::Declined(why)) => Refund::Failed(why),
+            state => state?,
+        },
+    };
+    match &state {
+        Refund::Arrived => info!(intent = intent_id, order = %row.order_id, "a lost charge was refunded"),
+        Refund::Failed(why) => warn!(intent = intent_id, why, "the refund of a lost charge has failed"),
+        Refund::Pending => {}
+    }
+    if has_records {
+        let rejected = row.refund_id.zip(state.result().1);
+        report(api, provider, &provider.inspect(intent_id).await?, None, rejected).await?;
+    } else if state == Refund::Arrived {
+        record_refunded(api, intent_id).await?;
+    }
+    Ok(())
+}
+
+/// Refunds all that is left of a charge. Each request of the ledger has its own idempotency key.
+async fn refund(provider: &dyn PaymentProvider, row: &LostCharge) -> Result<Refund, ProviderError> {
+    let (order, intent_id) = (row.order_id, row.intent_id.as_str());
+    let step = row.refund_id.map_or("refund".into(), |refund| format!("refund-{refund}"));
+    match provider.refund(&provider_key(order, &step, intent_id), intent_id).await {
         Ok(refund @ (Refund::Arrived | Refund::Pending)) => Ok(refund),
         // An operator may have refunded it at the provider.
         _ if provider.inspect(intent_id).await?.standing == ChargeStatus::Refunded => Ok(Refund::Arrived),

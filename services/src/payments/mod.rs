@@ -9,10 +9,12 @@
 
 pub mod account;
 mod backoffs;
+pub mod balances;
 pub mod captures;
 mod deployment;
 pub mod follow;
 mod lost_charges;
+mod outside_refunds;
 pub mod provider;
 pub mod reconcile;
 mod recovery;

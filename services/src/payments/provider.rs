@@ -86,6 +86,17 @@ pub enum Refund {
     Failed(String),
 }
 
+impl Refund {
+    /// Returns the state's name in records for the ledger, and the provider's code of a failure.
+    pub(super) fn result(&self) -> (&'static str, Option<&str>) {
+        match self {
+            Refund::Arrived => ("done", None),
+            Refund::Pending => ("pending", None),
+            Refund::Failed(why) => ("failed", Some(super::step::cut(why))),
+        }
+    }
+}
+
 /// A refund of a part of a charge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRefund {
@@ -105,6 +116,8 @@ pub enum Submission {
 /// A refund, as the provider knows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProviderRefund {
+    /// The provider's id.
+    pub id: String,
     /// `None` for a refund of a whole charge, and for one that was made without the ledger.
     pub tag: Option<RefundTag>,
     /// In the ledger's minor units.
@@ -172,6 +185,8 @@ pub struct MoneyBack {
     /// The sum of the refunds that have arrived and of disputes that have cost a part of the price, in the ledger's
     /// minor units.
     pub refunded_minor: u64,
+    /// The part of `refunded_minor` that those disputes have cost.
+    pub disputed_minor: u64,
     /// The provider's reason for the newest refund that failed.
     pub refund_failure: Option<String>,
     /// `Lost` only if the buyer has the whole price back.
@@ -199,6 +214,7 @@ impl MoneyBack {
         if lost_minor > 0 && left_minor.saturating_mul(10) < price_minor {
             return MoneyBack {
                 refunded_minor,
+                disputed_minor: 0,
                 refund_failure,
                 dispute: Some(DisputeStatus::Lost),
                 refunds: Vec::new(),
@@ -207,7 +223,13 @@ impl MoneyBack {
         let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
         let decided = (!disputes.is_empty()).then_some(DisputeStatus::Won);
         let dispute = if is_open { Some(DisputeStatus::Opened) } else { decided };
-        MoneyBack { refunded_minor: returned_minor, refund_failure, dispute, refunds: Vec::new() }
+        MoneyBack {
+            refunded_minor: returned_minor,
+            disputed_minor: lost_minor,
+            refund_failure,
+            dispute,
+            refunds: Vec::new(),
+        }
     }
 
     /// Adds up the refunds of a charge, the newest first, and its disputes. An older refund may fail after a newer one
@@ -283,12 +305,12 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Returns a page of all charges after the one named, in the provider's own order. An empty page is the end.
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>>;
 
-    /// Returns the refunded amount of a charge.
+    /// Returns the refunds and disputes of a charge.
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
-        let dispute = intent.disputed.then_some(DisputeStatus::Opened);
-        let back =
-            MoneyBack { refunded_minor: intent.refunded_minor, refund_failure: None, dispute, refunds: Vec::new() };
-        std::future::ready(Ok(back)).boxed()
+        let dispute =
+            intent.disputed.then_some(Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor });
+        let back = move |refunds| MoneyBack::of(intent.amount_minor, refunds, dispute.as_slice());
+        self.refunds(&intent.id, &intent.currency).map(move |refunds| refunds.map(back)).boxed()
     }
 
     /// Returns the ids of charges whose money went back since `since_s` (seconds since the Unix epoch), also without

@@ -6,15 +6,19 @@
 //! Charges of other ledgers on the same account are left out. A charge belongs to this ledger if it carries the name of
 //! a key that the ledger has registered for payments, or no name at all. Names that the charges of recorded payments
 //! carry count as well. Lost charges that an operator has decided to keep are no differences.
+//!
+//! The report also has the [balances](super::balances) of all charges, with all that is still owed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus};
 use holdfast_ledger::id::PaymentId;
 use serde::Serialize;
 
+use super::balances::{self, Balances};
 use super::deployment::Deployment;
-use super::lost_charges;
+use super::lost_charges::{self, LostCharge, Status};
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError};
 use super::refunds::attempts;
 use super::row::{PaymentRow, RefundRow};
@@ -47,6 +51,10 @@ pub enum Kind {
     Disputed,
     /// The provider has paid one of the ledger's refunds more than once.
     RefundedTwice,
+    /// The provider holds another amount than the ledger has as kept and owed.
+    Unbalanced,
+    /// A refund has failed at the provider, and the ledger has no record of it.
+    FailedRefundUnknown,
 }
 
 /// One difference.
@@ -75,6 +83,8 @@ pub struct Report {
     pub others: usize,
     /// The sums that the provider has captured and not refunded, in minor units by currency.
     pub captured_minor: BTreeMap<String, u64>,
+    #[serde(flatten)]
+    pub money: Balances,
     pub differences: Vec<Difference>,
 }
 
@@ -105,20 +115,74 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     }
     let after = payments(api).await?;
     let deployment = Deployment::read(api).await?;
-    let kept = if deployment.is_stored() { lost_charges::kept(api).await? } else { BTreeSet::new() };
+    let lost = if deployment.is_stored() { lost_charges::all(api).await? } else { Vec::new() };
     let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
     let (mut own, others) = split(names, intents, &after);
+    let mut charged_back = BTreeSet::new();
     for intent in own.iter_mut().filter(|intent| intent.disputed && intent.standing == ChargeStatus::Captured) {
         // A lost dispute about a part of the price is a refund in the ledger.
         let back = provider.money_back(intent).await?;
         intent.refunded_minor = back.refunded_minor;
+        charged_back.extend((back.dispute == Some(DisputeStatus::Lost)).then(|| intent.id.clone()));
     }
     let mut report = Report { others, ..compare(&before, &own, &after) };
     for row in after.values() {
         report.differences.extend(paid_twice(provider, row).await?);
     }
-    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !kept.contains(id)));
+    let charges = Charges { by_id: own.iter().map(|intent| (intent.id.as_str(), intent)).collect(), charged_back };
+    add_lost(&mut report, &lost, &charges);
+    add_balances(&mut report, provider, (&before, &after), &charges).await?;
     Ok(report)
+}
+
+/// The ledger's charges at the provider.
+struct Charges<'a> {
+    by_id: BTreeMap<&'a str, &'a Intent>,
+    /// The ids of those that a dispute has taken whole.
+    charged_back: BTreeSet<String>,
+}
+
+/// Adds the balances of lost charges. Those that are settled as the provider has them are no differences.
+fn add_lost(report: &mut Report, lost: &[LostCharge], charges: &Charges) {
+    let mut settled = BTreeSet::new();
+    for row in lost {
+        let held = charges.by_id.get(row.intent_id.as_str()).map(|it| balances::held_minor(it, &charges.charged_back));
+        let fits = row.balance.zip(held).is_some_and(|(balance, held_minor)| balance.fits(row.dispute, held_minor));
+        if row.status == Status::Kept || (row.status == Status::Refunded && fits) {
+            settled.insert(&row.intent_id);
+        }
+        if let Some(balance) = row.balance {
+            report.money.add(row.order_id, &row.intent_id, &row.currency, balance);
+        }
+    }
+    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !settled.contains(id)));
+}
+
+/// Adds the balances of the payments, and compares those that are settled and have no other difference.
+async fn add_balances(
+    report: &mut Report,
+    provider: &dyn PaymentProvider,
+    (before, after): (&BTreeMap<PaymentId, PaymentRow>, &BTreeMap<PaymentId, PaymentRow>),
+    charges: &Charges<'_>,
+) -> Result<(), ProviderError> {
+    let differing: BTreeSet<PaymentId> = report.differences.iter().filter_map(|it| it.payment).collect();
+    let with_events: BTreeSet<String> = match provider.given_back(0).await {
+        // The key may lack the right to read events.
+        Err(ProviderError::Fault(_)) => BTreeSet::new(),
+        listed => listed?.into_iter().collect(),
+    };
+    for row in after.values() {
+        let Some((intent_id, balance)) = row.intent_id.as_deref().zip(row.balance) else { continue };
+        report.money.add(row.order_id, intent_id, &row.currency, balance);
+        let is_compared = is_settled(row, before) && !differing.contains(&row.id);
+        let Some(intent) = charges.by_id.get(intent_id).filter(|_| is_compared) else { continue };
+        let held_minor = balances::held_minor(intent, &charges.charged_back);
+        report.differences.extend(balances::unbalanced(row, held_minor));
+        if held_minor > 0 && with_events.contains(intent_id) {
+            report.differences.extend(balances::unknown_failure(provider, row, intent).await?);
+        }
+    }
+    Ok(())
 }
 
 /// Returns the charges that belong to this ledger, and the number of the others.
@@ -177,10 +241,11 @@ fn compare(
     report
 }
 
-/// Returns whether a payment has no step to come, and had the same money before the provider was read.
+/// Returns whether a payment has no step to come and no pending refund, and had the same money before the provider was read.
 fn is_settled(row: &PaymentRow, before: &BTreeMap<PaymentId, PaymentRow>) -> bool {
     let is_same = |earlier: &PaymentRow| (earlier.status, earlier.refunded_minor) == (row.status, row.refunded_minor);
-    row.step().is_none() && before.get(&row.id).is_some_and(is_same)
+    let is_pending = |row: &PaymentRow| row.other_refunds.iter().any(|refund| refund.status == RefundState::Pending);
+    row.step().is_none() && !is_pending(row) && before.get(&row.id).is_some_and(is_same)
 }
 
 /// Compares the refunds of a payment with the provider's, one by one. A second payment of a refund counts as made

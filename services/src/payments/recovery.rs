@@ -8,6 +8,7 @@
 //! | its payment is in the backup, still without a charge | the payment continues with it |
 //! | not captured | voided |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
+//! | refunded, perhaps pending | from cluster version 7 listed, because its refunds can still fail |
 //! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
 //!
 //! Every step is idempotent, so several instances may reconcile at once, and any may start over.
@@ -103,13 +104,18 @@ impl<'a> Recovery<'a> {
     async fn resolve(&self, deployment: &Deployment, intent: Intent) -> Result<Resolution, ReconcileError> {
         let (Some(payment), Some(order)) = (intent.payment, intent.order) else { return Ok(Resolution::NoDifference) };
         let has_money = matches!(intent.standing, ChargeStatus::Waits | ChargeStatus::Held | ChargeStatus::Captured);
-        if !has_money || payment.0.lineage() == self.lineage {
+        let is_refunded = intent.standing == ChargeStatus::Refunded && deployment.has_refund_records();
+        if !(has_money || is_refunded) || payment.0.lineage() == self.lineage {
             return Ok(Resolution::NoDifference);
         }
         let payments = payments_of(self.api, order).await?;
         let rows = payments.as_deref().unwrap_or_default();
         if rows.iter().any(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             return Ok(Resolution::NoDifference);
+        }
+        if is_refunded {
+            lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
+            return Ok(Resolution::Resolved);
         }
         warn!(intent = intent.id, %order, standing = ?intent.standing,
             "after the ledger was restored, the provider has a charge that it does not know");
@@ -123,6 +129,9 @@ impl<'a> Recovery<'a> {
         }
         if deployment.is_stored() {
             lost_charges::record(self.api, order, &intent).await?;
+            if deployment.has_refund_records() && (intent.refunded_minor > 0 || intent.disputed) {
+                lost_charges::report(self.api, self.provider, &intent, None, None).await?;
+            }
             return Ok(Resolution::Resolved);
         }
         if payments.is_some() && self.refund(order, &intent).await? {

@@ -5,15 +5,18 @@
 //! that a restore has lost.
 
 use holdfast_events::wire::refunds::RefundState;
+use holdfast_events::wire::types::DisputeStatus;
+use holdfast_ledger::id::RefundId;
 use holdfast_ledger::planted::{Bug, at_work};
 use serde_json::{Value, json};
 use tracing::{info, warn};
 
+use super::outside_refunds;
 use super::provider::{
     MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission,
 };
 use super::row::{PaymentRow, RefundRow};
-use super::step::{StepError, cut};
+use super::step::StepError;
 use crate::client::{RequestError, Signed};
 
 /// How often a charge is read in a row while the ledger still changes because of it.
@@ -21,19 +24,19 @@ const READS_MAX: usize = 4;
 
 /// A request that brings the ledger in line with the provider.
 #[derive(Debug, PartialEq)]
-struct Record {
-    step: &'static str,
-    body: Value,
+pub(super) struct Record {
+    pub step: &'static str,
+    pub body: Value,
 }
 
 impl Record {
-    fn result(refund: &RefundRow, attempt: u32, state: &Refund) -> Record {
-        let (result, failure) = match state {
-            Refund::Arrived => ("done", None),
-            Refund::Pending => ("pending", None),
-            Refund::Failed(why) => ("failed", Some(cut(why))),
-        };
-        let body = json!({ "refundId": refund.id, "attempt": attempt, "result": result, "failure": failure });
+    pub fn result(refund: &RefundRow, attempt: u32, state: &Refund) -> Record {
+        Record::result_of(refund.id, attempt, state)
+    }
+
+    fn result_of(refund: RefundId, attempt: u32, state: &Refund) -> Record {
+        let (result, failure) = state.result();
+        let body = json!({ "refundId": refund, "attempt": attempt, "result": result, "failure": failure });
         Record { step: "refund-result", body }
     }
 
@@ -67,10 +70,11 @@ impl Refunds<'_> {
             Err(ProviderError::Refused(code)) => return self.record_state(row, refund, Refund::Failed(code)).await,
             listed => listed?,
         };
-        if let Some(changed) = self.record_all(row, news(row, &listed)).await? {
+        let outside = row.has_refund_records().then(|| outside_refunds::by_id(row, &listed, None)).flatten();
+        if let Some(changed) = self.record_all(row, news(row, &listed).into_iter().chain(outside).collect()).await? {
             return Ok(changed);
         }
-        let is_there = live(refund, &listed).is_some();
+        let is_there = live(row, refund, &listed).is_some();
         // Refunds in the provider's dashboard may leave too little for this one. They count once they have arrived.
         let in_flight = listed.iter().any(|other| other.state == Refund::Pending);
         let taken_minor: u64 = listed.iter().filter(|other| other.is_live()).map(|other| other.amount_minor).sum();
@@ -122,7 +126,15 @@ impl Refunds<'_> {
 
     /// Records the differences from one read of the charge. Returns the payment, if there were any.
     async fn record_differences(&self, row: &PaymentRow, back: &MoneyBack) -> Result<Option<PaymentRow>, RequestError> {
-        let mut records: Vec<Record> = outside(row, back).into_iter().chain(news(row, &back.refunds)).collect();
+        let mut records = news(row, &back.refunds);
+        if row.has_refund_records() {
+            // Ours come first, because the provider's may settle one that has failed. The cost of disputes needs the
+            // payment's version, so after other records it waits for the next read.
+            let has_cost = records.is_empty() && back.dispute != Some(DisputeStatus::Lost);
+            records.extend(outside_refunds::by_id(row, &back.refunds, has_cost.then_some(back.disputed_minor)));
+        } else if let Some(sum) = outside_refunds::as_sum(row, back) {
+            records.insert(0, sum);
+        }
         if let Some(status) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
             records.push(Record { step: "dispute", body: json!({ "status": status }) });
         }
@@ -134,7 +146,7 @@ impl Refunds<'_> {
         for record in records {
             changed = Some(self.record(row, &record).await?);
         }
-        Ok(changed.filter(|changed| changed.version != row.version || changed.refunds != row.refunds))
+        Ok(changed.filter(|changed| changed.version != row.version || changed.all_refunds().ne(row.all_refunds())))
     }
 
     async fn record(&self, row: &PaymentRow, Record { step, body }: &Record) -> Result<PaymentRow, RequestError> {
@@ -142,7 +154,9 @@ impl Refunds<'_> {
         match *step {
             "lost-refund" => warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks"),
             "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment with the issuer"),
-            "outside-refunds" => info!(%payment, %order, %body, "money was given back at the provider"),
+            "outside-refunds" | "provider-refunds" => {
+                info!(%payment, %order, %body, "money was given back at the provider")
+            }
             _ if body["result"] == "failed" => {
                 warn!(%payment, %order, %body, "a refund failed: an operator has to look")
             }
@@ -165,27 +179,43 @@ pub(super) fn attempts<'a>(
     listed.iter().filter_map(move |other| Some((other.tag.as_ref().filter(|tag| tag.id == id)?.attempt, other)))
 }
 
-/// Returns the attempt of a refund that has not failed. One that has arrived comes first.
-fn live<'a>(refund: &RefundRow, listed: &'a [ProviderRefund]) -> Option<(u32, &'a ProviderRefund)> {
-    attempts(refund, listed).filter(|(_, it)| it.is_live()).max_by_key(|(_, it)| it.state == Refund::Arrived)
+/// Returns the attempt of a refund that has not failed. One that has arrived comes first, and then the oldest.
+pub(super) fn live<'a>(
+    row: &PaymentRow,
+    refund: &RefundRow,
+    listed: &'a [ProviderRefund],
+) -> Option<(u32, &'a ProviderRefund)> {
+    let live = attempts(refund, listed).filter(|(_, it)| it.is_live() && row.recorded(&it.id).is_none());
+    live.max_by_key(|(_, it)| it.state == Refund::Arrived)
 }
 
-/// Returns the tag of a refund that an earlier lineage of the ledger has made, and that this one lacks.
+/// Returns the tag of a refund that an earlier lineage of the ledger has made, and that this one lacks. From version 7,
+/// one that has failed counts too, because its money is still owed.
 pub(super) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
-    let is_lost = |tag: &&RefundTag| tag.id.0.lineage() < row.lineage && row.refunds.iter().all(|it| it.id != tag.id);
-    refund.tag.as_ref().filter(is_lost).filter(|_| refund.is_live() && row.takes_line_refunds())
+    let is_lost = |tag: &&RefundTag| tag.id.0.lineage() < row.lineage && row.all_refunds().all(|it| it.id != tag.id);
+    let counts = row.has_refund_records() || (refund.is_live() && row.takes_line_refunds());
+    refund.tag.as_ref().filter(is_lost).filter(|_| counts)
 }
 
 /// Returns the records of lost refunds, and of those whose state at the provider is news to the ledger.
 fn news(row: &PaymentRow, listed: &[ProviderRefund]) -> Vec<Record> {
-    let lost = listed.iter().filter_map(|refund| lost(row, refund)).map(Record::lost);
+    let mut lost: Vec<_> = listed.iter().filter_map(|refund| Some((lost(row, refund)?, refund))).collect();
+    // Of several attempts, the one that has not failed counts, or else the last.
+    lost.sort_by_key(|(tag, refund)| (tag.id, !refund.is_live(), std::cmp::Reverse(tag.attempt)));
+    lost.dedup_by_key(|(tag, _)| tag.id);
+    let mut records = Vec::new();
+    for (tag, refund) in lost {
+        records.push(Record::lost(tag));
+        records.extend(row.has_refund_records().then(|| Record::result_of(tag.id, tag.attempt, &refund.state)));
+    }
     let known = row.refunds.iter().filter(|refund| refund.amount_minor > 0);
-    lost.chain(known.filter_map(|refund| result(refund, listed))).collect()
+    records.extend(known.filter_map(|refund| result(row, refund, listed)));
+    records
 }
 
-fn result(refund: &RefundRow, listed: &[ProviderRefund]) -> Option<Record> {
+fn result(row: &PaymentRow, refund: &RefundRow, listed: &[ProviderRefund]) -> Option<Record> {
     use RefundState::{Done, Failed, Owed, Pending, Requested};
-    if let Some((attempt, found)) = live(refund, listed) {
+    if let Some((attempt, found)) = live(row, refund, listed) {
         // A failure is final for its attempt, so only a later one can overrule it.
         let attempt = attempt.max(refund.attempt + u32::from(refund.status == Failed));
         let is_news = matches!(
@@ -194,36 +224,12 @@ fn result(refund: &RefundRow, listed: &[ProviderRefund]) -> Option<Record> {
         );
         return is_news.then(|| Record::result(refund, attempt, &found.state));
     }
-    let (attempt, failed) = attempts(refund, listed).max_by_key(|(attempt, _)| *attempt)?;
+    let (attempt, failed) =
+        attempts(refund, listed).filter(|(_, it)| !it.is_live()).max_by_key(|(attempt, _)| *attempt)?;
     let is_news = match refund.status {
         Owed | Requested => attempt >= refund.attempt,
         Pending | Done => !refund.untagged,
         Failed => attempt > refund.attempt,
     };
     is_news.then(|| Record::result(refund, attempt.max(refund.attempt), &failed.state))
-}
-
-/// Returns the record of the money that went back without one of our ids, if the ledger has another sum.
-fn outside(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
-    if row.refunds.is_empty() {
-        return None;
-    }
-    let has_arrived = |refund: &&RefundRow| attempts(refund, &back.refunds).any(|(_, it)| it.state == Refund::Arrived);
-    let lost = back.refunds.iter().filter(|it| it.state == Refund::Arrived && lost(row, it).is_some());
-    let ours_minor: u64 = row.refunds.iter().filter(has_arrived).map(|refund| refund.amount_minor).sum();
-    let untagged_minor = back.refunded_minor.saturating_sub(ours_minor + lost.map(|it| it.amount_minor).sum::<u64>());
-    let failure = back.refunds.iter().find(|it| it.tag.is_none() && !it.is_live()).map(|it| &it.state);
-    // A service that knows no ids may have made one of our refunds.
-    let by_old_service =
-        row.refunds.iter().find(|it| it.untagged && it.status == RefundState::Done && !has_arrived(it));
-    let old_minor = by_old_service.map_or(0, |refund| refund.amount_minor);
-    if let (Some(refund), Some(failure)) = (by_old_service, failure)
-        && untagged_minor <= row.outside_minor()
-    {
-        return Some(Record::result(refund, refund.attempt, failure));
-    }
-    let outside_minor = untagged_minor.saturating_sub(old_minor);
-    let failure = failure.and_then(|state| if let Refund::Failed(why) = state { Some(cut(why)) } else { None });
-    let body = json!({ "version": row.version, "outsideMinor": outside_minor, "failure": failure });
-    (outside_minor != row.outside_minor()).then_some(Record { step: "outside-refunds", body })
 }

@@ -66,7 +66,7 @@ impl<'a> RestoreWatch<'a> {
         }
         *recovery = None;
         if deployment.is_stored() && deployment.lineage > 0 {
-            refunds.poll(self.api, self.provider).await?;
+            refunds.poll(self.api, self.provider, deployment.has_refund_records()).await?;
         }
         Ok(())
     }

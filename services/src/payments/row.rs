@@ -1,11 +1,12 @@
 //! A payment of the ledger, as the routes for services show it.
 
-use holdfast_events::wire::refunds::{RefundReason, RefundState};
+use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
 use holdfast_ledger::version::{Feature, Version};
 use serde::Deserialize;
 
+use super::balances::Balance;
 use super::provider::ProviderKind;
 use crate::client::{RequestError, Signed};
 
@@ -22,6 +23,11 @@ pub struct RefundRow {
     pub amounts: Vec<Option<u64>>,
     /// Whether a service that knows no refund ids has made it.
     pub untagged: bool,
+    #[serde(default)]
+    pub channel: RefundChannel,
+    /// The provider's id of the refund that was made there for this one.
+    #[serde(default)]
+    pub reference: Option<String>,
 }
 
 /// A state of a payment. Versions can be compared only within a lineage, because a restore sets them back.
@@ -63,9 +69,15 @@ pub struct PaymentRow {
     pub refunded_minor: u64,
     #[serde(default)]
     pub refund: Option<RefundStatus>,
-    /// Since version 6 of the cluster, oldest first.
+    /// The refunds that the ledger requests. Since version 6 of the cluster, oldest first.
     #[serde(default)]
     pub refunds: Vec<RefundRow>,
+    /// The refunds of all other channels. Since version 7 of the cluster.
+    #[serde(default)]
+    pub other_refunds: Vec<RefundRow>,
+    /// `None` until the payment is captured.
+    #[serde(default)]
+    pub balance: Option<Balance>,
     #[serde(default)]
     pub version: u64,
     #[serde(default)]
@@ -114,6 +126,33 @@ impl PaymentRow {
     pub fn outside_minor(&self) -> u64 {
         let done = self.refunds.iter().filter(|refund| refund.status == RefundState::Done);
         self.refunded_minor.saturating_sub(done.map(|refund| refund.amount_minor).sum())
+    }
+
+    /// Returns the refunds of all channels.
+    pub fn all_refunds(&self) -> impl Iterator<Item = &RefundRow> {
+        self.refunds.iter().chain(&self.other_refunds)
+    }
+
+    /// Returns the refund that the ledger has under an id of the provider.
+    pub fn recorded(&self, id: &str) -> Option<&RefundRow> {
+        self.all_refunds().find(|refund| refund.reference.as_deref() == Some(id))
+    }
+
+    /// Returns the money that the ledger has recorded as the cost of disputes.
+    pub fn disputed_minor(&self) -> u64 {
+        let disputed = self.other_refunds.iter().filter(|refund| refund.channel == RefundChannel::Dispute);
+        disputed.map(|refund| refund.amount_minor).sum()
+    }
+
+    /// Returns whether a refund has failed before version 7, and the ledger waits to learn its amount.
+    pub fn lacks_failed_amount(&self) -> bool {
+        let is_recorded = self.refunds.iter().any(|refund| refund.status == RefundState::Failed);
+        self.has_refund_records() && self.refund == Some(RefundStatus::Failed) && !is_recorded
+    }
+
+    /// Returns whether the ledger records each refund of the provider.
+    pub fn has_refund_records(&self) -> bool {
+        Feature::RefundRecords.enabled(self.cluster_version)
     }
 
     pub fn takes_line_refunds(&self) -> bool {
@@ -167,6 +206,8 @@ impl PaymentRow {
             refunded_minor: 0,
             refund: None,
             refunds: Vec::new(),
+            other_refunds: Vec::new(),
+            balance: None,
             version: 0,
             provider: ProviderKind::Sandbox,
             dispute: None,

@@ -320,8 +320,8 @@ async fn refund(
         }
         (_, part_minor) => sandbox.give_back(&intent.id, part_minor)?,
     };
-    let number = sandbox.refunds_of(&intent.id).len();
-    Ok(Json(refund_view(&intent, number, &ProviderRefund { tag, amount_minor, state: Refund::Arrived })))
+    let id = super::sandbox::refund_id(&intent.id, sandbox.refunds_of(&intent.id).len());
+    Ok(Json(refund_view(&intent, &ProviderRefund { id, tag, amount_minor, state: Refund::Arrived })))
 }
 
 /// Returns the part of a charge that `amount` names, in the ledger's minor units.
@@ -333,10 +333,10 @@ fn part_minor(form: &Fields, intent: &Intent) -> Result<Option<u64>, ErrorRespon
     part.map(|part| part.ok_or_else(|| invalid("parameter_invalid_integer"))).transpose()
 }
 
-/// `number` counts the charge's refunds from 1. The sandbox's refunds arrive at once.
-fn refund_view(intent: &Intent, number: usize, refund: &ProviderRefund) -> Value {
+/// The sandbox's refunds arrive at once.
+fn refund_view(intent: &Intent, refund: &ProviderRefund) -> Value {
     json!({
-        "id": format!("re_{}_{number}", intent.id),
+        "id": refund.id,
         "object": "refund",
         "payment_intent": intent.id,
         "amount": units(intent, refund.amount_minor),
@@ -357,7 +357,7 @@ async fn refunds(
     signed_in(&headers)?;
     let intent = sandbox.known(&query.payment_intent.ok_or_else(|| invalid("parameter_missing"))?)?;
     let refunds = sandbox.refunds_of(&intent.id);
-    let views = refunds.iter().zip((1..=refunds.len()).rev()).map(|(it, number)| refund_view(&intent, number, it));
+    let views = refunds.iter().map(|refund| refund_view(&intent, refund));
     Ok(page(views.collect(), false))
 }
 

@@ -251,13 +251,15 @@ class Api:
                     query,
                 )
             case "events":
-                # https://docs.stripe.com/api/events/list
+                # Those of 30 days: https://docs.stripe.com/api/events/list
                 wanted = query.get("types[]", [])
+                oldest = account.now() - 30 * DAY
                 return page(
                     [
                         row
                         for row in account.events
-                        if not wanted or row["type"] in wanted
+                        if row["created"] >= oldest
+                        and (not wanted or row["type"] in wanted)
                     ],
                     query,
                 )
@@ -295,7 +297,20 @@ class Api:
                 case "cancel":
                     return account.cancel(params["payment_intent"], {}, False)
                 case "dispute":
-                    account.dispute(params["payment_intent"])
+                    account.dispute(params["payment_intent"], params.get("amount"))
+                    if "status" in params:
+                        account.decide(params["payment_intent"], params["status"])
+                case "card":
+                    account.issuers[params["payment_intent"]] = params["like"]
+                case "settle":
+                    account.settle(params["refund"], params["status"])
+                case "heal":
+                    self.faults.clear()
+                case "books":
+                    return {
+                        name: [dict(row) for row in getattr(account, name).values()]
+                        for name in ("intents", "refunds", "disputes")
+                    }
                 case "decide":
                     account.decide(params["payment_intent"], params["status"])
                 case "disable":

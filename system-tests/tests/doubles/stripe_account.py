@@ -93,7 +93,10 @@ class Account:
         self.intents: dict[str, Thing] = {}
         self.charges: dict[str, Thing] = {}
         self.refunds: dict[str, Thing] = {}
+        # By payment intent.
         self.disputes: dict[str, Thing] = {}
+        # The test cards as which the refunds of these payment intents behave, instead of their own.
+        self.issuers: dict[str, str] = {}
         self.events: list[Thing] = []
         self.answers: list[Thing] = []
         self.balance: int | None = None
@@ -292,11 +295,16 @@ class Account:
                 "parameter_invalid_integer", "Invalid positive integer.", "amount"
             )
         amount = int(asked or left)
+        if not stripe_money.is_whole(amount, charge["currency"]):
+            message = f"{amount} cannot be refunded in {charge['currency']}"
+            raise invalid("invalid_charge_amount", message, "amount")
         # https://docs.stripe.com/metadata#data
         pairs = metadata(params).items()
         if len(pairs) > 50 or any(len(k) > 40 or len(v) > 500 for k, v in pairs):
             raise invalid(None, "The metadata is too large.", "metadata")
-        if charge["disputed"]:
+        # A won dispute bars no refund: https://docs.stripe.com/api/disputes/object (`is_charge_refundable`)
+        dispute = self.disputes.get(intent["id"])
+        if dispute and dispute["status"] != "won":
             raise Refused(
                 400,
                 "invalid_request_error",
@@ -314,7 +322,8 @@ class Account:
             raise invalid(
                 None, "The refund is greater than what is left of the charge.", "amount"
             )
-        refund_id, card = self.new_id("re"), intent["payment_method"] or ""
+        refund_id = self.new_id("re")
+        card = self.issuers.get(intent["id"]) or intent["payment_method"] or ""
         self.refunds[refund_id] = refund = {
             "id": refund_id,
             "object": "refund",
@@ -329,6 +338,9 @@ class Account:
         if self.balance is not None and self.balance < amount:
             # https://docs.stripe.com/refunds#refund-requests-with-insufficient-balance
             refund.update(status="pending", pending_reason="insufficient_funds")
+        elif card.endswith("_slowRefund"):
+            # No card of Stripe's: its refunds stay pending until a test settles them.
+            refund.update(status="pending", pending_reason="processing")
         elif card.endswith("_pendingRefund"):
             refund.update(status="pending", pending_reason="processing")
             self.later(lambda: self.settle(refund_id, "succeeded"))
@@ -344,6 +356,8 @@ class Account:
         """A refund goes on, or comes back to the account because the bank does not take it."""
         with self.lock:
             refund = self.refunds[refund_id]
+            if refund["status"] == "failed":
+                return
             refund.update(status=status, pending_reason=None)
             if status == "failed":
                 # https://docs.stripe.com/refunds#failed-refunds
@@ -357,14 +371,19 @@ class Account:
                 "refund.failed" if status == "failed" else "refund.updated", refund
             )
 
-    def dispute(self, intent_id: str) -> None:
+    def dispute(self, intent_id: str, amount: str | None = None) -> None:
+        """Opens the dispute of a charge, unless it has one.
+
+        It may be about a part: https://docs.stripe.com/api/disputes/object#dispute_object-amount
+        """
         charge = self.charges[self.intent(intent_id)["latest_charge"]]
+        if intent_id in self.disputes:
+            return
         charge["disputed"] = True
-        dispute_id = self.new_id("du")
-        self.disputes[dispute_id] = {
-            "id": dispute_id,
+        self.disputes[intent_id] = {
+            "id": self.new_id("du"),
             "object": "dispute",
-            "amount": charge["amount"],
+            "amount": int(amount or charge["amount"]),
             "currency": charge["currency"],
             "charge": charge["id"],
             "payment_intent": intent_id,
@@ -372,14 +391,12 @@ class Account:
             "status": "needs_response",
             "metadata": {},
         }
-        self.tell("charge.dispute.created", self.disputes[dispute_id])
+        self.tell("charge.dispute.created", self.disputes[intent_id])
 
     def decide(self, intent_id: str, status: str) -> None:
         """The bank decides a dispute: https://docs.stripe.com/disputes/how-disputes-work"""
-        for dispute in self.disputes.values():
-            if dispute["payment_intent"] == intent_id:
-                dispute["status"] = status
-                self.tell("charge.dispute.closed", dispute)
+        self.disputes[intent_id]["status"] = status
+        self.tell("charge.dispute.closed", self.disputes[intent_id])
 
     def bank(self, intent_id: str, says: str) -> str | None:
         """The buyer answers at their bank. Returns where they go next, if anywhere."""

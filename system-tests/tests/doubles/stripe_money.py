@@ -46,6 +46,12 @@ def shown(amount: int, currency: str) -> str:
     return f"{amount / 10**decimals:,.{decimals}f} {currency.upper()}"
 
 
+def is_whole(units: int, currency: str) -> bool:
+    """Returns whether the currency has such an amount, in a charge or in a refund."""
+    step = 100 if currency in WHOLE_UNITS else 10 if currency in THREE_DECIMAL else 1
+    return units % step == 0
+
+
 def refusal(amount: str, currency: str) -> tuple[str | None, str, str] | None:
     """Code, message and parameter, where Stripe refuses to charge that."""
     if currency not in CURRENCIES:
@@ -53,9 +59,7 @@ def refusal(amount: str, currency: str) -> tuple[str | None, str, str] | None:
     if not amount.isdigit() or int(amount) < 1:
         return "parameter_invalid_integer", "Invalid positive integer", "amount"
     units = int(amount)
-    if (currency in WHOLE_UNITS and units % 100) or (
-        currency in THREE_DECIMAL and units % 10
-    ):
+    if not is_whole(units, currency):
         return (
             "invalid_charge_amount",
             f"{units} cannot be charged in {currency}",

@@ -14,10 +14,10 @@ use holdfast_cli::testbed::cluster::{Cluster, Plan};
 use holdfast_cli::testbed::money;
 use holdfast_cli::testbed::sale::{Buyer, Offer, Seller, Tally};
 use holdfast_ledger::money::Currency;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::members::{done, id};
-use crate::support::{Load, PATIENCE, WAIT, assert_verified, cluster, holdfast, http, plan, program, text};
+use crate::support::{Load, PATIENCE, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until};
 
 const PRICE_MINOR: u64 = 12_50;
 
@@ -96,6 +96,31 @@ async fn the_events_of_a_version_5_directory_become_shows() {
     let old_link = format!("{}/events/Kr%C3%B3l%20Lear/2036-03-14T18:30Z", cluster.urls()[0]);
     let page = http(WAIT).get(old_link).send().await.expect("a response");
     assert!(page.status() == 200 && page.url().path().starts_with("/shows/"), "{page:?}");
+    cluster.stop_all();
+    assert_verified(&data);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_orders_of_a_version_5_directory_keep_their_sums_as_refunds() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let data = unpack(5, dir.path());
+    let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
+    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
+    let orders = async || client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
+    let sums = |orders: Vec<Value>| -> Vec<_> {
+        orders.iter().map(|order| ["id", "total", "refunded"].map(|field| order[field].clone())).collect()
+    };
+    let before = sums(orders().await);
+    assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
+
+    done(&cluster, 0, &["raise"]);
+    let is_recorded = |order: &Value| {
+        let refunds = order["refunds"].as_array().into_iter().flatten().filter(|refund| refund["status"] == "done");
+        refunds.filter_map(|refund| refund["amount"].as_f64()).sum::<f64>() == order["refunded"].as_f64().unwrap_or(0.0)
+    };
+    until("every sum has its refunds", async || orders().await.iter().all(is_recorded)).await;
+    assert_eq!(sums(orders().await), before);
     cluster.stop_all();
     assert_verified(&data);
 }

@@ -76,6 +76,8 @@ impl OperatorLayout {
             "refund" => "The refund is in progress.",
             "refused" => "The request is refused. The buyer reads your reason at the order.",
             "capture" => "The capture is being retried.",
+            "paid" => "The refund is recorded as paid in another way.",
+            "resume" => "The show is on sale again.",
             "keep" => "The money is kept.",
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",

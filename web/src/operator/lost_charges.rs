@@ -1,12 +1,13 @@
 //! Charges that a restored ledger has lost. The page of payments lists them, and an operator refunds or keeps each.
 
 use holdfast_api::model::payments::{LostChargeView, StatusName};
+use holdfast_events::wire::types::DisputeStatus;
 use serde::Deserialize;
 
 use super::desk::ROWS;
 use crate::client::api::Api;
 use crate::client::error::PageError;
-use crate::ui::money::AmountExt;
+use crate::ui::money::{self, AmountExt};
 use crate::ui::views::order_number;
 
 /// Money that was captured after a backup, and that no order accounts for.
@@ -14,6 +15,10 @@ pub type LostCharge = LostChargeView<'static>;
 
 pub trait LostChargeExt {
     fn amount(&self) -> String;
+    /// Returns what an operator decides about, or else what is on its way to the buyer.
+    fn open_amount(&self) -> String;
+    fn owed(&self) -> String;
+    fn is_disputed(&self) -> bool;
     fn order_number(&self) -> String;
     /// Returns whether nobody has decided about it.
     fn is_open(&self) -> bool;
@@ -22,6 +27,18 @@ pub trait LostChargeExt {
 impl LostChargeExt for LostCharge {
     fn amount(&self) -> String {
         self.amount.shown(self.currency.code())
+    }
+
+    fn open_amount(&self) -> String {
+        if self.is_open() { self.left.shown(self.currency.code()) } else { self.owed() }
+    }
+
+    fn owed(&self) -> String {
+        money::of_minor(self.balance.owed_minor, self.currency.code())
+    }
+
+    fn is_disputed(&self) -> bool {
+        self.dispute == Some(DisputeStatus::Opened)
     }
 
     fn order_number(&self) -> String {

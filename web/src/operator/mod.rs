@@ -10,6 +10,7 @@ mod health;
 mod lost_charges;
 mod orders;
 mod overview;
+mod owed;
 mod payments;
 mod refunds;
 mod rooms;
@@ -46,6 +47,7 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/payments", get(payments::show))
         .route("/operator/payments/{id}/capture", post(payments::capture))
         .route("/operator/payments/lost/{charge}/{decision}", post(payments::settle_lost))
+        .route("/operator/payments/shows/{id}/resume", post(payments::resume_sale))
         .route("/operator/branding", get(branding::show))
         .route("/operator/branding/save", post(branding::save))
         .route("/operator/branding/remove-logo", post(branding::remove_logo))

@@ -72,12 +72,16 @@ async fn tasks(api: &Api) -> Vec<Task> {
         has_trouble |= count(api, trouble).await.0 > 0;
     }
     let has_lost = count(api, "lost-charges?").await.0 > 0;
+    let is_owed = count(api, "refunds-owed?").await.0 > 0;
+    let has_suspended = count(api, "suspended-shows?").await.0 > 0;
     let outbox = api.get("/api/operator/outbox").uncounted().json::<Outbox>().await;
     let is_behind = outbox.is_ok_and(|outbox| outbox.is_behind());
     let tasks = [
         ("/operator/refunds", requests(asked, has_more)),
         ("/operator/payments", has_trouble.then(|| "Some payments have failed or are stuck.".into())),
         ("/operator/payments#lost", has_lost.then(|| "A restore has left charges without an order.".into())),
+        ("/operator/payments#suspended", has_suspended.then(|| "A restore has undone a show's cancellation.".into())),
+        ("/operator/payments#owed", is_owed.then(|| "Buyers are still owed money.".into())),
         ("/operator/outbox", is_behind.then(|| "Many events wait for the broker.".into())),
     ];
     tasks.into_iter().filter_map(|(path, words)| Some(Task { path, words: words? })).collect()

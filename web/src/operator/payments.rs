@@ -1,23 +1,26 @@
 //! Payments that need an operator, each with its remedy, and payments that have been open for unusually long.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::for_pages::PRICE_FAULTS;
 use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use http::Uri;
+use serde::Deserialize;
 use serde_json::json;
 
 use super::desk::{ListQuery, OperatorLayout, ROWS, done};
 use super::lost_charges::{LostChargeExt, LostCharges};
+use super::owed::{Owed, OwedRefundExt};
 use crate::client::api::{ApiResponse, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
 use crate::ui::money::AmountExt;
+use crate::ui::views::RefundExt;
 use crate::ui::visit::Visit;
-use crate::ui::when;
+use crate::ui::when::{self, MomentExt};
 
 /// A payment, as operators see it.
 pub type Payment = OpenPaymentView<'static>;
@@ -25,6 +28,8 @@ pub type Payment = OpenPaymentView<'static>;
 /// Something that is wrong with a payment.
 pub struct PaymentProblem<'a> {
     pub what: &'static str,
+    /// The money that the problem is about.
+    pub amount: String,
     /// The provider's code, or our own reason. Empty if there is none.
     pub reason: &'a str,
     pub advice: &'static str,
@@ -97,6 +102,7 @@ impl OpenPaymentExt for Payment {
         if let Some(fault) = self.fault.as_deref().filter(|fault| PRICE_FAULTS.contains(fault)) {
             troubles.push(PaymentProblem {
                 what: "No card can be charged this price",
+                amount: self.amount(),
                 reason: fault,
                 advice: "The order ends by itself, and nothing is charged. Only its seller can change the price.",
                 remedy: None,
@@ -104,6 +110,7 @@ impl OpenPaymentExt for Payment {
         } else if let Some(fault) = &self.fault {
             troubles.push(PaymentProblem {
                 what: "The payment provider rejects our requests",
+                amount: self.amount(),
                 reason: fault,
                 advice: "Fix the settings of holdfast payments, or of the provider account. The payment then continues automatically.",
                 remedy: None,
@@ -113,6 +120,7 @@ impl OpenPaymentExt for Payment {
             let action = format!("/operator/payments/{}/capture", self.id);
             troubles.push(PaymentProblem {
                 what: "The money could not be taken",
+                amount: self.amount(),
                 reason: self.failure.as_deref().unwrap_or_default(),
                 advice: "The buyer has the tickets. We ask again by ourselves, more and more rarely, while the bank holds the money.",
                 remedy: Some(RetryForm { action, words: "Take the money now" }),
@@ -121,16 +129,28 @@ impl OpenPaymentExt for Payment {
         if self.has_failed_refund() {
             let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
             let remedy = RetryForm { action, words: self.refund_words() };
+            let (amount, advice) = match &self.failed_amount {
+                Some(amount) => (
+                    amount.shown(self.currency.code()),
+                    "Refund again. If that fails too, the card may be closed: pay the buyer back in another way, and record that at the order.",
+                ),
+                None => (
+                    "An unknown part".into(),
+                    "The payment provider has the amount. Look up the charge there, and refund that amount again.",
+                ),
+            };
             troubles.push(PaymentProblem {
                 what: "A refund did not reach the buyer",
+                amount,
                 reason: self.refund_failure.as_deref().unwrap_or_default(),
-                advice: "Refund again. If that fails too, the card may be closed: pay the buyer back in another way.",
-                remedy: self.is_refundable().then_some(remedy),
+                advice,
+                remedy: (self.is_refundable() && self.failed_amount.is_some()).then_some(remedy),
             });
         }
         if self.dispute == Some(DisputeStatus::Opened) {
             troubles.push(PaymentProblem {
                 what: "The buyer disputes the payment at their bank",
+                amount: self.amount(),
                 reason: "",
                 advice: "Answer the dispute at the payment provider before its deadline. The tickets stay valid meanwhile.",
                 remedy: None,
@@ -150,8 +170,29 @@ struct PaymentsPage {
     /// There are more of them.
     has_more: bool,
     lost: LostCharges,
+    owed: Owed,
+    /// The address of the page with the next owed refunds.
+    next_owed: Option<String>,
     stuck: Vec<Payment>,
     next: Option<String>,
+}
+
+impl PaymentsPage {
+    /// Returns whether nobody is owed anything, and nothing waits for an operator.
+    fn is_well(&self) -> bool {
+        self.troubled.is_empty()
+            && self.owed.refunds.is_empty()
+            && self.owed.suspended.is_empty()
+            && self.lost.charges.is_empty()
+            && !self.lost.awaits_reconciliation
+    }
+}
+
+#[derive(Default, Deserialize)]
+struct OwedQuery {
+    /// The cursor of the owed refunds.
+    #[serde(default)]
+    owed: String,
 }
 
 async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
@@ -162,7 +203,20 @@ async fn found(visit: &Visit, uri: &Uri) -> Result<PaymentsPage, PageError> {
     let has_more = troubled.next_cursor().is_some();
     let next = stuck.next_cursor().map(|cursor| format!("/operator/payments{}", query(&[("cursor", &cursor)])));
     let lost = LostCharges::read(&visit.api).await?;
-    Ok(PaymentsPage { chrome, desk, troubled: troubled.json()?, has_more, lost, stuck: stuck.json()?, next })
+    let asked = Query::<OwedQuery>::try_from_uri(uri).map(|Query(asked)| asked).unwrap_or_default();
+    let owed = Owed::read(&visit.api, &asked.owed).await?;
+    let next_owed = owed.next.as_ref().map(|cursor| format!("/operator/payments{}#owed", query(&[("owed", cursor)])));
+    Ok(PaymentsPage {
+        chrome,
+        desk,
+        troubled: troubled.json()?,
+        has_more,
+        lost,
+        owed,
+        next_owed,
+        stuck: stuck.json()?,
+        next,
+    })
 }
 
 async fn list(visit: &Visit, filter: (&str, &str), cursor: &str) -> Result<ApiResponse, PageError> {
@@ -180,17 +234,22 @@ pub async fn capture(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) ->
     act(&visit, &uri, format!("/api/operator/payments/{}/capture", encoded(&id)), "capture").await
 }
 
-/// `POST /operator/payments/lost/{charge}/{decision}`: refunds a lost charge, or keeps it.
+/// `POST /operator/payments/lost/{charge}/{decision}`: refunds a lost charge, keeps it, or records it as paid.
 pub async fn settle_lost(
     visit: Visit,
     Path((charge, decision)): Path<(String, String)>,
     uri: Uri,
     _: Form,
 ) -> Result<Response, PageError> {
-    if !["refund", "keep"].contains(&decision.as_str()) {
+    if !["refund", "keep", "paid"].contains(&decision.as_str()) {
         return Err(PageError::no_page());
     }
     act(&visit, &uri, format!("/api/operator/lost-charges/{}/{decision}", encoded(&charge)), &decision).await
+}
+
+/// `POST /operator/payments/shows/{id}/resume`: lets a suspended show sell again.
+pub async fn resume_sale(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    act(&visit, &uri, format!("/api/operator/suspended-shows/{}/resume", encoded(&id)), "resume").await
 }
 
 /// Posts to `path`, and leads back to the page with the result.
@@ -229,8 +288,9 @@ mod tests {
                 json!({ "status": "capture_failed", "failure": "x" }),
                 Some(format!("/operator/payments/{}/capture", sample::id("p"))),
             ),
+            (json!({ "refund": "failed", "refundFailure": "expired_card" }), None),
             (
-                json!({ "refund": "failed", "refundFailure": "expired_card" }),
+                json!({ "refund": "failed", "failedAmount": 5 }),
                 Some(format!("/operator/orders/{}/retry-refunds", sample::id("o"))),
             ),
             (json!({ "dispute": "opened" }), None),

@@ -1,4 +1,4 @@
-//! The forms of `operator_order_refunds.html`: a refund of some tickets or of an amount, and the retry of failed ones.
+//! The forms of `operator_order_refunds.html`: a refund of some tickets or of an amount, and the remedies for failed ones.
 
 use axum::Router;
 use axum::extract::Path;
@@ -15,7 +15,7 @@ use crate::client::error::PageError;
 use crate::shop::refund_form::ticked;
 use crate::ui::form::Form;
 use crate::ui::state::Pages;
-use crate::ui::views::{Order, RefundExt};
+use crate::ui::views::{Order, OrderExt, RefundExt};
 use crate::ui::visit::Visit;
 
 pub fn routes() -> Router<Pages> {
@@ -23,6 +23,7 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/orders/{id}/refund-tickets", post(tickets))
         .route("/operator/orders/{id}/refund-amount", post(amount))
         .route("/operator/orders/{id}/retry-refunds", post(retry))
+        .route("/operator/orders/{id}/refunds/{refund}/paid", post(paid))
 }
 
 async fn tickets(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
@@ -50,12 +51,23 @@ async fn retry(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Resul
     show_result(&visit, &id, &uri, "refund", None, retry_failed(&visit, &id).await).await
 }
 
+async fn paid(
+    visit: Visit,
+    Path((id, refund)): Path<(String, String)>,
+    uri: Uri,
+    _: Form,
+) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let path = format!("/api/operator/orders/{}/refunds/{}/paid", encoded(&id), encoded(&refund));
+    show_result(&visit, &id, &uri, "paid", None, visit.api.post(path, json!({})).send().await.map(drop)).await
+}
+
 async fn retry_failed(visit: &Visit, id: &str) -> Result<(), PageError> {
     visit.signed_in()?;
     let path = format!("/api/operator/orders/{}", encoded(id));
     let order: Order = visit.api.get(path.clone()).json().await?;
-    // Below cluster version 6, a refund has no id and is for the whole order.
-    if order.refunds.is_empty() {
+    // Below cluster version 7, the refund of a whole order may have no id. That of a part must not become one.
+    if order.refunds.is_empty() && order.is_refunded() {
         return visit.api.post(format!("{path}/refund"), json!({})).send().await.map(drop);
     }
     for refund in order.refunds.iter().filter(|refund| refund.has_failed()) {

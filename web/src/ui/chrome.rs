@@ -74,6 +74,11 @@ impl Chrome {
         holdfast_ledger::version::Feature::GuestAddresses.enabled(self.visit.version)
     }
 
+    /// Returns whether the cluster records refunds that were paid in another way.
+    pub fn takes_manual_refunds(&self) -> bool {
+        holdfast_ledger::version::Feature::RefundRecords.enabled(self.visit.version)
+    }
+
     pub fn is_operator(&self) -> bool {
         self.viewer().is_some_and(Viewer::is_operator)
     }

@@ -93,6 +93,7 @@ impl SaleClosed {
             Closed::Ended => SaleClosed::Ended,
             Closed::Organiser => SaleClosed::SellerGone,
             Closed::Cancelled => SaleClosed::Cancelled,
+            Closed::Suspended => SaleClosed::Suspended,
         }
     }
 }

@@ -58,6 +58,7 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundAsked => (StatusCode::CONFLICT, "You have already requested this refund; a decision is pending"),
         RefundRefused => (StatusCode::CONFLICT, "You have already requested this refund, and it was refused"),
         RefundNotAsked => (StatusCode::CONFLICT, "The order has no undecided refund request"),
+        RefundNotFailed => (StatusCode::CONFLICT, "Only a refund that has failed can be paid in another way"),
         RefundNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         RefundTooLarge { .. } => (StatusCode::CONFLICT, "The amount is more than what is left to refund"),
         AlreadyRefunded { .. } => (StatusCode::CONFLICT, "This ticket was refunded, or is being refunded"),

@@ -37,6 +37,7 @@ pub(super) fn closed_words(reason: Closed) -> &'static str {
         Closed::Ended => "The sale has ended",
         Closed::Organiser => "The show is not on sale",
         Closed::Cancelled => "The show is cancelled",
+        Closed::Suspended => "The sale of this show is suspended",
     }
 }
 

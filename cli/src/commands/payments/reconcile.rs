@@ -57,6 +57,21 @@ fn show(report: &Report) {
     let sums: Vec<_> =
         report.captured_minor.iter().map(|(currency, minor)| format!("{minor} minor units of {currency}")).collect();
     say!("{captured} charges captured: {}", if sums.is_empty() { "nothing".to_string() } else { sums.join(", ") });
+    for (currency, it) in &report.money.balances {
+        let (captured, kept, returned, owed) = (it.captured_minor, it.kept_minor, it.returned_minor, it.owed_minor);
+        say!(
+            "the ledger, in minor units of {currency}: {captured} captured, {kept} kept, {returned} returned, {owed} owed"
+        );
+    }
+    for it in &report.money.owed {
+        say!(
+            "owed: {} minor units of {} for order {}, charge {}",
+            it.amount_minor,
+            it.currency,
+            it.order,
+            it.intent_id
+        );
+    }
     if report.differences.is_empty() {
         return;
     }

@@ -4,7 +4,7 @@
 //! order and payment then cause emails only for money that was returned directly at the provider.
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::refunds::{Refund, RefundReason, RefundState};
+use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
 use holdfast_ledger::entities;
 use serde::Deserialize;
@@ -34,6 +34,9 @@ struct MoneyBack {
 #[serde(rename_all = "camelCase")]
 struct ListedRefund {
     version: u64,
+    reason: Option<RefundReason>,
+    #[serde(default)]
+    channel: RefundChannel,
     amount_minor: u64,
     order_version: Option<u64>,
 }
@@ -53,8 +56,15 @@ impl MoneyBack {
 
     /// Returns whether a refund's own event reports this change of the order.
     fn reports(&self, order_version: u64) -> bool {
-        self.refunds.iter().any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
+        let mut own =
+            self.refunds.iter().filter(|it| !it.reason.is_some_and(|reason| is_providers(reason, it.channel)));
+        own.any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
     }
+}
+
+/// Returns whether money went back at the provider, and for no ticket. The order's event reports that.
+fn is_providers(reason: RefundReason, channel: RefundChannel) -> bool {
+    reason == RefundReason::Provider && entities::RefundChannel::from(channel).is_providers_own()
 }
 
 /// A refund that ends without moving money is reported only if its tickets were free.
@@ -93,7 +103,9 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 /// The cancellation notice has already named the sum, so its refund is reported only if it fails.
 async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
     let is_news = match refund.status {
+        RefundState::Done if refund.channel == RefundChannel::Manual => true,
         RefundState::Done if refund.reason == RefundReason::Cancellation => false,
+        RefundState::Done if is_providers(refund.reason, refund.channel) => false,
         RefundState::Done => is_news(refund.amount.minor(refund.currency).unwrap_or_default(), refund.version),
         RefundState::Failed => true,
         RefundState::Owed | RefundState::Requested | RefundState::Pending => false,
@@ -176,6 +188,9 @@ fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others
     };
     let money = match refund.amount.minor(refund.currency) == Some(0) {
         true => "We have taken these tickets back. No money is left to refund for them.".to_string(),
+        false if refund.channel == RefundChannel::Manual => {
+            format!("Your bank did not take the refund, so we have paid you {amount} in another way.")
+        }
         false => format!("We have given back {amount}. Your bank may take a few days to show it."),
     };
     EmailContent::new(template, about, format!("{heading}: {}", purchase.event), BUYER)

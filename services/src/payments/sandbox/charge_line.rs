@@ -186,7 +186,8 @@ impl ChargeLine {
         }
         self.refunded_minor += part_minor;
         if part_minor > 0 {
-            self.refunds.push(ProviderRefund { tag, amount_minor: part_minor, state: Refund::Arrived });
+            let id = refund_id(&self.intent_id, self.refunds.len() + 1);
+            self.refunds.push(ProviderRefund { id, tag, amount_minor: part_minor, state: Refund::Arrived });
         }
         if self.refunded_minor == self.amount_minor {
             self.standing = ChargeStatus::Refunded;
@@ -204,6 +205,11 @@ impl ChargeLine {
         self.money_back_at = Some(Instant::now());
         Ok(())
     }
+}
+
+/// Returns the id of a charge's refund. `number` counts from 1.
+pub fn refund_id(intent_id: &str, number: usize) -> String {
+    format!("re_{intent_id}_{number}")
 }
 
 pub(super) fn refused<T>(code: &str) -> Result<T, ProviderError> {

@@ -8,8 +8,8 @@
 
 mod charge_line;
 
-pub use charge_line::ChargeLine;
 pub(super) use charge_line::INTENT_PREFIX;
+pub use charge_line::{ChargeLine, refund_id};
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};

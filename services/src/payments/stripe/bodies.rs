@@ -213,7 +213,8 @@ impl RefundBody {
     /// Returns the refund of a charge in `currency`.
     pub fn listed(self, currency: &str) -> ProviderRefund {
         let tag = self.metadata.as_ref().and_then(RefundTag::from_metadata);
-        ProviderRefund { tag, amount_minor: to_minor(currency, self.amount.unwrap_or_default()), state: self.refund() }
+        let amount_minor = to_minor(currency, self.amount.unwrap_or_default());
+        ProviderRefund { id: self.id.clone(), tag, amount_minor, state: self.refund() }
     }
 
     pub fn refund(self) -> Refund {

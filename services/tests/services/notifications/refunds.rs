@@ -68,3 +68,29 @@ async fn a_seller_is_told_of_a_request_that_waits_for_them() {
     );
     running.end().await;
 }
+
+#[tokio::test]
+async fn money_that_takes_another_way_is_told_once() {
+    use holdfast_ledger::entities::RefundChannel::{Manual, Provider};
+    let listed =
+        json!({ "version": 2, "reason": "provider", "channel": "provider", "amountMinor": 500, "orderVersion": 5 });
+    let (sent, mut running) = started(&routes_with(json!({ "refunds": [listed] }))).await;
+    let done = |number, reason, channel| Event {
+        more: More::Refund { channel },
+        ..refund(number, reason, RefundStatus::Done, 500)
+    };
+    for event in [
+        Event { event_type: EventType::RefundRecorded, ..done(20, RefundReason::Provider, Provider) },
+        done(21, RefundReason::Provider, Provider),
+        order_refunded(5, OrderStatus::Complete, 500),
+        done(22, RefundReason::Resale, Manual),
+    ] {
+        running.publish(&event).await;
+    }
+    running.has_handled_all().await;
+    let mut names = sent.names();
+    names.sort();
+    assert_eq!(names, [format!("partly-refunded.{}.5", order()), format!("refunded.{}.2", id(22))]);
+    assert!(sent.texts("refunded.")[0].contains("we have paid you $5.00 in another way"));
+    running.end().await;
+}

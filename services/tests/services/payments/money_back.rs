@@ -11,7 +11,7 @@ use futures_util::future::BoxFuture;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities;
-use holdfast_ledger::version::{FIRST, Feature, Versions};
+use holdfast_ledger::version::{FIRST, Feature, Version};
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
@@ -23,6 +23,9 @@ use serde_json::{Value, json};
 
 use super::provider::Scripted;
 use super::world::{World, key, usual};
+
+/// The last version at which the refund of a whole order has no id.
+const WHOLE_ORDERS: Version = Feature::RefundRecords.since() - 1;
 
 #[tokio::test]
 async fn a_failed_capture_is_tried_again_under_a_new_key() {
@@ -57,7 +60,7 @@ async fn an_authorisation_that_ended_before_the_capture_cancels_the_order() {
 
 #[tokio::test]
 async fn a_failed_refund_is_reported_and_repeated_under_a_new_key() {
-    let world = World::new(usual()).await;
+    let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
     world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
@@ -131,7 +134,7 @@ async fn money_given_back_at_the_bank_reaches_the_order() {
 /// The provider does not refund the rest of a charge that was disputed in part.
 #[tokio::test]
 async fn a_part_stays_refunded_when_the_rest_is_refused() {
-    let world = World::new(usual()).await;
+    let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
     world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
@@ -177,7 +180,7 @@ impl Api for First {
             let response = self.0.call(request).await?;
             let version = |version| format!("\"clusterVersion\":{version}");
             let older = |body: Bytes| {
-                String::from_utf8(body.to_vec()).unwrap().replace(&version(Versions::SHIPPED.max), &version(FIRST))
+                String::from_utf8(body.to_vec()).unwrap().replace(&version(WHOLE_ORDERS), &version(FIRST))
             };
             Ok(response.map(|body| Bytes::from(older(body))))
         }
@@ -187,7 +190,7 @@ impl Api for First {
 
 #[tokio::test]
 async fn in_a_cluster_at_version_1_a_failed_refund_stays_open() {
-    let world = World::new(usual()).await;
+    let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
     let api = Signed::new(Arc::new(First(world.api())), key(Service::Payments), "holdfast", system_clock());
     let saga = world.saga_by(api, provider.clone());

@@ -86,6 +86,7 @@ async fn refunds_show_on_the_order_and_in_the_list() {
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     buyer.settled(&payment, "captured").await;
     let id = payment.parse().unwrap();
+    provider.give_back(&provider.charges()[0].intent_id, Some(500)).unwrap();
     world.as_system(Command::RecordExternalRefund { payment: id, amount_refunded_minor: 500 }).await;
     let path = format!("/orders/{order}");
     buyer.open(&path).await.has("The ticket is yours").has("<dt>Refunded</dt><dd>$5.00</dd>");

@@ -6,6 +6,7 @@ use holdfast_events::wire::refunds::RefundReason;
 use holdfast_ledger::command::{Command, RefundPart, Service};
 use holdfast_ledger::id::{Id, RefundId};
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::version::{Feature, Version, Versions};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{NewRefund, PaymentProvider, ProviderError, RefundTag};
@@ -28,7 +29,11 @@ struct Paid {
 
 impl Paid {
     async fn new() -> Paid {
-        let (world, bank) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+        Paid::at(Versions::SHIPPED.max).await
+    }
+
+    async fn at(version: Version) -> Paid {
+        let (world, bank) = (World::at_version(usual(), version).await, Arc::new(Sandbox::default()));
         let (buyer, order, payment) = world.paid_with("tok_visa").await;
         assert_eq!(world.saga(bank.clone()).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
         let intent = bank.charges()[0].intent_id.clone();
@@ -122,7 +127,12 @@ async fn a_refund_that_a_restore_lost_is_not_paid_again() {
 
 #[tokio::test]
 async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
-    let mut paid = Paid::new().await;
+    for version in [Feature::LineRefunds.since(), Feature::RefundRecords.since()] {
+        dashboard_shrinks_ours(Paid::at(version).await).await;
+    }
+}
+
+async fn dashboard_shrinks_ours(mut paid: Paid) {
     paid.refund("5").await;
     paid.work(paid.bank.clone()).await;
     paid.bank.give_back(&paid.intent, Some(300)).unwrap();
@@ -133,6 +143,20 @@ async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
     assert_eq!(paid.paid_back(), [500, 300, 800, 400]);
     assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 400]], 2_000]));
     assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
+}
+
+#[tokio::test]
+async fn the_provider_names_the_refunds_that_an_old_service_has_reported_as_a_sum() {
+    let paid = Paid::new().await;
+    let payment = paid.payment.parse().unwrap();
+    [500, 300].into_iter().for_each(|minor| _ = paid.bank.give_back(&paid.intent, Some(minor)).unwrap());
+    paid.world.as_system(Command::RecordExternalRefund { payment, amount_refunded_minor: 800 }).await;
+    paid.bank.give_back(&paid.intent, Some(100)).unwrap();
+    paid.watch_until(900).await;
+    let row = paid.world.payment(&paid.payment).await;
+    let named = row["otherRefunds"].as_array().unwrap().iter().filter(|it| it["reference"].is_string());
+    assert_eq!(named.map(|it| &it["amountMinor"]).collect::<Vec<_>>(), [500, 300, 100]);
+    assert_eq!(row["refunds"], Value::Null, "an old service finds only those that it may pay");
 }
 
 #[tokio::test]

@@ -39,7 +39,8 @@ async fn the_last_decline_frees_the_ticket_and_holds_no_money() {
     let provider = Arc::new(Sandbox::default());
     world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_chargeDeclinedLostCard").await;
-    assert_eq!(buyer.settled(&payment, "declined").await["failure"], "lost_card");
+    assert_eq!(buyer.settled(&payment, "declined").await["failure"], "generic_decline");
+    assert_eq!(world.payment(&payment).await["failure"], "lost_card", "only the buyer is not told");
     assert_eq!(buyer.order_status(&order).await, "cancelled");
     assert_eq!(charge(&provider, &order).standing, ChargeStatus::Declined);
 }

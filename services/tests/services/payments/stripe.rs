@@ -57,7 +57,7 @@ async fn payments_over_http_leave_two_equal_books() {
         let (mut buyer, order, payment) = world.paid_with(token).await;
         let settled = buyer.settled(&payment, end).await;
         if token == "tok_chargeDeclinedLostCard" {
-            assert_eq!(settled["failure"], "lost_card");
+            assert_eq!(settled["failure"], "generic_decline");
         }
         if token == "tok_visa" {
             refunded = Some((buyer, order, payment));

@@ -8,11 +8,14 @@ mod counters;
 mod holders;
 mod keys;
 mod mails;
+mod owed;
 mod provider;
 mod rates;
 mod receivers;
 mod refunds;
+mod restored_refunds;
 mod restores;
+mod trading;
 
 use holdfast_cli::client::{ApiRequest, Reply};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};

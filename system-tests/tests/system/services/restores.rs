@@ -7,13 +7,14 @@ use super::{Shop, intent_of, metric, until};
 use crate::support::people::Locked;
 use crate::support::{holdfast_beside, text};
 
-const PUBLIC_URL: [&str; 2] = ["--public-url", "https://tickets.example"];
+pub const PUBLIC_URL: [&str; 2] = ["--public-url", "https://tickets.example"];
 /// Long enough for a backup and the start of a payment, and short enough to wait for its end.
 const LOCK_MS: u64 = 12_000;
 
-async fn run(args: &[&str]) {
+async fn run(args: &[&str]) -> String {
     let output = holdfast_beside(args).await;
     assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
+    text(&output.stdout)
 }
 
 async fn pay(locked: &Locked) {
@@ -26,19 +27,22 @@ impl Shop {
         self.dir.path().join("backups").display().to_string()
     }
 
-    async fn back_up(&self) {
+    /// Makes a backup, and returns its name.
+    pub async fn back_up(&self) -> String {
         let operator = self.deployment.cluster.members[0].operator.to_string();
-        run(&["backup", "create", "--to", &self.store(), "--operator", &operator]).await;
+        let output = run(&["backup", "create", "--to", &self.store(), "--operator", &operator]).await;
+        let name = output.split(|it: char| it != '-' && !it.is_ascii_hexdigit()).find(|word| word.starts_with("0000-"));
+        name.unwrap_or_else(|| panic!("no name: {output}")).to_string()
     }
 
-    /// Loses the node's data, and starts the node from the backup.
-    async fn restore(&mut self) {
+    /// Loses the node's data, and starts the node from exactly this backup.
+    pub async fn restore(&mut self, backup: &str) {
         let store = self.store();
         let cluster = &mut self.deployment.cluster;
         cluster.kill(0);
         let data = cluster.members[0].data.clone();
         std::fs::remove_dir_all(&data).expect("the data directory");
-        run(&["backup", "restore", "--from", &store, "--data", &data.display().to_string()]).await;
+        run(&["backup", "restore", "--from", &store, "--backup", backup, "--data", &data.display().to_string()]).await;
         cluster.restart(0).expect("the node starts");
         cluster.wait_for_voters().await.expect("the node is ready");
     }
@@ -72,12 +76,12 @@ async fn orders_paid_after_a_backup_are_completed_by_their_charges_or_refunded()
     let (paid_again, released) = (shop.lock("101", "USD").await, shop.lock("103", "USD").await);
     shop.people.rule(json!({ "lock_ttl_ms": LOCK_MS })).await;
     let expired = shop.lock("102", "USD").await;
-    shop.back_up().await;
+    let backup = shop.back_up().await;
     for locked in [&expired, &paid_again, &released] {
         pay(locked).await;
     }
     shop.deployment.payments[0].kill();
-    shop.restore().await;
+    shop.restore(&backup).await;
 
     paid_again.pay("pm_card_mastercard");
     paid_again.until("awaiting:payment").await;
@@ -104,7 +108,7 @@ async fn orders_paid_after_a_backup_are_completed_by_their_charges_or_refunded()
 async fn charges_of_lost_orders_wait_for_an_operator() {
     let mut shop = Shop::open().await;
     let refunded_later = shop.sold("pm_card_visa").await;
-    shop.back_up().await;
+    let backup = shop.back_up().await;
     let (mut intents, at_bank) = (Vec::new(), shop.lock("20", "USD").await);
     for _ in 0..2 {
         intents.push(intent_of(&shop.sold("pm_card_visa").await).await);
@@ -114,7 +118,7 @@ async fn charges_of_lost_orders_wait_for_an_operator() {
     paying.abort();
     shop.stripe.control("refund", &[("payment_intent", &intent_of(&refunded_later).await)]).await;
     refunded_later.until("refunded").await;
-    shop.restore().await;
+    shop.restore(&backup).await;
 
     let lost = async || metric(&shop.deployment.payments[0], "holdfast_payments_lost_charges", &[]).await;
     until("the alert's metric counts them", async || lost().await == 2.0).await;
@@ -138,9 +142,9 @@ async fn charges_of_lost_orders_wait_for_an_operator() {
 #[tokio::test(flavor = "multi_thread")]
 async fn no_charge_begins_while_the_provider_cannot_be_compared() {
     let mut shop = Shop::open().await;
-    shop.back_up().await;
+    let backup = shop.back_up().await;
     shop.stripe.control("fault", &[("endpoint", "list"), ("status", "500"), ("times", "3")]).await;
-    shop.restore().await;
+    shop.restore(&backup).await;
     shop.sold("pm_card_visa").await;
     let requests = shop.requests(|row| row["endpoint"] == "list" || row["endpoint"] == "create").await;
     let last: Vec<_> = requests.iter().rev().take(3).map(|row| json!([row["endpoint"], row["status"]])).collect();

@@ -20,8 +20,8 @@ pub const PRICE_MINOR: u64 = 20_00;
 /// The seller and the operator of a test.
 pub struct People {
     pub client: Client,
-    seller: Account,
-    operator: Account,
+    pub seller: Account,
+    pub operator: Account,
     office: String,
     buyers: AtomicUsize,
 }

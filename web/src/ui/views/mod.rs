@@ -99,6 +99,7 @@ impl ChangeExt for Change {
             | PaymentUpdated
             | RefundRequested
             | RefundUpdated
+            | RefundRecorded
             | UserCreated
             | UserUpdated
             | UserBanned

@@ -1,7 +1,7 @@
 //! The refunds of an order, as the API returns them.
 
 use holdfast_api::model::refunds::RefundView;
-use holdfast_events::wire::refunds::{RefundReason, RefundState};
+use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_ledger::id::TicketId;
 
 use super::order::{Line, Order};
@@ -36,6 +36,8 @@ impl RefundExt for Refund {
         match self.status {
             RefundState::Owed | RefundState::Requested | RefundState::Pending => "On its way",
             RefundState::Done if self.amount_minor == 0 => "Nothing to pay back",
+            RefundState::Done if self.channel == RefundChannel::Manual => "Paid in another way",
+            RefundState::Done if self.channel == RefundChannel::Dispute => "Returned by the bank",
             RefundState::Done => "Refunded",
             RefundState::Failed => "Did not arrive",
         }
@@ -62,6 +64,7 @@ impl RefundExt for Refund {
         let lines = order.tickets.iter().filter(|line| self.tickets.iter().any(|it| it.ticket_id == line.id));
         let tickets = lines.map(|line| order.ticket_name(line)).collect::<Vec<_>>().join("; ");
         match self.reason {
+            RefundReason::Provider if self.amount(order) == order.total() => "The whole order".into(),
             RefundReason::Amount | RefundReason::Provider => "A part of the price".into(),
             RefundReason::Resale => format!("Resold: {tickets}"),
             RefundReason::Cancellation => format!("Event cancelled: {tickets}"),
@@ -76,6 +79,8 @@ pub trait OrderRefundsExt {
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
     fn is_all_refunding(&self) -> bool;
     fn has_failed_refund(&self) -> bool;
+    /// Returns whether an operator has paid a refund in another way than to the card.
+    fn has_manual_refund(&self) -> bool;
     /// Returns the tickets that no refund has taken back or voided.
     fn unrefunded_tickets(&self) -> Vec<&Line>;
     /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
@@ -106,6 +111,10 @@ impl OrderRefundsExt for Order {
 
     fn has_failed_refund(&self) -> bool {
         self.refunds.iter().any(Refund::has_failed)
+    }
+
+    fn has_manual_refund(&self) -> bool {
+        self.refunds.iter().any(|refund| refund.channel == RefundChannel::Manual)
     }
 
     fn unrefunded_tickets(&self) -> Vec<&Line> {

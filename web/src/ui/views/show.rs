@@ -288,7 +288,7 @@ impl Show {
             }
             (Closed::NotStarted, None) => "Not on sale yet".into(),
             (Closed::Ended, _) => "The sale has ended".into(),
-            (Closed::SellerGone, _) => "Not for sale".into(),
+            (Closed::SellerGone | Closed::Suspended, _) => "Not for sale".into(),
             (Closed::Cancelled, _) => "Cancelled".into(),
         })
     }

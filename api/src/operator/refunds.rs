@@ -1,0 +1,90 @@
+//! What buyers are still owed, and the shows whose cancellation a restore has undone. Requires cluster version 7.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::query;
+use http::{HeaderMap, StatusCode};
+
+use crate::app::App;
+use crate::extract::paging::Listing;
+use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::{PageQuery, PathText, PathTexts, idempotency};
+use crate::model::orders::OrderView;
+use crate::model::refunds::{OwedRefund, RefundView, SuspendedShow};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{IdempotencyParam, Problem};
+
+/// `GET /api/operator/refunds-owed`: returns the refunds that are in progress or have failed, by order, oldest first.
+/// Empty below cluster version 7.
+#[utoipa::path(
+    get, path = "/api/operator/refunds-owed", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery), responses((status = 200, description = "A page of refunds", body = Vec<OwedRefund>))
+)]
+pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
+    let seen = listing.read(&app, query::refunds_owed).await?;
+    Ok(listing.respond(&seen, |(order_id, id, refund)| OwedRefund {
+        order_id: *order_id,
+        currency: refund.currency,
+        refund: RefundView::new((*id, refund.clone())),
+    }))
+}
+
+/// `POST /api/operator/orders/:orderId/refunds/:refundId/paid`: records that a failed refund was paid in another way,
+/// such as by a bank transfer. It moves no money. Requires cluster version 7.
+#[utoipa::path(
+    post, path = "/api/operator/orders/{id}/refunds/{refundId}/paid", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The order, with the refund done", body = OrderView),
+        (status = 409, description = "The refund has not failed", body = Problem),
+    )
+)]
+pub async fn record_manual_refund(
+    State(app): State<App>,
+    operator: Operator,
+    PathTexts(id, refund): PathTexts,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
+    let command = Command::RecordManualRefund { order, refund };
+    super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
+}
+
+/// `GET /api/operator/suspended-shows`: returns the shows for whose cancellation a restored ledger has found a refund.
+/// Each sells nothing until it is cancelled again, or its sale is resumed.
+#[utoipa::path(
+    get, path = "/api/operator/suspended-shows", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery), responses((status = 200, description = "A page of shows", body = Vec<SuspendedShow>))
+)]
+pub async fn suspended_shows(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Listing,
+) -> Result<Response, ApiError> {
+    let seen = listing.read(&app, query::shows_suspended).await?;
+    Ok(listing.respond(&seen, |(id, show)| SuspendedShow {
+        id: *id,
+        name: show.details.name.as_str().into(),
+        venue: show.details.venue.as_str().into(),
+    }))
+}
+
+/// `POST /api/operator/suspended-shows/:showId/resume`: lets a suspended show sell again. Requires cluster version 7.
+#[utoipa::path(
+    post, path = "/api/operator/suspended-shows/{id}/resume", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses((status = 200, description = "The show is not suspended"))
+)]
+pub async fn resume_sale(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let command = Command::ResumeSale { show: path_id(&id, "showId")? };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(json(StatusCode::OK, &serde_json::Map::new(), done.decided_at), done.replayed))
+}

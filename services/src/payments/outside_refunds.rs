@@ -1,0 +1,75 @@
+//! Money that went back without one of our ids, as the ledger is told about it.
+//!
+//! From cluster version 7, each such refund is reported under the provider's id. Version 6 takes only their sum.
+
+use holdfast_events::wire::refunds::{RefundChannel, RefundState};
+use holdfast_events::wire::types::DisputeStatus;
+use serde_json::{Value, json};
+
+use super::provider::{MoneyBack, ProviderRefund, Refund};
+use super::refunds::{Record, attempts, live, lost};
+use super::row::{PaymentRow, RefundRow};
+use super::step::cut;
+
+/// Returns refunds as the ledger takes them, oldest first. The provider lists the newest first.
+pub(super) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<Value> {
+    let row = |refund: &ProviderRefund| {
+        let (result, failure) = refund.state.result();
+        json!({ "id": refund.id, "amountMinor": refund.amount_minor, "result": result, "failure": failure })
+    };
+    refunds.rev().map(row).collect()
+}
+
+/// Returns whether a refund at the provider is none of the ledger's own. A second payment of one of those counts too.
+fn is_outside(row: &PaymentRow, refund: &ProviderRefund, listed: &[ProviderRefund]) -> bool {
+    let Some(tag) = refund.tag.as_ref().filter(|_| row.recorded(&refund.id).is_none()) else { return true };
+    // Any other id is that of a lost refund, or of one that is newer than `row`.
+    let Some(own) = row.refunds.iter().find(|own| own.id == tag.id) else { return false };
+    refund.is_live() && (own.amount_minor == 0 || live(row, own, listed).is_some_and(|(_, it)| it.id != refund.id))
+}
+
+/// Returns whether the ledger lacks a refund that was made at the provider, or has an earlier state of it.
+fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
+    let Some(recorded) = row.recorded(&refund.id) else { return true };
+    let has_moved_on = matches!(
+        (recorded.status, &refund.state),
+        (RefundState::Pending, Refund::Arrived) | (RefundState::Pending | RefundState::Done, Refund::Failed(_))
+    );
+    has_moved_on && recorded.channel == RefundChannel::Provider && recorded.amount_minor > 0
+}
+
+/// Returns the record of the refunds that were made at the provider, and of the cost of disputes about a part, if the
+/// ledger has anything to learn from them.
+pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<Record> {
+    let outside = || listed.iter().filter(|refund| is_outside(row, refund, listed));
+    let disputed_minor = disputed_minor.filter(|minor| *minor != row.disputed_minor());
+    let disputed_minor = disputed_minor.filter(|_| row.dispute != Some(DisputeStatus::Lost));
+    let differs = outside().any(|it| is_news(row, it)) || disputed_minor.is_some() || row.lacks_failed_amount();
+    let body = json!({ "version": row.version, "refunds": reported(outside()), "disputedMinor": disputed_minor });
+    differs.then_some(Record { step: "provider-refunds", body })
+}
+
+/// Returns the record of their sum, if a ledger at version 6 has another one.
+pub(super) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
+    if row.refunds.is_empty() {
+        return None;
+    }
+    let has_arrived = |refund: &&RefundRow| attempts(refund, &back.refunds).any(|(_, it)| it.state == Refund::Arrived);
+    let lost = back.refunds.iter().filter(|it| it.state == Refund::Arrived && lost(row, it).is_some());
+    let ours_minor: u64 = row.refunds.iter().filter(has_arrived).map(|refund| refund.amount_minor).sum();
+    let untagged_minor = back.refunded_minor.saturating_sub(ours_minor + lost.map(|it| it.amount_minor).sum::<u64>());
+    let failure = back.refunds.iter().find(|it| it.tag.is_none() && !it.is_live()).map(|it| &it.state);
+    // A service that knows no ids may have made one of our refunds.
+    let by_old_service =
+        row.refunds.iter().find(|it| it.untagged && it.status == RefundState::Done && !has_arrived(it));
+    let old_minor = by_old_service.map_or(0, |refund| refund.amount_minor);
+    if let (Some(refund), Some(failure)) = (by_old_service, failure)
+        && untagged_minor <= row.outside_minor()
+    {
+        return Some(Record::result(refund, refund.attempt, failure));
+    }
+    let outside_minor = untagged_minor.saturating_sub(old_minor);
+    let failure = failure.and_then(|state| if let Refund::Failed(why) = state { Some(cut(why)) } else { None });
+    let body = json!({ "version": row.version, "outsideMinor": outside_minor, "failure": failure });
+    (outside_minor != row.outside_minor()).then_some(Record { step: "outside-refunds", body })
+}

@@ -1,0 +1,165 @@
+//! Tests of refunds that fail, and of what operators then see and do.
+
+use holdfast_cli::client::ApiRequest;
+use serde_json::json;
+
+use super::trading::{STARTS_AT, accepted, id, rows};
+use super::{Shop, until};
+
+const PAYMENTS: &str = "/operator/payments";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_refund_from_the_dashboard_is_owed_with_its_exact_amount() {
+    let shop = Shop::open().await;
+    let show = shop.show().await;
+
+    // "Refund again" pays that amount, and no ticket goes back.
+    let again = shop.buy_some(&show, 2, "pm_card_visa").await;
+    shop.dashboard(&again, 500).await;
+    shop.until_refunds(&again, &[("done", 500)]).await;
+    shop.fail_last_refund(&again).await;
+    shop.until_refunds(&again, &[("failed", 500)]).await;
+    assert!(shop.page(PAYMENTS).await.contains("<strong>€5.00</strong> of order"));
+    shop.press(PAYMENTS, "/retry-refunds").await;
+    shop.until_refunds(&again, &[("done", 500)]).await;
+    assert_eq!(shop.paid_back(&again).await, 500);
+    assert_eq!([shop.check_code(&again.codes[0]).await, shop.check_code(&again.codes[1]).await], ["valid"; 2]);
+    assert!(shop.page(PAYMENTS).await.contains("All is well"));
+
+    // One that never arrives is owed from the start.
+    let slow = shop.buy_some(&show, 2, "pm_card_slowRefund").await;
+    shop.dashboard(&slow, 3_000).await;
+    shop.until_refunds(&slow, &[("pending", 3_000)]).await;
+    let page = shop.page(PAYMENTS).await;
+    assert!(page.contains("€30.00") && !page.contains("All is well"), "{page}");
+    assert!(!shop.page("/operator").await.contains("All is well"));
+    shop.fail_last_refund(&slow).await;
+    shop.until_refunds(&slow, &[("failed", 3_000)]).await;
+
+    // A later refund of the same order does not hide it.
+    let (reseller, resold) = shop.buy_tickets(&show, json!({ "quantity": 2 }), "pm_card_visa").await;
+    shop.dashboard(&resold, 3_000).await;
+    shop.until_refunds(&resold, &[("done", 3_000)]).await;
+    shop.fail_last_refund(&resold).await;
+    shop.until_refunds(&resold, &[("failed", 3_000)]).await;
+    shop.buy_ticket(&shop.resell(&reseller, &resold.tickets[0], "10").await).await;
+    shop.until_refunds(&resold, &[("failed", 3_000), ("done", 1_000)]).await;
+    assert_eq!(shop.troubled().await, [slow.order, resold.order]);
+    assert_eq!(shop.balance().await, [25_000, 17_500, 1_500, 6_000]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_refund_is_settled_in_the_dashboard_or_in_another_way() {
+    let shop = Shop::open().await;
+    let show = shop.show().await;
+
+    let repaid = shop.buy_some(&show, 2, "pm_card_visa").await;
+    shop.refund_part(&repaid, json!({ "ticketIds": [repaid.tickets[0]] })).await;
+    shop.until_refunds(&repaid, &[("done", 4_000)]).await;
+    shop.fail_last_refund(&repaid).await;
+    shop.until_refunds(&repaid, &[("failed", 4_000)]).await;
+    shop.dashboard(&repaid, 4_000).await;
+    shop.until_refunds(&repaid, &[("done", 4_000)]).await;
+    assert_eq!((shop.troubled().await.len(), shop.check_code(&repaid.codes[1]).await), (0, "valid".into()));
+
+    // The reseller's card is closed.
+    let (reseller, closed) = shop.buy_tickets(&show, json!({ "quantity": 1 }), "pm_card_slowRefund").await;
+    shop.buy_ticket(&shop.resell(&reseller, &closed.tickets[0], "7").await).await;
+    shop.until_refunds(&closed, &[("pending", 700)]).await;
+    let paid =
+        format!("/api/operator/orders/{}/refunds/{}/paid", closed.order, id(&shop.order(&closed).await["refunds"][0]));
+    let early = shop.post(&shop.people.operator, &paid, json!({})).await;
+    assert_eq!((early.status, &early.body["errors"][0]["code"]), (409, &json!("refund_not_failed")));
+    shop.fail_last_refund(&closed).await;
+    shop.until_refunds(&closed, &[("failed", 700)]).await;
+    assert!(shop.page(PAYMENTS).await.contains("<strong>€7.00</strong> of order"));
+    let earned = async || shop.get(&shop.people.seller, "/api/sales/totals").await[0]["earned"].clone();
+    assert_eq!(earned().await, 87);
+    shop.press(&format!("/operator/orders/{}", closed.order), "/paid").await;
+    assert_eq!((earned().await, &shop.order(&closed).await["refunds"][0]["channel"]), (json!(80), &json!("manual")));
+    assert!(shop.page(PAYMENTS).await.contains("All is well"));
+    assert_eq!((shop.paid_back(&closed).await, shop.balance().await), (0, [12_700, 8_000, 4_700, 0]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refunds_reach_the_right_tickets_and_payers() {
+    let shop = Shop::open().await;
+
+    // A free ticket outlives the paid one of its order.
+    let party = json!({ "quantity": 2, "priceNames": ["Guest"] });
+    let (_, mixed) = shop.buy_tickets(&shop.show().await, party, "pm_card_visa").await;
+    shop.dashboard(&mixed, 500).await;
+    shop.until_refunds(&mixed, &[("done", 500)]).await;
+    shop.refund_part(&mixed, json!({ "ticketIds": [mixed.tickets[0]] })).await;
+    shop.until_refunds(&mixed, &[("done", 500), ("done", 3_500)]).await;
+    assert_eq!([shop.check_code(&mixed.codes[0]).await, shop.check_code(&mixed.codes[1]).await], ["refunded", "valid"]);
+
+    // A reseller gets the rest of their price, also after the seat has moved to another date.
+    let seat = |price: &str, starts_at: &str| {
+        json!({ "title": "Seat", "currency": "EUR", "eventName": "Derby", "venue": "Arena", "timeZone": "UTC",
+            "price": price, "startsAt": starts_at })
+    };
+    let (reseller, first) = shop.buy_ticket(&id(&accepted(shop.people.sell(seat("40", STARTS_AT)).await))).await;
+    let listing = shop.resell(&reseller, &first.tickets[0], "33").await;
+    let (_, second) = shop.buy_ticket(&listing).await;
+    let correction = ApiRequest::put(format!("/api/tickets/{listing}"), seat("33", "2040-05-02T19:00:00Z"));
+    let moved = accepted(shop.people.client.send(correction.by(&shop.people.seller)).await.expect("a response"));
+    let cancel = format!("/api/shows/{}/cancel", moved["showId"].as_str().expect("a show"));
+    accepted(shop.post(&shop.people.operator, &cancel, json!({})).await);
+    shop.until_refunds(&first, &[("done", 3_300), ("done", 700)]).await;
+    shop.until_refunds(&second, &[("done", 3_300)]).await;
+    assert_eq!(shop.balance().await, [11_300, 0, 11_300, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn disputes_and_the_providers_rules_for_amounts_are_followed() {
+    let shop = Shop::open().await;
+    let show = shop.show().await;
+    let dispute = async |intent: &str, cents: &str, status: &str| {
+        shop.stripe.control("dispute", &[("payment_intent", intent), ("amount", cents), ("status", status)]).await
+    };
+
+    let part = shop.buy_some(&show, 2, "pm_card_visa").await;
+    dispute(&part.intent, "2500", "lost").await;
+    shop.until_refunds(&part, &[("done", 2_500)]).await;
+    assert_eq!(shop.order(&part).await["refunds"][0]["channel"], "dispute");
+
+    // The tickets are gone when the seller wins after all, so the money is owed.
+    let whole = shop.buy_some(&show, 1, "pm_card_visa").await;
+    dispute(&whole.intent, "4000", "lost").await;
+    shop.until_refunds(&whole, &[("done", 4_000)]).await;
+    assert_eq!(shop.balance().await, [12_000, 5_500, 6_500, 0]);
+    dispute(&whole.intent, "4000", "won").await;
+    shop.until_refunds(&whole, &[("failed", 4_000)]).await;
+    shop.press(PAYMENTS, "/retry-refunds").await;
+    until("it is paid", async || shop.paid_back(&whole).await == 4_000).await;
+    shop.until_refunds(&whole, &[("done", 4_000)]).await;
+
+    let dinars = id(&accepted(shop.people.sell(json!({ "title": "Seat", "price": "5", "currency": "KWD" })).await));
+    let (_, dinars) = shop.buy_ticket(&dinars).await;
+    let refund = format!("/api/operator/orders/{}/refund", dinars.order);
+    assert_eq!(shop.post(&shop.people.operator, &refund, json!({ "amount": "1.234" })).await.status, 400);
+    let rejected = shop.stripe.control("refund", &[("payment_intent", &dinars.intent), ("amount", "1234")]).await;
+    assert_eq!(rejected["error"]["code"], "invalid_charge_amount");
+    shop.refund_part(&dinars, json!({ "amount": "1.230" })).await;
+    shop.until_refunds(&dinars, &[("done", 1_230)]).await;
+
+    let (stolen, declined) = shop.buy("pm_card_chargeDeclinedStolenCard").await;
+    let told = format!("{} {}", declined.body, stolen.payment().await);
+    assert!(declined.status == 402 && told.contains("generic_decline") && !told.contains("stolen"), "{told}");
+    shop.payment_until(&stolen, "declined", |payment| payment["failure"] == "stolen_card").await;
+
+    // Without the service, the ledger hears of neither change, and `payments reconcile` names both.
+    let (failed, disputed) =
+        (shop.buy_some(&show, 1, "pm_card_visa").await, shop.buy_some(&show, 1, "pm_card_visa").await);
+    shop.stripe.control("dispute", &[("payment_intent", &disputed.intent)]).await;
+    until("the dispute is recorded", async || shop.troubled().await == *std::slice::from_ref(&disputed.order)).await;
+    let mut shop = shop;
+    shop.deployment.payments[0].kill();
+    shop.dashboard(&failed, 500).await;
+    shop.fail_last_refund(&failed).await;
+    shop.stripe.control("dispute", &[("payment_intent", &disputed.intent), ("status", "lost")]).await;
+    let (_, report) = shop.reconcile().await;
+    let kinds: Vec<_> = rows(&report["differences"]).iter().map(|it| &it["kind"]).collect();
+    assert_eq!(kinds, ["failed_refund_unknown", "unbalanced"], "{report}");
+}
