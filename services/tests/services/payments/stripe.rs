@@ -203,8 +203,8 @@ async fn half_answers_move_no_money_twice() {
 fn knowing_all_keys(routes: axum::Router) -> axum::Router {
     routes.layer(from_fn(|request: Request, next: Next| async move {
         let key = request.headers().get("idempotency-key").and_then(|key| key.to_str().ok()).unwrap_or_default();
-        // A key that was chosen again ends with the time, as a fifth part.
-        if key.split(':').count() == 4 {
+        // A key that was chosen again ends with the time, as a fifth part. That of a refund has its next attempt.
+        if key.split(':').count() == 4 && !key.contains("-1:") {
             let error = json!({ "error": { "type": "idempotency_error" } });
             return (StatusCode::BAD_REQUEST, Json(error)).into_response();
         }
