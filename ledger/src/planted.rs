@@ -103,6 +103,10 @@ bugs! {
     ReconcileOwnKeyOnly = "reconcile-own-key-only",
     /// A restore takes the lineage after its backup's, even if an earlier restore has used it.
     ReuseLineage = "reuse-lineage",
+    /// A replay of the log archive skips a missing segment, and checks neither the chain nor the state's hash.
+    SkipSegment = "skip-segment",
+    /// The leader archives its whole log, with the entries that are not committed yet.
+    ArchiveUncommitted = "archive-uncommitted",
     /// A write that does not return goes unnoticed: the node stays ready, and keeps leading.
     IgnoreHungDisk = "ignore-hung-disk",
     /// A corrupt state is rebuilt from the snapshot, without verifying that first.

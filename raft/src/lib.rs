@@ -19,6 +19,7 @@
 //! The ledger's [`Refusal`](holdfast_ledger::outcome::Refusal) is no error here: it is part of an
 //! [`CommandResponse`](node::CommandResponse).
 
+pub mod archive;
 pub mod backup;
 pub mod caches;
 pub mod clock;

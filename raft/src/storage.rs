@@ -97,6 +97,11 @@ impl Closing {
         [self.log.released(), self.state.released()]
     }
 
+    /// Returns a handle to the log, for reading.
+    pub(crate) fn log(&self) -> LogStore {
+        self.log.clone()
+    }
+
     /// Flushes the state and ends both writers: nothing is lost from then on. Then waits until the databases can be
     /// opened again, which is when the last handle to this storage is dropped. Waits no longer than `RELEASE_WAIT`,
     /// because the caller may hold a handle.

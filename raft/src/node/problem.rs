@@ -16,7 +16,7 @@ pub enum ProblemKind {
     SnapshotFails,
     /// The node has begun a cluster at an address where another cluster has a member.
     SecondCluster,
-    /// The node's scheduled backups fail or hang.
+    /// The node's scheduled backups fail or hang, or its log archive is behind.
     BackupsFail,
     /// Another running cluster uses the node's backup store.
     BackupStoreShared,

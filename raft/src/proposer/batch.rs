@@ -91,6 +91,11 @@ pub fn payload<'a>(version: Version, time_ms: u64, groups: impl Iterator<Item = 
     Payload(out.freeze())
 }
 
+/// Returns the stamp of a [`payload`] without decoding its commands; `None` if it is too short.
+pub fn stamp(Payload(bytes): &Payload) -> Option<u64> {
+    Some(u64::from_le_bytes(*bytes.get(1..)?.first_chunk()?))
+}
+
 /// Encodes the message that forwards `groups` to the leader.
 pub fn encode_groups<'a>(groups: impl ExactSizeIterator<Item = &'a Group> + Clone) -> Bytes {
     let bytes: usize = groups.clone().map(|group| LENGTH_BYTES * (1 + group.commands.len()) + group.bytes).sum();
@@ -146,6 +151,7 @@ mod tests {
         let groups = [Group::encode(&[submitted(1), submitted(2)]), Group::encode(&[submitted(3)])];
         let batch = Batch { time_ms: 77, commands: vec![submitted(1), submitted(2), submitted(3)] };
         assert_eq!(payload(1, 77, groups.iter()).0, codec::encode(&batch));
+        assert_eq!(stamp(&payload(1, 77, groups.iter())), Some(77));
         assert_eq!(codec::decode::<Batch>(&payload(1, 77, groups.iter()).0), Ok(batch));
     }
 

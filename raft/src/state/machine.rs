@@ -14,6 +14,7 @@ use holdfast_ledger::command::Batch;
 use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::storage::codec::CodecError;
+use holdfast_ledger::version::Versions;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::SnapshotOf;
@@ -107,14 +108,7 @@ impl StateMachine {
                 None
             }
             EntryPayload::Normal(Payload(payload)) => {
-                let index = log_id.index();
-                let known = self.shared.settings.versions;
-                let batch: Batch = known.read(&payload).map_err(|error| match error {
-                    CodecError::Version { found } => {
-                        StorageFault::Version { what: format!("entry {index}"), found, known }
-                    }
-                    error => StorageFault::Undecodable { index, reason: error.to_string() },
-                })?;
+                let batch = decode_batch(self.shared.settings.versions, log_id.index(), &payload)?;
                 let batch = if at_work(Bug::ExpireByLocalClock) { stamped_here(batch) } else { batch };
                 reach(Point::BeforeApply);
                 let applied = self.shared.write(|held| apply_batch(&self.shared, held, log_id, &batch))?;
@@ -125,6 +119,14 @@ impl StateMachine {
         self.shared.publish_applied(Some(log_id));
         Ok(applied)
     }
+}
+
+/// Decodes the commands of the entry at `index`.
+pub(super) fn decode_batch(known: Versions, index: u64, payload: &[u8]) -> Result<Batch, StorageFault> {
+    known.read(payload).map_err(|error| match error {
+        CodecError::Version { found } => StorageFault::Version { what: format!("entry {index}"), found, known },
+        error => StorageFault::Undecodable { index, reason: error.to_string() },
+    })
 }
 
 /// Returns the batch with this machine's time, for [`Bug::ExpireByLocalClock`].

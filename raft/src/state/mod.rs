@@ -40,6 +40,7 @@ mod ends;
 mod flush;
 mod key;
 mod machine;
+mod offline;
 mod overlay;
 mod page_cache;
 mod rebuild;
@@ -48,6 +49,7 @@ mod store;
 
 pub(crate) use machine::panic_message;
 pub use machine::{SnapshotBuilder, StateMachine};
+pub(crate) use offline::OfflineState;
 pub use rebuild::LogSpan;
 pub use store::StateStore;
 
@@ -176,6 +178,11 @@ impl StateHandle {
     /// its tasks, because clients are too many to get a thread each.
     pub(crate) fn with_state_for_client<T>(&self, query: impl FnOnce(&State<StateStore>) -> T) -> T {
         self.shared.read_blocking(|held| query(&held.state))
+    }
+
+    /// Runs `query` like [`with_state`](StateHandle::with_state), with the last entry that this state has.
+    pub(crate) fn with_applied<T>(&self, query: impl FnOnce(&State<StateStore>, Option<LogId>) -> T) -> T {
+        self.shared.read(|held| query(&held.state, held.last_applied))
     }
 
     /// Returns the events that `batch` would make as entry `index`, for [`Bug::PublishBeforeCommit`]. The state does

@@ -1,6 +1,7 @@
 //! Tests of whole nodes: several in one process, over RocksDB and HTTP/2 on loopback, or over disks and a network in
 //! memory.
 
+mod archive;
 mod faulty_peers;
 mod filtered;
 mod harness;
