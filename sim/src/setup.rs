@@ -22,6 +22,7 @@ use crate::random::stream;
 use crate::schedule::Schedule;
 use crate::trace::Trace;
 use crate::world::archive::Archive;
+use crate::world::backup_store::SimStore;
 use crate::world::bank::SimProvider;
 use crate::world::broker::SimBroker;
 use crate::world::environment::{Environment, Machine};
@@ -72,6 +73,8 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone())),
         has_mishaps: schedule.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0),
         broker: Arc::new(SimBroker::new(schedule.seed, trace.clone())),
+        store: Arc::new(SimStore::new(schedule.seed, trace.clone())),
+        archive_interval: Some(Duration::from_millis(schedule.cluster.archive_ms)).filter(|every| !every.is_zero()),
         sent_mail: Arc::new(RecordedEmail::new(schedule.seed, trace.clone())),
         ticket_copy: TicketCopy::default(),
         heard_events: HeardEvents::default(),

@@ -110,11 +110,15 @@ impl Schedule {
             | FaultKind::Damaged { permille }
             | FaultKind::Delays { permille, .. }
             | FaultKind::ClientLoss { permille }
+            | FaultKind::StoreFaults { permille }
             | FaultKind::BrokerFaults { permille } => unless((1..=1_000).contains(&permille), "permille: 1 to 1000"),
             FaultKind::OneWay { from, to } => unless(from != to, "from and to: two nodes"),
             FaultKind::WrongPeer { at, reaches } => unless(at != reaches, "at and reaches: two nodes"),
             FaultKind::Arrive { node } => {
                 unless(!self.is_founder(node), &format!("node {node} exists from the beginning"))
+            }
+            FaultKind::RestoreArchive {} | FaultKind::StoreAway {} | FaultKind::StoreLosesSegment { .. } => {
+                unless(self.cluster.archive_ms > 0, "cluster.archive_ms: above 0, so that there is a log archive")
             }
             FaultKind::CrashAt { nth, .. } => unless(nth > 0, "nth: 1 or more"),
             FaultKind::SlowPeer { max_ms, .. } => unless(max_ms > 0, "max_ms: above 0"),

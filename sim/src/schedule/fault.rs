@@ -108,6 +108,15 @@ pub enum FaultKind {
     /// All nodes lose their data again, and the backup of the last restore is restored a second time. Everything since
     /// the first time is lost. `for_ms` only keeps other such faults away.
     RestoreAgain {},
+    /// When the time is up, all nodes lose their data. The newest backup in the store is restored, with the log archive
+    /// up to its end or its first gap. Without a backup, nothing happens.
+    RestoreArchive {},
+    /// The backup store does not respond.
+    StoreAway {},
+    /// Of 1,000 requests to the backup store, this many are lost, lose their response, or take effect late.
+    StoreFaults { permille: u32 },
+    /// The last segment but one of the log archive is removed. With `corrupt`, a bit of it is flipped instead.
+    StoreLosesSegment { corrupt: bool },
     /// An operator starts a copy of the node's data directory on another machine, and stops it when the time is up. The
     /// copy may vote a second time, so no seed expands to this fault.
     StartTwice { node: Target },
@@ -247,6 +256,10 @@ impl FaultKind {
             FaultKind::Depart { node } => ("depart", Scope::Machines(vec![*node])),
             FaultKind::Restore { .. } => ("restore", Scope::Cluster),
             FaultKind::RestoreAgain {} => ("restore_again", Scope::Cluster),
+            FaultKind::RestoreArchive {} => ("restore_archive", Scope::Cluster),
+            FaultKind::StoreAway {} => ("store_away", Scope::Cluster),
+            FaultKind::StoreFaults { .. } => ("store_faults", Scope::Cluster),
+            FaultKind::StoreLosesSegment { .. } => ("store_loses_segment", Scope::Cluster),
             FaultKind::StartTwice { node } => ("start_twice", Scope::Member(*node)),
             FaultKind::Undo { node } => ("undo", Scope::Member(*node)),
             FaultKind::Overload { .. } => ("overload", Scope::Clients),

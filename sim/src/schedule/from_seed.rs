@@ -190,6 +190,7 @@ fn cluster(rng: &mut SmallRng) -> Cluster {
         // Longer than any outage of the broker, and than the age of any copy that it gets back.
         outbox_retention_ms: if rng.random_range(0..3) == 0 { rng.random_range(15_000..40_000) } else { 0 },
         sweep_rows: 0,
+        archive_ms: 0,
         version: None,
     }
 }

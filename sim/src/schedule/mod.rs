@@ -183,6 +183,9 @@ pub struct Cluster {
     /// ledger's default.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub sweep_rows: u32,
+    /// The interval at which the leader archives its log, in milliseconds. 0 for no archive.
+    #[serde(default, skip_serializing_if = "is_none_ms")]
+    pub archive_ms: u64,
     /// The version at which the cluster is founded; by default the newest that is shipped. The older build knows none
     /// above it, and the newer build knows the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

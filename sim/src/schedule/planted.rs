@@ -33,6 +33,8 @@ traps! {
     SkipReconciliation in "buyers-pay-again-after-a-restore" by "charges",
     ReconcileOwnKeyOnly in "restore-with-a-new-payments-key" by "charges",
     ReuseLineage in "one-backup-restored-twice" by "observer",
+    SkipSegment in "archive-loses-a-segment" by "observer",
+    ArchiveUncommitted in "archive-of-a-leader-without-a-quorum" by "observer",
     IgnoreHungDisk in "disk-hangs-on-the-leader" by "observer",
     TrustSnapshot in "state-and-snapshot-corrupt-together" by "crash",
     AcceptSecondProcess in "node-started-twice" by "crash",

@@ -76,6 +76,12 @@ impl Archive {
         (archived.rows.clone(), archived.lost.clone(), archived.clusters.clone())
     }
 
+    /// Returns the last entry and the last event that any machine has applied.
+    pub fn end(&self) -> (u64, u64) {
+        let archived = self.archived();
+        (archived.index, archived.rows.last().map_or(0, |row| row.seq))
+    }
+
     pub fn probes(&self) -> Vec<Probe> {
         self.archived().prober.probes.clone()
     }

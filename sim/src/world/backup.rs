@@ -1,5 +1,7 @@
 //! Backups of the simulated cluster, kept outside it: the simulated `holdfast backup create`.
 
+use holdfast_raft::archive::Position;
+use holdfast_raft::backup::StateSummary;
 use holdfast_raft::node::Node;
 use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use serde::{Deserialize, Serialize};
@@ -19,6 +21,17 @@ pub struct Backup {
     pub(super) files: Vec<(String, Vec<u8>)>,
 }
 
+impl Backup {
+    pub(super) fn of(state: StateSummary, files: Vec<(String, Vec<u8>)>) -> Backup {
+        let StateSummary { lineage, index, state_hash, event_seq, now_ms, .. } = state;
+        Backup { lineage, index, state_hash, event_seq, time_ms: now_ms, files }
+    }
+
+    pub(super) fn position(&self) -> Position {
+        Position { index: self.index, time_ms: self.time_ms }
+    }
+}
+
 /// Makes a backup of a node and copies its files.
 pub async fn back_up(node: &Node) -> Result<Backup, String> {
     let backup = node.backup().await.map_err(|error| error.to_string())?;
@@ -35,7 +48,5 @@ pub async fn back_up(node: &Node) -> Result<Backup, String> {
         }
         files.push((file.name.clone(), content));
     }
-    let held = backup.holding;
-    let (lineage, index, state_hash) = (held.lineage, held.index, held.state_hash);
-    Ok(Backup { lineage, index, state_hash, event_seq: held.event_seq, time_ms: held.now_ms, files })
+    Ok(Backup::of(backup.holding, files))
 }

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::disk::SimDisk;
@@ -18,6 +19,7 @@ use holdfast_relay::publisher::StatusWatch;
 
 use super::archive::Archive;
 use super::backup::Backup;
+use super::backup_store::SimStore;
 use super::bank::SimProvider;
 use super::broker::SimBroker;
 use super::clocks::SimClock;
@@ -94,6 +96,9 @@ pub struct Environment {
     /// Whether the provider has mishaps in this run, and sends webhooks about them.
     pub has_mishaps: bool,
     pub broker: Arc<SimBroker>,
+    pub store: Arc<SimStore>,
+    /// The interval of the log archive; `None`: the machines have none.
+    pub archive_interval: Option<Duration>,
     pub sent_mail: Arc<RecordedEmail>,
     pub ticket_copy: TicketCopy,
     pub heard_events: HeardEvents,

@@ -190,6 +190,10 @@ impl World {
                 let backup = self.records().restored.clone();
                 self.restore_all(id, backup, false);
             }
+            FaultKind::RestoreArchive {} => self.expect_archived(fault),
+            FaultKind::StoreAway {} => self.env.store.set_away(true),
+            FaultKind::StoreFaults { permille } => self.env.store.misbehave(permille),
+            FaultKind::StoreLosesSegment { corrupt } => self.env.store.lose_segment(corrupt),
             FaultKind::Overload { callers } => self.overload(ends, callers),
             FaultKind::Transfer { .. } => self.transfer(node()),
             FaultKind::BankOutage {} => self.env.bank.outage(true),
@@ -245,6 +249,9 @@ impl World {
                 let backup = self.records().backups.remove(&id);
                 self.restore_all(id, backup, new_key);
             }
+            FaultKind::RestoreArchive {} => self.restore_archive(id),
+            FaultKind::StoreAway {} => self.env.store.set_away(false),
+            FaultKind::StoreFaults { .. } => self.env.store.misbehave(0),
             FaultKind::BankOutage {} => self.env.bank.outage(false),
             FaultKind::SlowBank { .. } => self.env.bank.delay_authorisations(Duration::ZERO),
             FaultKind::BrokerAway {} | FaultKind::BrokerWiped {} => self.env.broker.away(false),
@@ -261,6 +268,7 @@ impl World {
             | FaultKind::Arrive { .. }
             | FaultKind::Raise {}
             | FaultKind::RestoreAgain {}
+            | FaultKind::StoreLosesSegment { .. }
             | FaultKind::Overload { .. }
             | FaultKind::Transfer { .. }
             | FaultKind::BrokerLosesEnd { .. } => {}

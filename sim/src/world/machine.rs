@@ -21,8 +21,8 @@ use tokio::time::sleep;
 
 use super::environment::{Environment, key_seed, options};
 use super::members::{http_addr, peer_addr};
-use super::restore;
 use super::rpc::{self, Admit};
+use super::{archiving, restore};
 
 /// How long a new machine waits for one member's response before it asks the next.
 const ADMISSION_WAIT: Duration = Duration::from_secs(2);
@@ -52,6 +52,9 @@ pub async fn run(env: Arc<Environment>, number: u32) {
     tokio::spawn(register(node.clone(), signing_key(env.seed, number).register()));
     tokio::spawn(relay(env.clone(), number, node.clone()));
     tokio::spawn(observe(env.clone(), number, node.clone()));
+    if let Some(interval) = env.archive_interval {
+        tokio::spawn(archiving::run(env.clone(), number, node.clone(), interval));
+    }
     let fatal = node.fatal();
     env.live().insert(number, node);
     let fault = fatal.await;

@@ -6,7 +6,9 @@
 //! The schedule decides which faults happen. `faults` carries them out.
 
 pub mod archive;
+mod archiving;
 pub mod backup;
+pub mod backup_store;
 pub mod bank;
 pub mod broker;
 pub mod clocks;
@@ -27,6 +29,7 @@ mod operator;
 mod points;
 mod probe;
 mod records;
+mod replay;
 mod restore;
 pub mod rpc;
 mod service_client;

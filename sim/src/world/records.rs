@@ -24,6 +24,8 @@ pub(super) struct MachineRecords {
     pub(super) backups: BTreeMap<u32, Arc<Backup>>,
     /// The backup that was restored last.
     pub(super) restored: Option<Arc<Backup>>,
+    /// The mark of a quiet time, and the event that the next restore from the archive must have if it stays quiet.
+    pub(super) must_survive: Option<(Option<u32>, u64)>,
     /// Machines whose log may no longer begin with the first entry.
     pub(super) purged: BTreeSet<u32>,
     /// The spare machines that run a copy of a node.

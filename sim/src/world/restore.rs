@@ -53,7 +53,7 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
     Ok(())
 }
 
-fn unpack(disk: &dyn Disk, kept: &Backup) -> std::io::Result<()> {
+pub(super) fn unpack(disk: &dyn Disk, kept: &Backup) -> std::io::Result<()> {
     for (name, content) in &kept.files {
         disk.append(&format!("{STATE_DIRECTORY}/{name}"), content)?;
     }

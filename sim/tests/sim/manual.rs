@@ -12,7 +12,19 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 7] = ["arrive", "depart", "lying_disk", "restore", "restore_again", "stale", "start_twice"];
+const OTHERS: [&str; 11] = [
+    "arrive",
+    "depart",
+    "lying_disk",
+    "restore",
+    "restore_again",
+    "restore_archive",
+    "stale",
+    "start_twice",
+    "store_away",
+    "store_faults",
+    "store_loses_segment",
+];
 
 fn document(name: &str) -> String {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/internals").join(name);
@@ -47,7 +59,8 @@ fn the_manual_shows_every_fault() {
         shown.insert(what.name());
         let faults = vec![ScheduledFault { id: 1, at_ms: 1_000, for_ms: 500, what }];
         // The third machine can still arrive.
-        let schedule = Schedule { founders: 2, faults, ..from_seed(1, Size::default()) };
+        let mut schedule = Schedule { founders: 2, faults, ..from_seed(1, Size::default()) };
+        schedule.cluster.archive_ms = 500;
         assert_eq!(schedule.check(), Ok(()), "{example}");
     }
     let drawn = FAMILIES.iter().flat_map(|family| family.kinds).copied();

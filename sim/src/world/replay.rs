@@ -1,0 +1,95 @@
+//! The loss of all machines of a cluster that archives its log, and the operator's replay.
+//!
+//! The replay of production turns the newest backup into a later one, which is then restored like any other. So the
+//! observer compares the result with the state that the lost machines had at that entry, and the checks judge everything
+//! before it as if nothing had been lost.
+
+use std::sync::Arc;
+
+use holdfast_raft::archive::{Break, Replay, ReplayError, Until};
+use holdfast_raft::disk::{Disk, SimDisk};
+use holdfast_raft::new_cluster::STATE_DIRECTORY;
+use holdfast_raft::version::readable;
+
+use super::World;
+use super::backup::Backup;
+use super::backup_store::ClusterStore;
+use super::restore::unpack;
+use crate::schedule::ScheduledFault;
+
+/// Without faults, an event is archived this long after two intervals at the latest, in milliseconds. That leaves time
+/// for a request from an earlier fault, and for a backup.
+const ARCHIVED_AFTER_MS: u64 = 2_000;
+
+impl World {
+    /// Notes the last event, if the fault leaves enough time to archive it.
+    pub(super) fn expect_archived(&self, fault: &ScheduledFault) {
+        if fault.for_ms >= 2 * self.cluster.archive_ms + ARCHIVED_AFTER_MS {
+            let expected = (self.begin_quiet(), self.env.archive.end().1);
+            self.records().must_survive = Some(expected);
+        }
+    }
+
+    /// Destroys all machines, and restores the cluster from its newest backup and its archive.
+    pub(super) fn restore_archive(self: &Arc<World>, fault: u32) {
+        let expected = self.records().must_survive.take();
+        let expected = expected.filter(|(quiet, _)| self.is_still_quiet(*quiet)).map_or(0, |(_, event_seq)| event_seq);
+        let Some((cluster, backup)) = self.env.store.backup_of(self.env.ended_lineages.current()) else {
+            return self.env.trace.note(format_args!("fault {fault} has no backup to restore"));
+        };
+        self.archive_events(&self.statuses());
+        self.env.members.all().into_iter().for_each(|number| self.crash(number, fault, false));
+        let (world, store) = (self.clone(), ClusterStore { store: self.env.store.clone(), cluster });
+        self.operate(async move {
+            let checked = world.replay(&store, &backup).await.and_then(|replayed| {
+                let (index, (applied, _)) = (replayed.index, world.env.archive.end());
+                if index > applied {
+                    return Err(format!("it has entry {index}, and no machine has applied more than {applied}"));
+                }
+                if replayed.event_seq < expected && !store.store.is_harmed(cluster) {
+                    return Err(format!("it lacks event {expected}, although there was time to archive it"));
+                }
+                Ok(Arc::new(replayed))
+            });
+            let restored = checked.unwrap_or_else(|wrong| {
+                world.env.observed().violate(format!("the replay of the archive is wrong: {wrong}"));
+                backup
+            });
+            world.restore_all(fault, Some(restored), false);
+        });
+    }
+
+    /// Returns the state at the archive's end. At a gap, the operator accepts the loss of everything after it.
+    async fn replay(&self, store: &ClusterStore, backup: &Backup) -> Result<Backup, String> {
+        let mut until = Until::End;
+        loop {
+            let disk = SimDisk::new(0);
+            unpack(&disk, backup).map_err(|error| error.to_string())?;
+            let replay = Replay::open(Arc::new(disk.clone()), store.cluster, readable()).await;
+            let replayed = match replay.map_err(|fault| fault.to_string())?.run(store, until).await {
+                Ok(replayed) => replayed,
+                Err(ReplayError::Store(_)) => continue,
+                Err(ReplayError::Incomplete { reached, cause }) if until == Until::End => {
+                    if !matches!(cause, Break::Missing { .. }) && !store.store.is_harmed(store.cluster) {
+                        return Err(cause.to_string());
+                    }
+                    self.env.trace.note(format_args!("operator accepts entry {}: {cause}", reached.index));
+                    until = Until::Index(reached.index);
+                    continue;
+                }
+                Err(error) => return Err(error.to_string()),
+            };
+            let (state, segments) = (replayed.state, replayed.segments);
+            self.env.trace.note(format_args!("operator has replayed {segments} segments, up to {}", state.index));
+            return Ok(Backup::of(state, files(&disk).map_err(|error| error.to_string())?));
+        }
+    }
+}
+
+fn files(disk: &SimDisk) -> std::io::Result<Vec<(String, Vec<u8>)>> {
+    let read = |name: String| {
+        let content = disk.read(&format!("{STATE_DIRECTORY}/{name}"))?;
+        Ok((name, content.unwrap_or_default().to_vec()))
+    };
+    disk.list(STATE_DIRECTORY)?.into_iter().map(read).collect()
+}
