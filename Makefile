@@ -38,7 +38,7 @@ NEXTEST := $(NEXTEST_OF) $(CARGO_FLAGS)
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover
+.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -124,7 +124,7 @@ screens: tools-tests
 # shorter loads.
 RELEASE := $(CARGO_TARGET_DIR)/release
 WRITE := --write docs/reference/PERFORMANCE.md
-bench: bench-compare bench-sale bench-room bench-failover
+bench: bench-compare bench-sale bench-room bench-failover bench-archive
 
 bench-build: tools-bench tools-run
 	cargo build --release --locked -p holdfast
@@ -145,6 +145,10 @@ bench-room: bench-build
 bench-failover: bench-build
 	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,10) $(WRITE)
 	"$(RELEASE)/holdfast" bench failover --new-nodes --times $(if $(QUICK),5,10) $(WRITE)
+
+# The log archive: its cost in throughput, the time of a replay, and the loss when all nodes are destroyed.
+bench-archive: bench-build
+	"$(RELEASE)/holdfast-bench" archive --holdfast "$(RELEASE)/holdfast" $(if $(QUICK),,--rounds 9) $(WRITE)
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup

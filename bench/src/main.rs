@@ -8,6 +8,7 @@
 //! any build.
 
 mod aims;
+mod archive;
 mod compare;
 mod failover;
 mod http;
@@ -22,6 +23,7 @@ use std::process::ExitCode;
 use clap::Parser;
 
 use aims::AimsArgs;
+use archive::ArchiveArgs;
 use compare::CompareArgs;
 use failover::FailoverArgs;
 use systems::service::ServiceArgs;
@@ -36,6 +38,7 @@ enum CommandLine {
     Compare(CompareArgs),
     Failover(FailoverArgs),
     Aims(AimsArgs),
+    Archive(ArchiveArgs),
     #[command(hide = true)]
     Service(ServiceArgs),
 }
@@ -46,6 +49,7 @@ async fn main() -> ExitCode {
         CommandLine::Compare(args) => compare::run(args).await,
         CommandLine::Failover(args) => failover::run(args).await,
         CommandLine::Aims(args) => aims::run(args).await,
+        CommandLine::Archive(args) => archive::run(args).await,
         CommandLine::Service(args) => systems::service::run(args).await,
     };
     match result {

@@ -71,6 +71,11 @@ struct Member {
 impl HoldfastCluster {
     /// Starts `count` nodes of the build `program` on new directories below `dir`, and waits until all of them vote.
     pub async fn start(program: &Path, dir: &Path, count: usize) -> Outcome<HoldfastCluster> {
+        HoldfastCluster::start_with(program, dir, count, &[]).await
+    }
+
+    /// Starts a cluster like [`start`](HoldfastCluster::start), whose nodes have these further flags.
+    pub async fn start_with(program: &Path, dir: &Path, count: usize, flags: &[&str]) -> Outcome<HoldfastCluster> {
         std::fs::create_dir(dir)?;
         let mut nodes: Vec<Node> = Vec::with_capacity(count);
         for number in 1..=count {
@@ -78,7 +83,7 @@ impl HoldfastCluster {
             let data = dir.join(format!("node-{number}")).display().to_string();
             let mut args = vec!["serve".to_string(), "--data".into(), data, "--http".into(), http.to_string()];
             args.extend(["--peer".into(), peer.to_string(), "--operator".into(), operator.to_string()]);
-            args.extend(FLAGS.map(str::to_string));
+            args.extend(FLAGS.iter().chain(flags).map(|flag| flag.to_string()));
             match nodes.first() {
                 None => args.push("--bootstrap".into()),
                 Some(first) => args.extend(["--join".into(), first.operator.to_string()]),
@@ -184,6 +189,11 @@ impl HoldfastCluster {
     /// Returns the address for clients of a node, in turn.
     pub fn address(&self, number: usize) -> SocketAddr {
         self.nodes[number % self.nodes.len()].http
+    }
+
+    /// Returns the address for operators of a node.
+    pub fn operator(&self, node: usize) -> SocketAddr {
+        self.nodes[node].operator
     }
 
     /// Returns the session of a new seller. One seller would not do: a session ends after a quarter of an hour.
