@@ -293,6 +293,14 @@ groups:
         annotations:
           summary: The backup store hangs, is missing or rejects requests.
           action: The node's log and `holdfast cluster status` say why; `holdfast doctor` checks the store.
+      - alert: HoldfastArchiveBehind
+        # Only the leader has a lag, and a new one counts from its election.
+        expr: max by (job) (holdfast_archive_lag_seconds) > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The log archive is behind, so a restore would lose more than a minute of writes.
+          action: The leader's log and `holdfast cluster status` say why; `holdfast doctor` checks the store.
       - alert: HoldfastBackupStoreShared
         expr: holdfast_backup_other_clusters > 0
         labels: { severity: warning }

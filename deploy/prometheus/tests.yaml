@@ -314,6 +314,20 @@ tests:
           - { labels: '{alertname="HoldfastBackupStoreFailing"}', value: 1 }
           - { labels: '{alertname="HoldfastBackupStoreShared"}', value: 1 }
 
+  - name: the leader's log archive falls behind
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_archive_lag_seconds{job="holdfast", instance="a"}', values: '2x10 30+60x9' }
+      - { series: 'holdfast_archive_lag_seconds{job="holdfast", instance="b"}', values: '0x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: []
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 14m
+        exp_samples: [{ labels: '{alertname="HoldfastArchiveBehind"}', value: 1 }]
+
   - name: backups fail from the first day, and one does not end
     interval: 1m
     input_series:

@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use holdfast_events::wire::time::rfc3339;
+use holdfast_raft::archive::Position;
 
 use super::lineages::{self, Origin, Parent, lineage_of};
 use super::manifest::Manifest;
 use super::reused_ids::ReusedIds;
-use super::store::{Object, Store};
+use super::store::{Object, Store, StoredSegment};
 use crate::failure::{ErrorCode, Exit, Failure};
 
 /// How many small objects are read at once.
@@ -25,7 +26,16 @@ pub struct Summary {
     pub lineage: u16,
     /// Ledger time of its last entry, in milliseconds since the Unix epoch. Later sales are not in it.
     pub time_ms: u64,
+    /// The term and the index of its last entry.
+    pub term: u64,
+    pub index: u64,
     pub bytes: u64,
+}
+
+impl Summary {
+    pub fn position(&self) -> Position {
+        Position { index: self.index, time_ms: self.time_ms }
+    }
 }
 
 /// One backup.
@@ -45,6 +55,7 @@ pub struct Entry {
 pub struct Catalog {
     pub entries: Vec<Entry>,
     origins: Vec<Origin>,
+    reused: ReusedIds,
 }
 
 /// Formats a time as RFC 3339 in UTC, to the second.
@@ -58,7 +69,8 @@ async fn read_entry(store: &Store, object: Object) -> Result<Option<Entry>, Fail
         Ok(None) => return Ok(None),
         Ok(Some(manifest)) => {
             let (lineage, time_ms, bytes) = (manifest.lineage, manifest.ledger_ms, manifest.bytes());
-            Ok(Summary { cluster_id: manifest.cluster_id, lineage, time_ms, bytes })
+            let Manifest { cluster_id, term, index, .. } = manifest;
+            Ok(Summary { cluster_id, lineage, time_ms, term, index, bytes })
         }
         Err(failure) if matches!(failure.exit, Exit::Damaged | Exit::Newer) => Err(failure),
         Err(failure) => return Err(failure),
@@ -95,7 +107,7 @@ impl Catalog {
                 Err(_) => of_lineage.filter(|clusters| clusters.len() == 1).and_then(BTreeSet::first).cloned(),
             };
         }
-        Ok(Catalog { entries, origins: lineages::origins(store).await? })
+        Ok(Catalog { entries, origins: lineages::origins(store).await?, reused })
     }
 
     /// Returns the ids of all clusters that have a backup.
@@ -108,7 +120,8 @@ impl Catalog {
         self.entries.iter().filter(move |entry| entry.owner.as_deref() == Some(cluster))
     }
 
-    fn summaries(&self, cluster: &str) -> impl DoubleEndedIterator<Item = &Summary> {
+    /// Returns those of them whose manifests can be read.
+    pub fn summaries(&self, cluster: &str) -> impl DoubleEndedIterator<Item = &Summary> {
         self.of(cluster).flat_map(|entry| &entry.summary)
     }
 
@@ -121,6 +134,16 @@ impl Catalog {
     /// Returns the cluster of the backup with this name.
     pub fn owner(&self, name: &str) -> Option<&str> {
         self.entries.iter().find(|entry| entry.name == name)?.owner.as_deref()
+    }
+
+    /// Returns the cluster that had this id at this ledger time.
+    pub fn owner_at(&self, cluster_id: &str, time_ms: u64) -> String {
+        self.reused.owner(cluster_id, time_ms)
+    }
+
+    /// Returns the cluster of a segment.
+    pub fn owner_of(&self, segment: &StoredSegment) -> String {
+        self.owner_at(&segment.cluster_id, segment.name.time_ms)
     }
 
     fn origin(&self, cluster: &str) -> Option<&Origin> {

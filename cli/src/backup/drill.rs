@@ -1,7 +1,7 @@
 //! Checks that a backup can be restored.
 //!
-//! It restores the backup into a temporary directory, without a listener, scans the whole state, and removes the
-//! directory.
+//! It restores the backup and the log archive into a temporary directory, without a listener, scans the whole state, and
+//! removes the directory.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -10,8 +10,8 @@ use holdfast_ledger::invariants::check_invariants;
 use holdfast_raft::disk;
 use holdfast_raft::inspect::Inspection;
 
-use super::manifest::Manifest;
-use super::restore::{not_restored, unpack};
+use super::plan::Plan;
+use super::restore::{Unpacked, not_restored, unpack};
 use super::store::Store;
 use crate::data_dir::make_private;
 use crate::failure::{Exit, Failure};
@@ -26,13 +26,14 @@ impl Drop for Scratch {
 }
 
 /// Restores a backup below `scratch`, compares its hash and checks everything that must hold.
-pub async fn drill(store: &Store, manifest: &Manifest, scratch: PathBuf) -> Result<(), Failure> {
+pub async fn drill(store: &Store, plan: &Plan, scratch: PathBuf) -> Result<Unpacked, Failure> {
+    let manifest = &plan.manifest;
     super::lineages::check_left(store, manifest.lineage).await?;
     let scratch = Scratch(scratch.join(format!("holdfast-drill-{:016x}", rand::random::<u64>())));
     let data = &scratch.0;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
     make_private(data).map_err(complain)?;
-    unpack(store, manifest, manifest.lineage, data).await?;
+    let unpacked = unpack(store, plan, manifest.lineage, data).await?;
     let disk = disk::FsDisk::open(data).map_err(complain)?;
     let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| not_restored(manifest, &fault))?;
     let checked =
@@ -40,5 +41,5 @@ pub async fn drill(store: &Store, manifest: &Manifest, scratch: PathBuf) -> Resu
     let checked = checked.await.map_err(|error| Failure::failed(format!("the scan: {error}")))?;
     let found =
         |count| Failure::new(Exit::Damaged, format!("backup {}: {count} invariants do not hold", manifest.name()));
-    checked.map_err(found)
+    checked.map(|()| unpacked).map_err(found)
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::time::SystemTime;
 
+use holdfast_raft::archive::SegmentName;
 use tempfile::TempDir;
 
 use super::catalog::Catalog;
@@ -54,6 +55,12 @@ pub async fn put(store: &Store, cluster: &str, lineage: u16, index: u64, files: 
         upload.finish().await.unwrap();
     }
     store.put_manifest(&manifest).await.unwrap()
+}
+
+/// Puts an object with the name of a segment into the store. Its time in milliseconds equals its last index.
+pub async fn put_segment(store: &Store, cluster: &str, first: u64, last: u64) {
+    let name = SegmentName::parse(&format!("{last:012x}-{first:012x}-{last}-{:032x}", 0)).unwrap();
+    store.put_segment(cluster, name, "entries".into()).await.unwrap();
 }
 
 pub fn parent(cluster: &str, lineage: u16, newest_backup: Option<String>) -> Parent {

@@ -1,6 +1,7 @@
 //! The manifest of a backup: a JSON file with a checksum for every file and one for itself.
 
 use holdfast_ledger::version::{FIRST, Version, Versions};
+use holdfast_raft::archive::Position;
 use holdfast_raft::backup::Backup;
 use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use serde::{Deserialize, Serialize};
@@ -70,6 +71,10 @@ impl Manifest {
     /// Returns the name of the backup. Names are in the order of lineages and log entries.
     pub fn name(&self) -> String {
         format!("{:04x}-{:012x}", self.lineage, self.index)
+    }
+
+    pub fn position(&self) -> Position {
+        Position { index: self.index, time_ms: self.ledger_ms }
     }
 
     /// Rejects a backup whose cluster was at an unknown version, because its rows cannot be read.

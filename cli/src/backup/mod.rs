@@ -5,9 +5,12 @@
 //! ids and event numbers that the old cluster issued after the backup are not reused. Event consumers see the new
 //! lineage, and read everything again.
 //!
+//! The same store has the log archive, whose segments a restore replays on top of a backup.
+//!
 //! Keys are deliberately not backed up. The signing keys of a node stay in its directory, and a restored node makes new
 //! ones.
 
+pub mod archive;
 pub mod catalog;
 pub mod create;
 pub mod drill;
@@ -16,7 +19,9 @@ pub mod fixtures;
 pub mod lineages;
 pub mod manifest;
 pub mod marks;
+pub mod plan;
 pub mod prune;
+mod prune_archive;
 pub mod restore;
 mod reused_ids;
 pub mod source;

@@ -1,4 +1,4 @@
-//! Removes a cluster's old backups and the files that only they need.
+//! Removes a cluster's old backups and the files and segments that only they need.
 //!
 //! It keeps the cluster's newest `keep` *good* backups, whose manifest is intact and whose files are all there with
 //! their lengths, and removes its older ones. Corrupt backups that are newer stay, to be examined. A file is kept while
@@ -13,7 +13,9 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use super::catalog::{Catalog, Entry};
+use super::manifest::Manifest;
 use super::marks::{self, PRUNING_MAX};
+use super::prune_archive;
 use super::store::{Store, now_ms};
 use crate::failure::{Exit, Failure};
 
@@ -41,6 +43,9 @@ pub struct Pruned {
     pub removed: Vec<String>,
     pub files: usize,
     pub bytes: u64,
+    /// The number of removed segments of the log archive, and their size.
+    pub segments: usize,
+    pub segment_bytes: u64,
 }
 
 /// Removes the backups of `catalog` that `retention` does not keep, and the files that are no longer needed.
@@ -85,7 +90,9 @@ async fn remove(
             marks::forget_drill(store, name).await?;
         }
     }
-    let needed = needed_files(store, &gone).await?;
+    let remaining = remaining_backups(store, &gone).await?;
+    let needed: BTreeSet<&String> =
+        remaining.iter().flat_map(|backup| &backup.files).map(|file| &file.sha256).collect();
     let (mut files, mut bytes) = (0, 0);
     for blob in store.blobs().await? {
         if needed.contains(&blob.name) || blob.age() < retention.unfinished {
@@ -99,7 +106,13 @@ async fn remove(
         files += 1;
         bytes += blob.bytes;
     }
-    Ok(Pruned { kept: kept.iter().map(|entry| entry.name.clone()).collect(), removed, files, bytes })
+    let emptied = removed.iter().filter_map(|name| catalog.owner(name)).collect();
+    let mut segments = prune_archive::unneeded(store, catalog, &remaining, &emptied, retention.unfinished).await?;
+    if let Some(began) = began {
+        segments = prune_archive::remove(store, segments, began).await?;
+    }
+    let (segment_bytes, kept) = (segments.iter().map(|it| it.bytes).sum(), kept.iter().map(|it| it.name.clone()));
+    Ok(Pruned { kept: kept.collect(), removed, files, bytes, segments: segments.len(), segment_bytes })
 }
 
 /// Returns the backups that the cluster may remove, newest first.
@@ -131,17 +144,14 @@ async fn is_good(store: &Store, name: &str) -> Result<bool, Failure> {
     Ok(true)
 }
 
-/// Returns the checksums of the files of all backups but the `removed` ones. Backups in progress are read first: one
-/// that finishes meanwhile writes its manifest before it removes its mark.
-async fn needed_files(store: &Store, removed: &BTreeSet<&String>) -> Result<BTreeSet<String>, Failure> {
-    let in_progress = marks::in_progress(store).await.map_err(|failure| unknown_files(&failure))?;
-    let mut needed: BTreeSet<String> =
-        in_progress.into_iter().flat_map(|manifest| manifest.files).map(|file| file.sha256).collect();
+/// Returns the manifests of all backups but the `removed` ones. Backups in progress are read first: one that finishes
+/// meanwhile writes its manifest before it removes its mark.
+async fn remaining_backups(store: &Store, removed: &BTreeSet<&String>) -> Result<Vec<Manifest>, Failure> {
+    let mut remaining = marks::in_progress(store).await.map_err(|failure| unknown_files(&failure))?;
     for object in store.manifests().await?.iter().filter(|object| !removed.contains(&object.name)) {
-        let manifest = store.manifest(&object.name).await.map_err(|failure| unknown_files(&failure))?;
-        needed.extend(manifest.into_iter().flat_map(|manifest| manifest.files).map(|file| file.sha256));
+        remaining.extend(store.manifest(&object.name).await.map_err(|failure| unknown_files(&failure))?);
     }
-    Ok(needed)
+    Ok(remaining)
 }
 
 /// A manifest that cannot be read may name any file.
@@ -155,7 +165,7 @@ mod tests {
     use std::time::SystemTime;
 
     use super::*;
-    use crate::backup::fixtures::{A, B, C, date, empty_store, manifest, put, restore};
+    use crate::backup::fixtures::{A, B, C, date, empty_store, manifest, put, put_segment, restore};
     use crate::backup::manifest::sha256;
 
     async fn pruned(store: &Store, cluster: &str, keep: usize) -> Result<Pruned, Failure> {
@@ -185,6 +195,35 @@ mod tests {
         for (content, stays) in [("one", false), ("two", false), ("three", true), ("shared", true)] {
             assert_eq!(blob(dir.path(), content).exists(), stays, "{content}");
         }
+    }
+
+    #[tokio::test]
+    async fn exactly_the_segments_after_the_oldest_remaining_backup_stay() {
+        let (_dir, store) = empty_store().await;
+        for (cluster, index) in [(A, 5), (A, 20), (A, 35), (B, 6)] {
+            put(&store, cluster, 0, index, &[]).await;
+        }
+        for (first, last) in [(5, 10), (11, 20), (21, 30), (31, 40)] {
+            for cluster in [A, B, C] {
+                put_segment(&store, cluster, first, last).await;
+            }
+        }
+        let prune = async |keep, dry_run| {
+            let retention = Retention { cluster: Some(A), keep, unfinished: UNFINISHED };
+            prune(&store, &Catalog::read(&store).await.unwrap(), retention, dry_run).await.unwrap().segments
+        };
+        let ends = async |cluster| -> BTreeSet<u64> {
+            store.segments(cluster, 0).await.unwrap().iter().map(|segment| segment.name.last).collect()
+        };
+        assert_eq!((prune(3, false).await, prune(2, true).await, ends(A).await.len()), (0, 2, 4));
+        assert_eq!((prune(2, false).await, ends(A).await), (2, [30, 40].into()));
+        let creating = marks::create(&store, &manifest(A, 0, 25, &[])).await.unwrap();
+        assert_eq!(prune(1, false).await, 0, "a backup in progress needs them");
+        creating.end().await;
+        assert_eq!((prune(1, false).await, ends(A).await), (1, [40].into()));
+        assert_eq!((prune(0, false).await, ends(A).await), (1, [].into()));
+        assert_eq!((ends(B).await.len(), ends(C).await.len()), (4, 4), "C may be about to make its first backup");
+        assert_eq!((pruned(&store, B, 1).await.unwrap().segments, ends(C).await), (4, [].into()));
     }
 
     #[tokio::test]

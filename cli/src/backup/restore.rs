@@ -1,10 +1,13 @@
-//! Makes a new cluster of one node from a backup.
+//! Makes a new cluster of one node from a backup and the log archive.
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
+use holdfast_raft::archive::{Replay, ReplayError, Replayed, Until};
+use holdfast_raft::backup::StateSummary;
 use holdfast_raft::clock::SystemClock;
-use holdfast_raft::disk::{self, Disk};
+use holdfast_raft::disk::{self, Disk, SharedDisk};
 use holdfast_raft::fault::StorageFault;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
@@ -13,6 +16,7 @@ use holdfast_raft::settings::Settings;
 use holdfast_raft::transport::grpc::Grpc;
 
 use super::manifest::Manifest;
+use super::plan::Plan;
 use super::store::Store;
 use crate::data_dir::offline;
 use crate::data_dir::{KEPT, LOST_AND_FOUND};
@@ -47,9 +51,23 @@ pub fn check_empty(data: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Puts a backup's files into a directory and makes a node of it. Fails if the state's hash is not the one in the
-/// manifest.
-pub async fn unpack(store: &Store, manifest: &Manifest, lineage: u16, data: &Path) -> Result<NewCluster, Failure> {
+/// A directory that was made a node.
+pub struct Unpacked {
+    pub founded: NewCluster,
+    /// The number of replayed entries, and of their segments.
+    pub entries: u64,
+    pub segments: u64,
+    /// The last entry after which the state's hash was compared with a recorded one.
+    pub verified_index: u64,
+    pub replay_time: Duration,
+}
+
+/// Puts a backup's files into a directory, replays the archive, and makes a node of it. Fails if the state's hash is not
+/// the recorded one.
+pub async fn unpack(store: &Store, plan: &Plan, lineage: u16, data: &Path) -> Result<Unpacked, Failure> {
+    // The operator hears of a gap before a large backup is downloaded.
+    plan.check_reach(store).await?;
+    let manifest = &plan.manifest;
     let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let disk = disk::FsDisk::open(data).map_err(complain)?;
     for file in &manifest.files {
@@ -59,15 +77,45 @@ pub async fn unpack(store: &Store, manifest: &Manifest, lineage: u16, data: &Pat
         store.read_file(file, |piece| disk.append(&path, &piece).map_err(complain)).await?;
     }
     disk.sync_dir(STATE_DIRECTORY).map_err(complain)?;
-    let local = |port: u16| format!("127.0.0.1:{port}");
-    let founded = new_cluster::from_state(Arc::new(disk), lineage, local(4000), local(3000)).await;
+    let (disk, began): (SharedDisk, _) = (Arc::new(disk), Instant::now());
+    let replayed = match plan.until {
+        Some(until) => Some(replay(store, plan, until, disk.clone()).await?),
+        None => None,
+    };
+    let (replay_time, local) = (began.elapsed(), |port: u16| format!("127.0.0.1:{port}"));
+    let founded = new_cluster::from_state(disk, lineage, local(4000), local(3000)).await;
     let founded = founded.map_err(|fault| not_restored(manifest, &fault))?;
-    let (found, said) = (format!("{:032x}", founded.held.state_hash), &manifest.state_hash);
-    if found != *said || founded.held.index != manifest.index {
-        let message = format!("backup {}: its state has the hash {found}, and should have {said}", manifest.name());
+    let (segments, verified_index) = match replayed {
+        None => check_state(manifest, founded.held).map(|()| (0, manifest.index))?,
+        Some(replayed) if replayed.state == founded.held => (replayed.segments, replayed.verified_index),
+        Some(_) => return Err(Failure::new(Exit::Storage, format!("{}: the replay was not stored", data.display()))),
+    };
+    Ok(Unpacked { entries: founded.held.index - manifest.index, founded, segments, verified_index, replay_time })
+}
+
+fn check_state(manifest: &Manifest, state: StateSummary) -> Result<(), Failure> {
+    let (found, recorded) = (format!("{:032x}", state.state_hash), &manifest.state_hash);
+    if found != *recorded || state.index != manifest.index {
+        let message = format!("backup {}: its state has the hash {found}, and should have {recorded}", manifest.name());
         return Err(Failure::new(Exit::Damaged, message));
     }
-    Ok(founded)
+    Ok(())
+}
+
+async fn replay(store: &Store, plan: &Plan, until: Until, disk: SharedDisk) -> Result<Replayed, Failure> {
+    let manifest = &plan.manifest;
+    let no_id = |_| Failure::new(Exit::Damaged, format!("backup {}: its manifest has no cluster id", plan.name));
+    let cluster_id = u128::from_str_radix(&manifest.cluster_id, 16).map_err(no_id)?;
+    let replay = Replay::open(disk, cluster_id, versions::known()).await;
+    let replay = replay.map_err(|fault| not_restored(manifest, &fault))?;
+    check_state(manifest, replay.state())?;
+    replay.run(&plan.archive(store), until).await.map_err(|error| match error {
+        ReplayError::Store(failure) => failure,
+        ReplayError::Fault(fault) => {
+            Failure::new(offline::exit(&fault), format!("the log archive after backup {}: {fault}", plan.name))
+        }
+        ReplayError::Incomplete { reached, cause } => plan.incomplete(store, reached, &cause),
+    })
 }
 
 /// Converts a fault in the files that a backup was unpacked to.

@@ -3,7 +3,7 @@
 //! Certificates name the cluster. One that is initialised again with the old certificates, after all its disks were
 //! lost, has the old id and an empty ledger. It must not mistake the old backups for its own. Within one ledger, time
 //! never goes back as the log grows. So a backup of an earlier entry at a later time is from another ledger, and the
-//! store records that time. Older backups then belong to the cluster `<id>-before-<time>`.
+//! store records that time. Older backups and segments then belong to the cluster `<id>-before-<time>`.
 
 use super::lineages::lineage_of;
 use super::manifest::Manifest;
@@ -36,9 +36,16 @@ impl ReusedIds {
     }
 }
 
-/// Records that the id of a new backup's cluster is reused, if the store has a backup that shows it.
+/// Records that the id of a new backup's cluster is reused, if the store has a backup or a segment that shows it.
 pub async fn detect(store: &Store, new: &Manifest) -> Result<(), Failure> {
     let (reused, name) = (ReusedIds::read(store).await?, new.name());
+    let shows_reuse =
+        |cluster_id: &str, time_ms: u64| time_ms < new.ledger_ms && reused.owner(cluster_id, time_ms) == new.cluster_id;
+    let record = format!("{REUSED_IDS}/{}-{}.json", new.cluster_id, new.ledger_ms);
+    let segments = store.segments(&new.cluster_id, new.index).await?;
+    if segments.iter().any(|later| shows_reuse(&later.cluster_id, later.name.time_ms)) {
+        return store.put(&record, b"{}".to_vec()).await;
+    }
     let manifests = store.manifests().await?;
     for later in manifests.iter().filter(|other| other.name >= name && lineage_of(&other.name) == Some(new.lineage)) {
         let old = match store.manifest(&later.name).await {
@@ -46,8 +53,8 @@ pub async fn detect(store: &Store, new: &Manifest) -> Result<(), Failure> {
             Err(failure) if !matches!(failure.exit, Exit::Damaged | Exit::Newer) => return Err(failure),
             _ => continue,
         };
-        if old.ledger_ms < new.ledger_ms && reused.owner(&old.cluster_id, old.ledger_ms) == new.cluster_id {
-            return store.put(&format!("{REUSED_IDS}/{}-{}.json", new.cluster_id, new.ledger_ms), b"{}".to_vec()).await;
+        if shows_reuse(&old.cluster_id, old.ledger_ms) {
+            return store.put(&record, b"{}".to_vec()).await;
         }
     }
     Ok(())

@@ -26,7 +26,7 @@ use tokio::task::JoinHandle;
 use super::Addresses;
 use crate::data_dir::{DataDir, SEED_BYTES};
 use crate::failure::Failure;
-use crate::node::backups;
+use crate::node::backups::Backups;
 use crate::node::bootstrap;
 use crate::node::event_broker::{EventBroker, RelayTask};
 use crate::node::keys;
@@ -157,6 +157,8 @@ impl Running {
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
         let tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
+        let Resolved { backups, data, .. } = &self.settings;
+        let backups = backups.clone().map(|schedule| Backups::start(self.node.clone(), schedule, data.clone()));
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
         self.serving.set(true);
         announce(&self.addresses);
@@ -170,6 +172,9 @@ impl Running {
             let _ = public.await;
         }
         tasks.iter().for_each(JoinHandle::abort);
+        if let Some(backups) = backups.filter(|_| matches!(end, End::Asked)) {
+            backups.stop().await;
+        }
         Ok(end)
     }
 
@@ -213,9 +218,6 @@ impl Running {
         }
         let signing = app.clone();
         tasks.push(tokio::spawn(self.rotation.clone().run(move |key| signing.use_key(key))));
-        if let Some(schedule) = settings.backups.clone() {
-            tasks.push(tokio::spawn(backups::run(node.clone(), schedule, settings.data.clone())));
-        }
         tasks.push(tokio::spawn(offer_operator(settings.bootstrap, node.clone(), self.addresses.url.clone())));
         Ok(tasks)
     }

@@ -187,7 +187,8 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_NATS_CA", value_name = "FILE")]
     pub nats_ca: Option<PathBuf>,
 
-    /// Back the state up to this directory or s3://bucket/prefix regularly, while this node leads
+    /// Back the state up to this directory or s3://bucket/prefix regularly, and archive the log there, while this node
+    /// leads
     #[arg(long, env = "HOLDFAST_BACKUP_TO", value_name = "STORE")]
     pub backup_to: Option<String>,
 
@@ -198,6 +199,11 @@ pub struct Settings {
     /// Number of restorable backups that are kept; older ones are removed after each backup [default: all]
     #[arg(long, env = "HOLDFAST_BACKUP_KEEP", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub backup_keep: Option<u32>,
+
+    /// Time between two uploads of new log entries to the store of --backup-to, in milliseconds; 0 turns the log archive
+    /// off [default: 2000]
+    #[arg(long, env = "HOLDFAST_ARCHIVE_INTERVAL_MS", value_name = "MILLISECONDS")]
+    pub archive_interval_ms: Option<u32>,
 
     /// Process payments in this node, with the sandbox provider, or leave them to `holdfast payments` [default: beside;
     /// with --nats: stripe]
@@ -306,6 +312,7 @@ impl Settings {
             backup_to: self.backup_to.or(below.backup_to),
             backup_interval_s: self.backup_interval_s.or(below.backup_interval_s),
             backup_keep: self.backup_keep.or(below.backup_keep),
+            archive_interval_ms: self.archive_interval_ms.or(below.archive_interval_ms),
         }
     }
 
@@ -331,6 +338,7 @@ impl Settings {
         let card_form = card_form(self.stripe_publishable_key, self.stripe_script)?;
         let interval_s = self.backup_interval_s.unwrap_or(3_600).max(1);
         let keep = self.backup_keep.map(|keep| keep.max(1));
+        let archive_ms = Some(self.archive_interval_ms.unwrap_or(2_000)).filter(|ms| *ms > 0);
         let resolved = Resolved {
             tls,
             data: self.data.ok_or_else(|| Failure::usage("--data: the node's data directory must be given"))?,
@@ -362,6 +370,7 @@ impl Settings {
                 to,
                 interval: Duration::from_secs(interval_s.into()),
                 keep: keep.map(|keep| keep as usize),
+                archive_interval: archive_ms.map(|ms| Duration::from_millis(ms.into())),
             }),
             bus,
             card_form,

@@ -18,8 +18,10 @@ use crate::failure::{Exit, Failure};
 mod blobs;
 pub mod bucket;
 pub mod directory;
+mod segments;
 
 pub use blobs::{FILE_BYTES_MAX, Upload};
+pub use segments::StoredSegment;
 
 /// The directory of the manifests.
 pub const MANIFESTS: &str = "backups";
@@ -30,7 +32,8 @@ const TRANSFER_FACTOR: u32 = 5;
 /// The maximum size of an object that is read in one request, in bytes.
 const SMALL_BYTES_MAX: u64 = 64 << 20;
 
-/// A backup store.
+/// A backup store. Clones share their connections.
+#[derive(Clone)]
 pub struct Store {
     objects: Arc<dyn ObjectStore>,
     /// The location, as typed.

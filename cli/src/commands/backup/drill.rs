@@ -1,4 +1,4 @@
-//! `holdfast backup drill`: checks that a backup can be restored.
+//! `holdfast backup drill`: checks that a backup and the log archive after it can be restored.
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -6,16 +6,19 @@ use std::time::Instant;
 use clap::Args;
 use serde_json::json;
 
-use super::FromArgs;
+use super::TargetArgs;
+use crate::backup::catalog::time;
 use crate::backup::drill::drill;
 use crate::backup::marks;
+use crate::backup::plan::Plan;
+use crate::backup::restore::Unpacked;
 use crate::backup::store::now_ms;
 use crate::failure::{Exit, Failure};
 
 /// A drill that has restored its backup.
 struct Drilled {
     name: String,
-    state_hash: String,
+    unpacked: Unpacked,
     seconds: f64,
 }
 
@@ -31,7 +34,7 @@ pub struct DrillArgs {
     #[arg(long)]
     no_record: bool,
     #[command(flatten)]
-    pub from: FromArgs,
+    pub target: TargetArgs,
 }
 
 pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
@@ -40,28 +43,30 @@ pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
         let complain = |error: std::io::Error| Failure::cannot_start(format!("--metrics {}: {error}", path.display()));
         std::fs::write(path, metrics_text(drilled.as_ref().ok())).map_err(complain)?;
     }
-    let drilled = drilled?;
-    match args.from.store.json {
-        true => say!(
-            "{}",
-            json!({ "backup": drilled.name, "state_hash": drilled.state_hash, "seconds": drilled.seconds, "holds": true })
-        ),
-        false => say!(
-            "backup {} can be restored: hash {} and all invariants hold ({:.1} s)",
-            drilled.name,
-            drilled.state_hash,
-            drilled.seconds
-        ),
+    let Drilled { name, unpacked, seconds } = drilled?;
+    let (state, entries) = (unpacked.founded.held, unpacked.entries);
+    let (state_hash, time) = (format!("{:032x}", state.state_hash), time(state.now_ms));
+    if args.target.from.store.json {
+        let drilled = json!({
+            "backup": name, "state_hash": state_hash, "seconds": seconds, "holds": true, "time": time,
+            "index": state.index, "replayed_entries": entries, "replay_seconds": unpacked.replay_time.as_secs_f64(),
+        });
+        say!("{drilled}");
+        return Ok(());
+    }
+    say!("backup {name} can be restored: hash {state_hash} and all invariants hold ({seconds:.1} s)");
+    if entries > 0 {
+        say!("That includes {entries} entries of the log archive, up to {time}.");
     }
     Ok(())
 }
 
 async fn drill_and_record(args: &DrillArgs) -> Result<Drilled, Failure> {
     let began = Instant::now();
-    let store = args.from.open().await?;
-    let (name, manifest) = args.from.select(&store).await?;
-    let result = drill(&store, &manifest, args.scratch.clone().unwrap_or_else(std::env::temp_dir)).await;
-    let seconds = began.elapsed().as_secs_f64();
+    let store = args.target.from.open().await?;
+    let plan = Plan::make(&store, args.target.wanted()).await?;
+    let result = drill(&store, &plan, args.scratch.clone().unwrap_or_else(std::env::temp_dir)).await;
+    let (name, seconds) = (plan.name, began.elapsed().as_secs_f64());
     // Other failures are about this machine, and say nothing about the backup.
     let is_verdict = result.as_ref().err().is_none_or(|failure| failure.exit == Exit::Damaged);
     if is_verdict
@@ -70,7 +75,7 @@ async fn drill_and_record(args: &DrillArgs) -> Result<Drilled, Failure> {
     {
         tracing::warn!(%failure, "the result of the drill is not recorded");
     }
-    result.map(|()| Drilled { name, state_hash: manifest.state_hash, seconds })
+    result.map(|unpacked| Drilled { name, unpacked, seconds })
 }
 
 fn metrics_text(drilled: Option<&Drilled>) -> String {

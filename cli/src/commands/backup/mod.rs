@@ -10,10 +10,12 @@ use std::time::Instant;
 
 use clap::{Args, Subcommand};
 use holdfast_ledger::version::FIRST;
+use holdfast_raft::archive::Until;
 use serde_json::json;
 
 use crate::backup::create::{self, Created};
 use crate::backup::manifest::Manifest;
+use crate::backup::plan::{Wanted, parse_until};
 use crate::backup::source::Source;
 use crate::backup::{Store, catalog};
 use crate::failure::{Exit, Failure};
@@ -29,15 +31,15 @@ const DAMAGED_SHOWN_MAX: usize = 16;
 pub enum BackupCommand {
     /// Copy the state of a running node; files that the store has already are not copied again
     Create(CreateArgs),
-    /// List the backups in a store, with their time, cluster, size and last drill
+    /// List the backups in a store, with their time, cluster, size and last drill, and how far the log archive continues each
     List(StoreArgs),
     /// Read a whole backup and compare all checksums
     Verify(FromArgs),
-    /// Make a new cluster of one node from a backup, in an empty directory
+    /// Make a new cluster of one node from a backup and the log archive, in an empty directory
     Restore(restore::RestoreArgs),
-    /// Restore a backup into a temporary directory, compare the state's hash, and check all invariants
+    /// Restore a backup and the log archive into a temporary directory, compare the state's hash, and check all invariants
     Drill(drill::DrillArgs),
-    /// Remove a cluster's old backups and the files that only they need
+    /// Remove a cluster's old backups and the files and archived entries that only they need
     Prune(prune::PruneArgs),
     /// Access the store for a node with scheduled backups, which starts this process
     #[command(hide = true)]
@@ -88,13 +90,30 @@ impl FromArgs {
     }
 }
 
+/// The state that a restore or a drill is to reach.
+#[derive(Debug, Args)]
+pub struct TargetArgs {
+    /// Replay the log archive up to this time (2027-03-01T19:30:00Z), this log index, or its `end` [default: end; with
+    /// --backup: no replay]
+    #[arg(long, value_name = "TIME|INDEX|end", value_parser = parse_until)]
+    until: Option<Until>,
+    #[command(flatten)]
+    from: FromArgs,
+}
+
+impl TargetArgs {
+    fn wanted(&self) -> Wanted<'_> {
+        Wanted { backup: self.from.backup.as_deref(), cluster: self.from.cluster.as_deref(), until: self.until }
+    }
+}
+
 pub async fn run(command: BackupCommand) -> Result<(), Failure> {
     let (json, done) = match command {
         BackupCommand::Create(args) => (args.reach.json, create(&args).await),
         BackupCommand::List(args) => (args.json, list::run(&args).await),
         BackupCommand::Verify(args) => (args.store.json, verify(&args).await),
-        BackupCommand::Restore(args) => (args.from.store.json, restore::run(&args).await),
-        BackupCommand::Drill(args) => (args.from.store.json, drill::run(&args).await),
+        BackupCommand::Restore(args) => (args.target.from.store.json, restore::run(&args).await),
+        BackupCommand::Drill(args) => (args.target.from.store.json, drill::run(&args).await),
         BackupCommand::Prune(args) => (args.store.json, prune::run(&args).await),
         BackupCommand::Worker => (false, serve_steps().await),
     };

@@ -1,4 +1,4 @@
-//! `holdfast backup prune`: removes a cluster's old backups and the files that only they need.
+//! `holdfast backup prune`: removes a cluster's old backups and the files and segments that only they need.
 
 use std::time::Duration;
 
@@ -44,7 +44,8 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
             "{}",
             json!({
                 "kept": pruned.kept, "removed": pruned.removed, "removed_files": pruned.files,
-                "removed_bytes": pruned.bytes, "done": !args.dry_run,
+                "removed_bytes": pruned.bytes, "removed_segments": pruned.segments,
+                "removed_segment_bytes": pruned.segment_bytes, "done": !args.dry_run,
             })
         );
         return Ok(());
@@ -52,6 +53,13 @@ pub async fn run(args: &PruneArgs) -> Result<(), Failure> {
     pruned.kept.iter().for_each(|name| say!("stays  {name}"));
     pruned.removed.iter().for_each(|name| say!("goes   {name}"));
     say!("and {} files, {} bytes, that no backup has any more", pruned.files, pruned.bytes);
+    if pruned.segments > 0 {
+        say!(
+            "and {} segments of the log archive, {} bytes, that no backup needs",
+            pruned.segments,
+            pruned.segment_bytes
+        );
+    }
     for other in catalog.clusters().into_iter().filter(|other| Some(*other) != cluster) {
         if catalog.of(other).any(|entry| pruned.kept.contains(&entry.name)) {
             say!("Some that stay belong to cluster {other}; --cluster prunes those.");

@@ -1,14 +1,15 @@
-//! `holdfast backup restore`: makes a new cluster of one node from a backup.
+//! `holdfast backup restore`: makes a new cluster of one node from a backup and the log archive.
 
 use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::json;
 
-use super::FromArgs;
-use crate::backup::catalog::{Catalog, time};
+use super::TargetArgs;
+use crate::backup::catalog::time;
 use crate::backup::lineages;
-use crate::backup::restore::{IDENTITY, RECONCILE, REVOCATIONS, check_empty, raise_lineage, unpack};
+use crate::backup::plan::Plan;
+use crate::backup::restore::{IDENTITY, RECONCILE, REVOCATIONS, Unpacked, check_empty, raise_lineage, unpack};
 use crate::commands::certs;
 use crate::data_dir::leftovers::Leftovers;
 use crate::failure::Failure;
@@ -23,24 +24,24 @@ pub struct RestoreArgs {
     #[arg(long, value_name = "N")]
     lineage: Option<u16>,
     #[command(flatten)]
-    pub from: FromArgs,
+    pub target: TargetArgs,
 }
 
 pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
-    let store = args.from.open().await?;
-    let (name, manifest) = args.from.select(&store).await?;
+    let store = args.target.from.open().await?;
+    let plan = Plan::make(&store, args.target.wanted()).await?;
+    let Plan { name, manifest, .. } = &plan;
     let (_data_dir, leftovers) = Leftovers::take(&args.data)?;
     check_empty(&args.data)?;
-    let catalog = Catalog::read(&store).await?;
-    let parent = catalog.parent(catalog.owner(&name).unwrap_or(&manifest.cluster_id), manifest.lineage);
+    let parent = plan.catalog.parent(plan.cluster(), manifest.lineage);
     let claim = lineages::claim(&store, parent, args.lineage).await?;
     let lineage = claim.lineage;
     let restored = async {
-        let founded = unpack(&store, &manifest, lineage, &args.data).await?;
-        raise_lineage(&args.data, &founded, lineage).await.map(|()| founded)
+        let unpacked = unpack(&store, &plan, lineage, &args.data).await?;
+        raise_lineage(&args.data, &unpacked.founded, lineage).await.map(|()| unpacked)
     };
-    let founded = match restored.await {
-        Ok(founded) => founded,
+    let Unpacked { founded, entries, segments, verified_index, replay_time } = match restored.await {
+        Ok(unpacked) => unpacked,
         Err(failure) => {
             // This may have replaced a waiting node's identity. The node makes another one.
             let _ = std::fs::remove_file(args.data.join(IDENTITY));
@@ -51,22 +52,25 @@ pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
     leftovers.keep();
     let (cluster, node_id) = (format!("{:032x}", founded.member_id.cluster_id), founded.member_id.node_id);
     claim.complete(&cluster).await;
-    let time = time(manifest.ledger_ms);
-    if args.from.store.json {
+    let (state, time) = (founded.held, time(founded.held.now_ms));
+    if args.target.from.store.json {
         let restored = json!({
             "backup": name, "time": time, "from_cluster_id": manifest.cluster_id, "cluster_id": cluster,
-            "node_id": node_id, "lineage": lineage, "cluster_version": founded.held.version, "index": manifest.index,
-            "state_hash": manifest.state_hash, "event_seq": manifest.event_seq,
+            "node_id": node_id, "lineage": lineage, "cluster_version": state.version, "index": state.index,
+            "state_hash": format!("{:032x}", state.state_hash), "event_seq": state.event_seq,
+            "replayed_entries": entries, "replayed_segments": segments, "replay_seconds": replay_time.as_secs_f64(),
+            "verified_index": verified_index,
         });
         say!("{restored}");
         return Ok(());
     }
     say!("{} is node {node_id} of the new cluster {cluster}, lineage {lineage}.", args.data.display());
-    say!("It is backup {name} of cluster {}: sales after {time} are missing.", manifest.cluster_id);
+    let replayed = if entries > 0 { format!(", and {entries} entries of its log archive") } else { String::new() };
+    say!("It is backup {name} of cluster {}{replayed}: sales after {time} are missing.", manifest.cluster_id);
     say!(
-        "It has everything up to log entry {} and event {}; the state's hash is that of the backup.",
-        manifest.index,
-        manifest.event_seq
+        "It has everything up to log entry {} and event {}; the state's hash was verified at entry {verified_index}.",
+        state.index,
+        state.event_seq
     );
     say!("Start it with `holdfast serve --data {}`, and let others join it.", args.data.display());
     say!("{RECONCILE}");

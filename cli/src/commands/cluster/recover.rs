@@ -3,7 +3,7 @@
 //! This is the last resort. Everything that a majority acknowledged and this directory does not have is lost, and
 //! nothing here can tell how much that is. The directory whose last entry has the highest term loses least, and within
 //! that term the one with the highest index. This is Raft's up-to-date rule for elections. Other directories that can
-//! still be read are compared first.
+//! still be read are compared first, and so is the log archive.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,12 +15,14 @@ use holdfast_raft::identity::Identity;
 use holdfast_raft::new_cluster::{self, NewCluster};
 use serde_json::json;
 
-use crate::backup::catalog::Catalog;
+use crate::backup::archive::Archive;
+use crate::backup::catalog::{Catalog, time};
 use crate::backup::restore::{RECONCILE, raise_lineage};
 use crate::backup::{Store, lineages};
 use crate::commands::certs;
 use crate::data_dir::offline;
 use crate::failure::{ErrorCode, Failure};
+use crate::node::backups::known_store;
 
 #[derive(Debug, Args)]
 pub struct RecoverArgs {
@@ -33,7 +35,8 @@ pub struct RecoverArgs {
     /// Confirm the loss of all committed entries that this directory does not have
     #[arg(long)]
     yes_lose_what_is_missing: bool,
-    /// The cluster's backup store, which knows the lineages of earlier restores and records this one
+    /// The cluster's backup store, whose log archive is compared; it also knows the lineages of earlier restores, and
+    /// records this one
     #[arg(long, value_name = "STORE")]
     backup_to: Option<String>,
     /// Lineage of the new cluster, above that of every earlier restore or recovery [default: the next one]
@@ -69,12 +72,33 @@ fn named(entry: LogIdRecord) -> String {
     format!("entry {} of term {}", entry.index, entry.term)
 }
 
+/// Returns a sentence for the operator if a restore from the store would get beyond the entry `last`.
+async fn archive_ahead(place: &str, data: &Path, last: LogIdRecord) -> Result<Option<String>, Failure> {
+    let complain = |error: std::io::Error| offline::unreadable(data, &error);
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
+    let Some(member_id) = identity.and_then(|identity| identity.member_id) else { return Ok(None) };
+    let (store, cluster) = (Store::open(place, false).await?, format!("{:032x}", member_id.cluster_id));
+    let end = Archive { store: &store, catalog: &Catalog::read(&store).await?, cluster: &cluster }.end().await?;
+    Ok(end.filter(|(archived, _)| *archived > last).map(|(archived, time_ms)| {
+        format!(
+            "The archive in {place} is ahead of this node: it reaches {}, of {}. `holdfast backup restore --from {place}` \
+             loses less.",
+            named(archived),
+            time(time_ms)
+        )
+    }))
+}
+
 pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
     let End { last, committed, lineage } = End::of(&args.data).await?;
     let mut farthest: Option<(LogIdRecord, &Path)> = None;
     for other in &args.other {
         farthest = farthest.max(Some((End::of(other).await?.last, other)));
     }
+    let ahead = match &args.backup_to {
+        Some(place) => archive_ahead(place, &args.data, last).await?,
+        None => None,
+    };
     if !args.json {
         let data = args.data.display();
         say!("{data}: its log ends at {}, and {committed} was known there to be committed.", named(last));
@@ -92,6 +116,12 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
             "Lost is what was acknowledged after {}. Orders, payments and events of it are missing in the ledger.",
             named(last)
         );
+        match (&ahead, &args.backup_to, known_store(&args.data)) {
+            (Some(ahead), _, _) => say!("{ahead}"),
+            (None, Some(place), _) => say!("The archive in {place} is not ahead of this node."),
+            (None, None, Some(place)) => say!("The log archive may have more: add --backup-to {place} to compare it."),
+            (None, None, None) => {}
+        }
     }
     if let Some((there, other)) = farthest.filter(|(there, _)| *there > last) {
         let message = format!(
@@ -104,6 +134,7 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
     }
     if !args.yes_lose_what_is_missing {
         let message = "nothing was done: add --yes-lose-what-is-missing if no quorum will ever come back";
+        let message = ahead.map_or(message.to_string(), |ahead| format!("{message}. {ahead}"));
         return Err(Failure::refused(ErrorCode::NotConfirmed, message));
     }
     let (founded, lineage) = found(args, lineage).await?;
@@ -111,7 +142,8 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
     if args.json {
         say!(
             "{}",
-            json!({ "cluster_id": cluster, "node_id": founded.member_id.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term })
+            json!({ "cluster_id": cluster, "node_id": founded.member_id.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term,
+                "archive_ahead": args.backup_to.is_some().then_some(ahead.is_some()) })
         );
     } else {
         say!(

@@ -58,7 +58,7 @@ async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> R
     std::fs::create_dir(scratch).map_err(complain)?;
     let child = Command::new(PROGRAM)
         .arg0("holdfast")
-        .args(["backup", "drill", "--no-record", "--from", from, "--backup", backup, "--scratch"])
+        .args(["backup", "drill", "--no-record", "--from", from, "--backup", backup, "--until", "end", "--scratch"])
         .arg(scratch)
         .stdin(Stdio::null())
         .stdout(Stdio::null())

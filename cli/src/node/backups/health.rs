@@ -1,10 +1,11 @@
-//! The health of this node's scheduled backups. A problem is logged when it changes, and listed among the node's
-//! problems while it lasts. `cluster status` and the metrics show that list.
+//! The health of this node's scheduled backups and log archive. A problem is logged when it changes, and listed among
+//! the node's problems while it lasts. `cluster status` and the metrics show that list.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::{Node, ProblemKind};
 
 use crate::failure::Failure;
@@ -13,13 +14,16 @@ use crate::failure::Failure;
 const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest interval between two warnings about one slow backup.
 const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
+/// The log archive is a problem if it is behind by this much more than its interval.
+const LAG_MAX: Duration = Duration::from_secs(10);
 
-/// The reasons why no backups are made, the most informative first.
+/// The reasons why no backups are made, the most informative first, and the lag of the archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     Store,
     Backup,
     Slow,
+    Archive,
 }
 
 /// The health of one node's backups. Clones share it.
@@ -41,7 +45,9 @@ impl Health {
             Some(message) => causes.insert(cause, message.clone()),
             None => causes.remove(&cause),
         };
-        self.node.report_problem(ProblemKind::BackupsFail, causes.values().next().cloned());
+        let of_backups = causes.range(..Cause::Archive).next().map(|(_, message)| message);
+        let reported = of_backups.into_iter().chain(causes.get(&Cause::Archive)).cloned();
+        self.node.report_problem(ProblemKind::BackupsFail, reported.reduce(|first, next| format!("{first}; {next}")));
         before != message
     }
 
@@ -79,6 +85,31 @@ impl Health {
             None => tracing::info!("no other cluster backs up to {place} any more"),
         }
         self.node.report_problem(ProblemKind::BackupStoreShared, message);
+    }
+
+    /// Keeps the metric of the archive's lag current, and reports a lag that its `interval` does not explain.
+    pub async fn watch_archive(self, archive: ArchiveStatus, interval: Duration) {
+        let mut was_behind = false;
+        loop {
+            let lag = archive.lag();
+            metrics::gauge!("holdfast_archive_lag_seconds").set(lag.as_secs_f64());
+            let message = (lag > interval + LAG_MAX).then(|| {
+                let cause = match archive.failure() {
+                    Some(failure) => failure,
+                    None if archive.needs_backup() => "it waits for the backup that it continues".into(),
+                    None => "the store is slow".into(),
+                };
+                format!("its log archive is {} s behind, and a restore would lose that much: {cause}", lag.as_secs())
+            });
+            match (was_behind, &message) {
+                (false, Some(message)) => tracing::warn!("{message}"),
+                (true, None) => tracing::info!("the log archive is no longer behind on this node"),
+                _ => {}
+            }
+            was_behind = message.is_some();
+            self.set(Cause::Archive, message);
+            tokio::time::sleep(UPDATE_INTERVAL).await;
+        }
     }
 
     /// Runs `work` as the running backup, and warns while it takes longer than the `interval` between two.

@@ -2,27 +2,34 @@
 //!
 //! Every node surveys the store regularly, and considers only its own cluster's backups. Backups may come faster than
 //! drills end, so each drill takes the newest backup. Its result is recorded in the store, where all nodes read it.
+//!
+//! The leader also makes a backup whenever the log archive needs one: at its beginning, and after a gap.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::Node;
 use tokio::task::JoinSet;
 
+use super::client::StoreClient;
 use super::drills::{self, DRILL_MAX};
 use super::health::Health;
 use super::steps::{Step, Survey, Target};
 use super::turns::{self, Silence};
-use super::worker::Worker;
 use crate::backup::described;
 use crate::backup::store::{TIMEOUT, now_ms};
 use crate::data_dir::write_once;
 use crate::failure::{Exit, Failure};
 
-/// How long a node waits at most before it makes the cluster's first backup.
+/// How long a node waits at most before it makes the cluster's first backup, if no log archive asks for it sooner.
 const FIRST_WAIT: Duration = Duration::from_secs(600);
 /// The longest time between two surveys of the store.
 const SURVEY_INTERVAL: Duration = Duration::from_secs(60);
+/// The shortest time between a backup and one for the log archive. After a failure, it is the interval of surveys.
+const GAP_BACKOFF: Duration = Duration::from_secs(10);
+/// The interval at which the leader checks whether the log archive needs a backup.
+const GAP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The shortest timeout of a request to the store. It is the interval between backups, up to the store's default.
 const TIMEOUT_MIN: Duration = Duration::from_secs(10);
 /// Another cluster is treated as running for this long after its last backup, or for two intervals.
@@ -37,15 +44,19 @@ pub struct Schedule {
     pub interval: Duration,
     /// How many good backups are kept; `None`: all.
     pub keep: Option<usize>,
+    /// The interval between two uploads to the log archive; `None`: there is no archive.
+    pub archive_interval: Option<Duration>,
 }
 
 struct Job {
     node: Node,
     schedule: Schedule,
     data: PathBuf,
-    target: Target,
-    worker: Worker,
+    store: StoreClient,
     health: Health,
+    archive: ArchiveStatus,
+    /// The log archive gets no backup before this time.
+    gap_backoff_ends: Instant,
     started_ms: u64,
     /// The last survey that succeeded.
     survey: Survey,
@@ -58,24 +69,39 @@ struct Job {
     silence: Silence,
 }
 
-/// Makes backups, or drills them, until it is dropped. Drills restore into a directory below `data`.
-pub async fn run(node: Node, schedule: Schedule, data: PathBuf) {
-    drills::remove_scratch(&data);
-    let interval = schedule.interval;
-    let target = Target {
+/// Returns the store in which the node of this data directory has seen backups.
+pub fn known_store(data: &Path) -> Option<String> {
+    std::fs::read_to_string(data.join(ESTABLISHED)).ok()
+}
+
+pub fn store_client(node: &Node, schedule: &Schedule, data: &Path) -> StoreClient {
+    StoreClient::new(Target {
         place: schedule.to.clone(),
         cluster_id: format!("{:032x}", node.status().cluster_id),
-        timeout: interval.clamp(TIMEOUT_MIN, TIMEOUT),
-        is_established: std::fs::read_to_string(data.join(ESTABLISHED)).is_ok_and(|place| place == schedule.to),
-    };
-    let health = Health::new(node.clone());
+        timeout: schedule.interval.clamp(TIMEOUT_MIN, TIMEOUT),
+        is_established: known_store(data).is_some_and(|place| place == schedule.to),
+    })
+}
+
+/// Makes backups, or drills them, until it is dropped. Drills restore into a directory below `data`.
+pub async fn run(
+    node: Node,
+    schedule: Schedule,
+    data: PathBuf,
+    store: StoreClient,
+    health: Health,
+    archive: ArchiveStatus,
+) {
+    drills::remove_scratch(&data);
+    let interval = schedule.interval;
     let mut job = Job {
         node,
         schedule,
         data,
-        target,
-        worker: Worker::default(),
+        store,
         health: health.clone(),
+        archive,
+        gap_backoff_ends: Instant::now(),
         started_ms: now_ms(),
         survey: Survey::default(),
         attempted: None,
@@ -88,8 +114,17 @@ pub async fn run(node: Node, schedule: Schedule, data: PathBuf) {
             biased;
             Some(Ok(drilled)) = job.drilling.join_next() => Some(drilled),
             () = tokio::time::sleep(interval.min(SURVEY_INTERVAL)) => None,
+            () = backup_needed(&job.archive, job.gap_backoff_ends) => None,
         };
         health.running(interval, job.advance(drilled)).await;
+    }
+}
+
+/// Resolves when the log archive needs a backup, but not before `earliest`.
+async fn backup_needed(archive: &ArchiveStatus, earliest: Instant) {
+    tokio::time::sleep(earliest.saturating_duration_since(Instant::now())).await;
+    while !archive.needs_backup() {
+        tokio::time::sleep(GAP_POLL_INTERVAL).await;
     }
 }
 
@@ -100,7 +135,10 @@ impl Job {
             self.finish_drill(backup, result).await;
         }
         let mut is_readable = self.survey().await;
-        if self.is_backup_due() {
+        if is_readable && let Err(failure) = self.archive.review(&self.store).await {
+            tracing::warn!(%failure, "the log archive cannot be listed");
+        }
+        if self.is_backup_due() || self.archive.needs_backup() && Instant::now() >= self.gap_backoff_ends {
             self.back_up().await;
             is_readable = self.survey().await;
         }
@@ -113,7 +151,7 @@ impl Job {
     async fn survey(&mut self) -> bool {
         let recent_ms = now_ms().saturating_sub(OTHER_RUNS.max(self.schedule.interval * 2).as_millis() as u64);
         let step = Step::Survey { started_ms: self.started_ms, recent_ms };
-        let survey = self.worker.call::<Survey>(&self.target, step).await;
+        let survey = self.store.call::<Survey>(step).await;
         self.health.store(survey.as_ref().err());
         let Ok(survey) = survey else { return false };
         if let Some(written_ms) = survey.written_ms {
@@ -133,7 +171,7 @@ impl Job {
 
     /// Remembers, also across restarts, that the store has backups.
     async fn establish(&mut self) {
-        if std::mem::replace(&mut self.target.is_established, true) {
+        if !self.store.establish() {
             return;
         }
         let (path, place) = (self.data.join(ESTABLISHED), self.schedule.to.clone());
@@ -157,7 +195,10 @@ impl Job {
     async fn back_up(&mut self) {
         let began = Instant::now();
         self.attempted = Some(began);
-        let name = match self.copy().await {
+        let copied = self.copy().await;
+        let backoff = if copied.is_ok() { GAP_BACKOFF } else { SURVEY_INTERVAL };
+        self.gap_backoff_ends = Instant::now() + backoff.min(self.schedule.interval);
+        let name = match copied {
             Ok(name) => name,
             Err(failure) => return self.health.backup_failed(&failure),
         };
@@ -166,7 +207,7 @@ impl Job {
         metrics::gauge!("holdfast_backup_seconds").set(began.elapsed().as_secs_f64());
         tracing::info!(backup = %name, seconds = began.elapsed().as_secs(), "the state is backed up");
         let Some(keep) = self.schedule.keep else { return };
-        match self.worker.call::<usize>(&self.target, Step::Prune { keep }).await {
+        match self.store.call::<usize>(Step::Prune { keep }).await {
             Ok(removed) => tracing::debug!(removed, "old backups are removed"),
             // The next prune removes the rest.
             Err(failure) => tracing::warn!(%failure, "old backups stay"),
@@ -177,7 +218,8 @@ impl Job {
         // The snapshot's files stay for as long as this is held.
         let backup = self.node.backup().await.map_err(|error| Failure::failed(format!("no snapshot: {error}")))?;
         let (directory, manifest) = (self.data.join(backup.directory()), Box::new(described(&backup).await?));
-        self.worker.call(&self.target, Step::Copy { directory, manifest }).await
+        let position = manifest.position();
+        self.store.call(Step::Copy { directory, manifest }).await.inspect(|_| self.archive.backed_up(position))
     }
 
     /// Starts a drill of the newest backup if it has had none, and it is this node's turn.
@@ -209,7 +251,7 @@ impl Job {
             }
             _ => {
                 let step = Step::RecordDrill { backup: backup.clone(), holds: result.is_ok() };
-                match self.worker.call::<bool>(&self.target, step).await {
+                match self.store.call::<bool>(step).await {
                     Ok(true) => {}
                     // The leader has pruned this backup meanwhile, so the result says nothing.
                     Ok(false) => return,

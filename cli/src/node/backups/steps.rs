@@ -1,11 +1,15 @@
-//! The steps of scheduled backups at the store, as the worker process runs them.
+//! The steps of scheduled backups and of the log archive at the store, as the worker process runs them.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use bytes::Bytes;
+use data_encoding::BASE64;
+use holdfast_raft::archive::{ArchiveStore, SegmentName};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::backup::archive::Archive;
 use crate::backup::catalog::Catalog;
 use crate::backup::manifest::Manifest;
 use crate::backup::marks::{self, DrillResult};
@@ -40,6 +44,23 @@ pub enum Step {
     Prune { keep: usize },
     /// Returns whether the backup still exists.
     RecordDrill { backup: String, holds: bool },
+    /// Returns the position of the cluster's newest backup, if it has one.
+    NewestBackup,
+    /// Returns the names of the segments that end at this entry or later.
+    ListSegments { from: u64 },
+    /// Returns the content of a segment in Base64, if it exists.
+    GetSegment { name: SegmentName },
+    /// Stores the bytes that follow the request.
+    PutSegment { name: SegmentName },
+}
+
+/// What a worker keeps between steps.
+#[derive(Default)]
+pub struct Cache {
+    /// Each manifest is read once.
+    catalog: Catalog,
+    /// The client of a bucket, with its connections. A directory is opened for each step, because its disk may be gone.
+    bucket: Option<Store>,
 }
 
 /// The store from the view of one cluster.
@@ -56,9 +77,14 @@ pub struct Survey {
     pub others: Vec<String>,
 }
 
-/// Runs a step. `catalog` is kept between steps, so that each manifest is read once.
-pub async fn run(target: &Target, step: Step, catalog: &mut Catalog) -> Result<Value, Failure> {
-    let store = open(target).await?;
+/// Runs a step. `content` has the bytes that came with it.
+pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache) -> Result<Value, Failure> {
+    let Cache { catalog, bucket } = cache;
+    let store = match bucket.take() {
+        Some(store) => store,
+        None => open(target).await?,
+    };
+    *bucket = bucket::is_bucket(&target.place).then(|| store.clone());
     let cluster = target.cluster_id.as_str();
     Ok(match step {
         Step::Survey { started_ms, recent_ms } => {
@@ -75,6 +101,13 @@ pub async fn run(target: &Target, step: Step, catalog: &mut Catalog) -> Result<V
             json!(prune(&store, catalog, retention, false).await?.removed.len())
         }
         Step::RecordDrill { backup, holds } => json!(marks::record_drill(&store, &backup, holds).await?),
+        Step::NewestBackup => {
+            *catalog = catalog.refreshed(&store).await?;
+            json!(Archive { store: &store, catalog, cluster }.newest_backup().await?)
+        }
+        Step::ListSegments { from } => json!(Archive { store: &store, catalog, cluster }.list(from).await?),
+        Step::GetSegment { name } => json!(store.read_segment(cluster, name).await?.map(|it| BASE64.encode(&it))),
+        Step::PutSegment { name } => store.put_segment(cluster, name, content).await.map(|()| Value::Null)?,
     })
 }
 
@@ -120,7 +153,7 @@ mod tests {
         let (place, cluster_id) = (store.name().to_string(), cluster.to_string());
         let target = Target { place, cluster_id, timeout: Duration::from_secs(600), is_established: false };
         let step = Step::Survey { started_ms: now_ms(), recent_ms: 0 };
-        serde_json::from_value(run(&target, step, &mut Catalog::default()).await.unwrap()).unwrap()
+        serde_json::from_value(run(&target, step, Bytes::new(), &mut Cache::default()).await.unwrap()).unwrap()
     }
 
     #[tokio::test]

@@ -1,13 +1,15 @@
 //! The process that talks to the backup store for a node, and both ends of the protocol with it.
 //!
 //! A thread that waits for a hung file system cannot be interrupted, and its process cannot exit. So the node sends
-//! each step to a child process as a line of JSON. The child sends a heartbeat every second, and then the result. It is
-//! killed after a failure or when its heartbeats stop. No other is started until it is gone, so they do not pile up.
+//! each step to a child process as a line of JSON, followed by the bytes of a segment if it has one. The child sends a
+//! heartbeat every second, and then the result. It is killed after a failure or when its heartbeats stop. No other is
+//! started until it is gone, so they do not pile up.
 
-use std::io::Write as _;
+use std::io::{BufRead as _, Read as _, Write as _};
 use std::process::Stdio;
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -16,8 +18,7 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::time::timeout;
 
 use super::PROGRAM;
-use super::steps::{self, Step, Target};
-use crate::backup::catalog::Catalog;
+use super::steps::{self, Cache, Step, Target};
 use crate::failure::Failure;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
@@ -51,7 +52,12 @@ fn broken(error: impl std::fmt::Display) -> Failure {
 
 impl Worker {
     /// Runs a step in the worker, which is started if necessary.
-    pub async fn call<T: DeserializeOwned>(&mut self, target: &Target, step: Step) -> Result<T, Failure> {
+    pub async fn call<T: DeserializeOwned>(
+        &mut self,
+        target: &Target,
+        step: Step,
+        content: &[u8],
+    ) -> Result<T, Failure> {
         if let Some(killed) = &mut self.killed
             && timeout(EXIT_TIMEOUT, killed.wait()).await.is_err()
         {
@@ -59,7 +65,7 @@ impl Worker {
         }
         self.killed = None;
         let mut process = self.running.take().map_or_else(Process::start, Ok)?;
-        let result = process.call(target, step).await;
+        let result = process.call(target, step, content).await;
         if result.is_ok() {
             self.running = Some(process);
         } else {
@@ -83,13 +89,15 @@ impl Process {
         Ok(Process { child, requests, replies })
     }
 
-    async fn call(&mut self, target: &Target, step: Step) -> Result<Value, Failure> {
+    async fn call(&mut self, target: &Target, step: Step, content: &[u8]) -> Result<Value, Failure> {
         let silent = |_| {
             let Target { place, timeout, .. } = target;
             Failure::unreachable(format!("{place}: the backup store did not respond within {timeout:?}"))
         };
-        let request = serde_json::to_string(&(target, step)).map_err(broken)? + "\n";
-        timeout(target.timeout, self.requests.write_all(request.as_bytes())).await.map_err(silent)?.map_err(broken)?;
+        let request = serde_json::to_string(&(target, step, content.len())).map_err(broken)? + "\n";
+        for part in [request.as_bytes(), content] {
+            timeout(target.timeout, self.requests.write_all(part)).await.map_err(silent)?.map_err(broken)?;
+        }
         loop {
             let line = timeout(target.timeout, self.replies.next_line()).await.map_err(silent)?.map_err(broken)?;
             match serde_json::from_str(&line.ok_or_else(|| broken("it has exited"))?).map_err(broken)? {
@@ -103,11 +111,9 @@ impl Process {
 
 /// Runs the steps on standard input until the node closes it or exits. This is the worker process.
 pub async fn serve_steps() -> Result<(), Failure> {
-    let mut catalog = Catalog::default();
-    let read_line = || std::io::stdin().lines().next();
-    while let Some(line) = tokio::task::spawn_blocking(read_line).await.map_err(broken)? {
-        let (target, step): (Target, Step) = serde_json::from_str(&line.map_err(broken)?).map_err(broken)?;
-        let mut running = std::pin::pin!(steps::run(&target, step, &mut catalog));
+    let mut cache = Cache::default();
+    while let Some((target, step, content)) = tokio::task::spawn_blocking(read_request).await.map_err(broken)?? {
+        let mut running = std::pin::pin!(steps::run(&target, step, content, &mut cache));
         let result = loop {
             match timeout(HEARTBEAT_INTERVAL, &mut running).await {
                 Ok(result) => break result,
@@ -117,6 +123,18 @@ pub async fn serve_steps() -> Result<(), Failure> {
         reply(&result.map_or_else(|failure| Reply::Failed(failure.message), Reply::Done))?;
     }
     Ok(())
+}
+
+/// Reads the next request; `None` at the end of the input. Blocks.
+fn read_request() -> Result<Option<(Target, Step, Bytes)>, Failure> {
+    let (mut input, mut line) = (std::io::stdin().lock(), String::new());
+    if input.read_line(&mut line).map_err(broken)? == 0 {
+        return Ok(None);
+    }
+    let (target, step, bytes): (Target, Step, usize) = serde_json::from_str(&line).map_err(broken)?;
+    let mut content = vec![0; bytes];
+    input.read_exact(&mut content).map_err(broken)?;
+    Ok(Some((target, step, content.into())))
 }
 
 fn reply(reply: &Reply) -> Result<(), Failure> {

@@ -185,6 +185,12 @@ pub const CATALOGUE: &[Metric] = &[
         "holdfast_backup_drill_holds",
         "1: the last drill restored the same state; 0: it did not; NaN: none recently, or no backups are scheduled",
     ),
+    gauge(
+        "holdfast_archive_lag_seconds",
+        "On the leader: at most how old the oldest write is that a restore would lose; 0: there is none, or no log archive",
+    ),
+    counter("holdfast_archive_segments_total", "Segments that this node has uploaded to the log archive"),
+    counter("holdfast_archive_bytes_total", "Size of the segments that this node has uploaded"),
     // Traces.
     counter("holdfast_spans_dropped_total", "Spans that the collector did not accept in time"),
     // TLS.

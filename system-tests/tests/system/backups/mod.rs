@@ -1,5 +1,7 @@
 //! Backups under load, clusters that are restored from them, and recovery after a lost quorum.
 
+mod archive;
+mod disaster;
 mod issued;
 mod shared_store;
 mod store_faults;

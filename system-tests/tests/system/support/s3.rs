@@ -4,13 +4,14 @@ use std::path::Path;
 
 use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use rustix::process::Signal;
 
 use super::{WAIT, program};
 
 /// The server, with the buckets `backups` and `bucket`. Dropping it ends it.
 pub struct S3 {
     pub url: String,
-    _process: Guarded,
+    process: Guarded,
 }
 
 impl S3 {
@@ -22,11 +23,20 @@ impl S3 {
             Guarded::start(&program(), &python, [script, "backups", "bucket"], &[], &log).expect("moto starts");
         let ready = process.wait_for_line("ready: ", WAIT).await.expect("moto is ready");
         let url = format!("http://127.0.0.1:{}", ready.trim_start_matches("ready: ").trim());
-        S3 { url, _process: process }
+        S3 { url, process }
+    }
+
+    /// Halts the server. Requests then wait.
+    pub fn pause(&self) {
+        self.process.signal(Signal::STOP).expect("moto runs");
+    }
+
+    pub fn resume(&self) {
+        self.process.signal(Signal::CONT).expect("moto runs");
     }
 
     /// Returns the environment variables of the commands.
-    pub fn variables(&self) -> [(&str, &str); 5] {
+    pub fn variables(&self) -> [(&'static str, &str); 5] {
         [
             ("AWS_ENDPOINT", self.url.as_str()),
             ("AWS_ALLOW_HTTP", "true"),
