@@ -20,10 +20,9 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::takings::TakingsExt;
 use crate::ui::views::{
-    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, RefundRequestExt,
-    SeatExt, Unchanged, WaitingExt, decline_words,
+    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, SeatExt, Unchanged,
+    decline_words,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;

@@ -11,7 +11,7 @@ use crate::ui::views::{Seat, SeatExt};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub const REASONS: [(&str, &str, &str); 14] = [
+pub const REASONS: [(&str, &str, &str); 15] = [
     ("admitted", "Already in", "A ticket counts once."),
     ("refunded", "Refunded", "The money for this ticket went back."),
     (
