@@ -1,10 +1,14 @@
 //! Responses for unit tests, which name only the members that matter to them.
 
+use holdfast_ledger::id::Id;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-/// Returns the id that a name of at most 12 bytes stands for. Ids sort like their names.
+/// Returns the id that a name of at most 12 bytes stands for. An id stands for itself.
 pub fn id(name: &str) -> String {
+    if name.parse::<Id>().is_ok() {
+        return name.into();
+    }
     format!("{:0<24}", data_encoding::HEXLOWER.encode(name.as_bytes()))
 }
 
