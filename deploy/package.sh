@@ -61,7 +61,7 @@ Section: net
 Priority: optional
 Installed-Size: $(du -sk "$root" | cut -f 1)
 Depends: libc6 (>= $libc)$libstdcxx
-Recommends: systemd
+Recommends: systemd, fonts-noto-core, fonts-noto-cjk, fonts-symbola
 Description: distributed ledger for tickets
  A buyer locks a ticket for 15 minutes while they pay. Nobody else can buy it,
  its price cannot change, and nobody is charged for a ticket they do not get.

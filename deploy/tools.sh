@@ -4,9 +4,9 @@
 # Usage: tools.sh DIR run|check|tests|bench
 #   run    nats-server, for `holdfast demo`
 #   check  cargo-nextest
-#   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, a server that speaks S3, Chromium with its driver,
-#          fonts, axe-core, promtool, HAProxy, nginx, QEMU, the linters of Python and JavaScript, the libraries of the example in examples/, the
-#          schemas of Kubernetes, a generator of clients, cargo-nextest, and the programs of `bench`
+#   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, Postfix, a server that speaks S3, Chromium with its driver,
+#          fonts, pdftotext, axe-core, promtool, HAProxy, nginx, QEMU, the linters of Python and JavaScript, the libraries of the example in
+#          examples/, the schemas of Kubernetes, a generator of clients, cargo-nextest, and the programs of `bench`
 #   bench  PostgreSQL and etcd
 set -eu
 
@@ -139,6 +139,24 @@ balancers() {
     [ -x "$tools/nginx" ] || command -v nginx >/dev/null || program_of nginx usr/sbin/nginx nginx
 }
 
+# Unpacks Postfix, whose package would start a service and replace the system's mail server. Its tests need root.
+mail_server() {
+    [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 0
+    libraries="$tools/postfix/usr/lib/postfix"
+    # Succeeds if it is unpacked, and the system has the libraries that it needs.
+    can_run() {
+        [ -x "$libraries/sbin/smtpd" ] && ! LD_LIBRARY_PATH=$libraries ldd "$libraries/sbin/smtpd" | grep -q 'not found'
+    }
+    can_run && return
+    echo "setup: fetching Postfix"
+    (cd "$work" && quietly apt-get download -qq postfix)
+    dpkg -x "$work"/postfix_*.deb "$work/postfix"
+    rm -rf "$tools/postfix"
+    mv "$work/postfix" "$tools/postfix"
+    # shellcheck disable=SC2046
+    can_run || install $(dpkg -f "$work"/postfix_*.deb Depends | tr , '\n' | awk '$1 ~ /^lib/ { print $1 }')
+}
+
 # Installs the linter and the type checker of the pages' scripts.
 script_linters() {
     assets="$here/../web/assets"
@@ -226,6 +244,8 @@ if [ "$purpose" = tests ]; then
     command -v strace >/dev/null || needs tracer
     [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts
+    fc-list 2>/dev/null | grep -q NotoSansCJK || needs cjk-fonts
+    command -v pdftotext >/dev/null || needs pdf-reader
 fi
 case $purpose in tests | bench) has_database || needs database ;; esac
 if [ -n "$missing" ]; then
@@ -248,7 +268,7 @@ case $purpose in
     check) beside test_runner ;;
     bench) beside etcd_server ;;
     tests)
-        beside etcd_server old_broker alert_checker balancers
+        beside etcd_server old_broker alert_checker balancers mail_server
         beside broker python_servers test_runner manifests client_generator
         beside s3_server contract_tester
         beside axe script_linters mirror

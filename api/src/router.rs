@@ -35,6 +35,7 @@ fn routes() -> OpenApiRouter<App> {
         .merge(admission::routes())
         .merge(crate::routes::door::routes())
         .merge(watch::routes())
+        .merge(crate::routes::unsubscribe::routes())
         .merge(waitlist::routes())
         .merge(sales::routes())
         .merge(crate::routes::takings::routes())

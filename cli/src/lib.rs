@@ -16,6 +16,7 @@ pub mod client;
 pub mod commands;
 mod data_dir;
 pub mod failure;
+mod fonts;
 mod hex;
 mod log_queue;
 pub mod node;

@@ -32,6 +32,7 @@ package() {
         # Ubuntu's Chromium is a snap, which contains the driver.
         ubuntu:browser) echo chromium-browser chromium-chromedriver ;;
         debian:fonts | ubuntu:fonts) echo fonts-noto-core fonts-noto-color-emoji ;;
+        debian:cjk-fonts | ubuntu:cjk-fonts) echo fonts-noto-cjk ;;
         debian:promtool | ubuntu:promtool) echo prometheus ;;
         fedora:compiler) echo gcc-c++ ;;
         fedora:libclang) echo clang-devel ;;
@@ -39,6 +40,7 @@ package() {
         fedora:node) echo nodejs-npm ;;
         fedora:browser) echo chromium chromedriver ;;
         fedora:fonts) echo google-noto-sans-fonts google-noto-color-emoji-fonts ;;
+        fedora:cjk-fonts | suse:cjk-fonts) echo google-noto-sans-cjk-fonts ;;
         fedora:promtool) echo golang-github-prometheus ;;
         arch:compiler) echo gcc ;;
         arch:libclang) echo clang ;;
@@ -46,6 +48,7 @@ package() {
         arch:node) echo nodejs npm ;;
         arch:browser) echo chromium ;;
         arch:fonts) echo noto-fonts noto-fonts-emoji ;;
+        arch:cjk-fonts) echo noto-fonts-cjk ;;
         arch:promtool | alpine:promtool) echo prometheus ;;
         alpine:compiler) echo g++ ;;
         alpine:libclang) echo clang-dev ;;
@@ -53,6 +56,7 @@ package() {
         alpine:node) echo nodejs npm ;;
         alpine:browser) echo chromium chromium-chromedriver ;;
         alpine:fonts) echo font-noto font-noto-emoji ;;
+        alpine:cjk-fonts) echo font-noto-cjk ;;
         suse:compiler) echo gcc-c++ ;;
         suse:libclang) echo clang-devel ;;
         suse:node) echo nodejs npm ;;
@@ -65,9 +69,13 @@ package() {
         macos:node) echo node ;;
         macos:browser) echo chromium chromedriver ;;
         macos:fonts) echo font-noto-sans font-noto-color-emoji ;;
+        macos:cjk-fonts) echo font-noto-sans-cjk ;;
         macos:promtool) echo prometheus ;;
         debian:network | ubuntu:network | arch:network | alpine:network | suse:network) echo curl iproute2 ;;
         fedora:network) echo curl iproute ;;
+        arch:pdf-reader | macos:pdf-reader) echo poppler ;;
+        suse:pdf-reader) echo poppler-tools ;;
+        *:pdf-reader) echo poppler-utils ;;
         *:tracer) echo strace ;;
         alpine:emulator) echo qemu-x86_64 ;;
         suse:emulator) echo qemu-linux-user ;;

@@ -1,5 +1,7 @@
 //! Formats amounts and tickets, so that the pages and the emails write them alike.
 
+use std::fmt::Display;
+
 /// Formats digits such as `1250.00` with their currency and the given separators: `$1,250.00`, `5,000 JPY`.
 pub fn money(digits: &str, currency: &str, group: char, decimal: char) -> String {
     let number = match digits.split_once('.') {
@@ -26,6 +28,61 @@ pub fn in_groups(digits: &str, separator: char) -> String {
     grouped
 }
 
+/// Returns a venue with its city, unless it names that already: `Town Hall, Leeds`. Either may be empty.
+pub fn venue_with_city(venue: &str, city: &str) -> String {
+    let is_named = venue.split(',').any(|part| part.trim().to_lowercase() == city.to_lowercase());
+    match (venue, city) {
+        ("", city) => city.into(),
+        (venue, city) if city.is_empty() || is_named => venue.into(),
+        (venue, city) => format!("{venue}, {city}"),
+    }
+}
+
+/// The time until which buyers may request a refund.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RefundDeadline {
+    None,
+    /// Formatted in the venue's time zone.
+    At(String),
+    Passed,
+}
+
+/// Returns the deadline for refunds, and in a further line the organiser's own rule.
+pub fn refund_terms(deadline: &RefundDeadline, rule: &str) -> String {
+    let deadline = match deadline {
+        RefundDeadline::Passed => "This event has no refunds.".into(),
+        RefundDeadline::At(end) => format!("You can request a refund until {end}."),
+        RefundDeadline::None if rule.is_empty() => "The organiser decides each refund request.".into(),
+        RefundDeadline::None => String::new(),
+    };
+    format!("{deadline}\n{rule}").trim().to_string()
+}
+
+/// What a ticket's page, email, PDF and calendar entry say about an organised show. Unknown parts are empty.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ShowNotes {
+    pub doors: String,
+    pub seller: String,
+    /// May have several lines.
+    pub refund_rule: String,
+}
+
+impl ShowNotes {
+    /// `doors` is a time of day at the venue.
+    pub fn new(doors: Option<&str>, organiser: &str, deadline: &RefundDeadline, rule: &str) -> ShowNotes {
+        ShowNotes {
+            doors: doors.map(|clock| format!("Doors open {clock}")).unwrap_or_default(),
+            seller: if organiser.is_empty() { String::new() } else { format!("Presented by {organiser}") },
+            refund_rule: refund_terms(deadline, rule),
+        }
+    }
+
+    pub fn lines(&self) -> Vec<String> {
+        let lines = [&self.doors, &self.seller, &self.refund_rule].into_iter().flat_map(|text| text.lines());
+        lines.filter(|line| !line.is_empty()).map(String::from).collect()
+    }
+}
+
 /// Returns what a ticket's title adds to its event and its place: `Reduced` for `Hamlet, Stalls (Reduced)` in the
 /// section `Stalls`.
 pub fn ticket_kind<'a>(title: &'a str, event: &str, section: Option<&str>, place: &str) -> &'a str {
@@ -34,4 +91,14 @@ pub fn ticket_kind<'a>(title: &'a str, event: &str, section: Option<&str>, place
         return "";
     }
     section.and_then(|section| kind.strip_prefix(section)?.strip_prefix(" (")?.strip_suffix(')')).unwrap_or(kind)
+}
+
+/// Returns the identity of an organised show's calendar entry. Calendars have stored it, so it never changes.
+pub fn calendar_id_of_show(show: impl Display) -> String {
+    format!("/shows/{show}")
+}
+
+/// Like [`calendar_id_of_show`], for a loose ticket.
+pub fn calendar_id_of_ticket(order: impl Display, ticket: impl Display) -> String {
+    format!("{order} {ticket}")
 }

@@ -119,6 +119,8 @@ features! {
     GuestAddresses = 7,
     /// Every movement of money back to a payer is a refund, wherever it began.
     RefundRecords = 7,
+    /// The link in an email about a price ends the watch without a session.
+    UnsubscribeLinks = 7,
 }
 
 impl Feature {

@@ -15,6 +15,7 @@ fn ticket(show: &str, seat: u32) -> Result<Ticket, Box<dyn Error>> {
     Ok(Ticket {
         show: show.into(),
         starts: "Sat 13 Feb 2027, 19:30 Berlin time".into(),
+        doors: "Doors open 18:45".into(),
         venue: "Riverside Theatre, Hamburg".into(),
         kind: "Reduced".into(),
         section: "Stalls".into(),
@@ -22,12 +23,15 @@ fn ticket(show: &str, seat: u32) -> Result<Ticket, Box<dyn Error>> {
         seat: seat.to_string(),
         order_number: "000019".into(),
         price: "€58.00".into(),
+        seller: "Presented by Riverside Players".into(),
+        refund_rule: "You can request a refund until Sat 6 Feb 2027, 12:00 Berlin time.".into(),
         code: Code::of_ticket("https://tickets.example", &code)?,
     })
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
     let show = std::env::args().nth(1).unwrap_or("The Importance of Being Earnest".into());
+    let mut first = None;
     let (mut least, mut file, mut png_bytes) = ([Duration::MAX; 3], Vec::new(), 0);
     for _ in 0..ROUNDS {
         let began = Instant::now();
@@ -36,12 +40,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         png_bytes = tickets.iter().map(|ticket| ticket.code.png().len()).sum();
         let drawn = Instant::now();
         file = pdf::tickets(Shop { name: "Riverside Tickets", colour: "#8a1c3c" }, &tickets)?;
+        first.get_or_insert(drawn.elapsed());
         for (least, took) in least.iter_mut().zip([encoded - began, drawn - encoded, drawn.elapsed()]) {
             *least = took.min(*least);
         }
     }
     let [codes, pngs, pdf] = least;
     println!("fastest of {ROUNDS} rounds: codes {codes:.1?}, PNGs {pngs:.1?}, PDF {pdf:.1?}");
+    println!("the first PDF, which finds and reads the fonts: {:.1?}", first.unwrap_or_default());
     println!("bytes: PNGs {png_bytes}, PDF {}", file.len());
     if let Some(path) = std::env::args().nth(2) {
         std::fs::write(path, file)?;

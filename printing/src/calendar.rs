@@ -2,11 +2,12 @@
 //!
 //! Times are in UTC, which every calendar converts to its own time zone. No end is given, because nobody has said when
 //! a show ends.
+//!
+//! A file is a message of RFC 5546. A calendar replaces or cancels the entry with its `UID` if the `SEQUENCE` is higher,
+//! or if that is equal and the `DTSTAMP` is later.
 
 use jiff::Timestamp;
 use xxhash_rust::xxh3::xxh3_64;
-
-pub const CONTENT_TYPE: &str = "text/calendar; charset=utf-8";
 
 /// Length limit of a line without its end, in octets (RFC 5545, 3.1).
 const LINE_OCTETS_MAX: usize = 75;
@@ -20,43 +21,80 @@ pub struct Entry {
     pub sequence: u64,
     pub name: String,
     pub starts_ms: u64,
-    /// Empty if it is not known.
+    /// With its city. Empty if it is not known.
     pub venue: String,
     /// Empty for a show without a ticket.
     pub seat: String,
+    /// Lines that follow the seats, such as the time at which the doors open.
+    pub notes: Vec<String>,
     /// The path of the page about it.
     pub page: String,
     pub is_cancelled: bool,
 }
 
-/// Returns the calendar file. Entries of one name and start become one event, which is the first of them with the seats
-/// of all. `site` is the URL of the pages.
-pub fn file(site: &str, now_ms: u64, entries: &[Entry]) -> String {
-    let site = site.trim_end_matches('/');
+impl Entry {
+    fn event(&self) -> (u64, &str, &str) {
+        (self.starts_ms, &self.name, &self.venue)
+    }
+}
+
+/// The shop, which is the `ORGANIZER` of its entries: it alone may change them.
+#[derive(Debug, Clone, Copy)]
+pub struct Publisher<'a> {
+    pub name: &'a str,
+    /// The URL of the pages. It stands in for a missing email address.
+    pub site: &'a str,
+    pub email: Option<&'a str>,
+}
+
+/// A calendar file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct File {
+    /// It repeats the file's method (RFC 6047, 2.4).
+    pub content_type: String,
+    pub text: String,
+}
+
+/// Returns the calendar file. Entries of one name, start and venue become one event, which is the first of them with
+/// the seats of all.
+pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
+    let site = publisher.site.trim_end_matches('/');
     let host = site.rsplit('/').next().unwrap_or_default();
+    let mut entries: Vec<&Entry> = entries.iter().collect();
+    entries.sort_by_key(|entry| entry.event());
+    let events: Vec<&[&Entry]> = entries.chunk_by(|a, b| a.event() == b.event()).collect();
+    // A `CANCEL` is about one `UID` (RFC 5546, 3.2.5).
+    let method = if matches!(events[..], [event] if event[0].is_cancelled) { "CANCEL" } else { "PUBLISH" };
+    let address = publisher.email.map_or(site.into(), |email| format!("mailto:{email}"));
+    // A parameter's value has no escapes (RFC 5545, 3.1).
+    let organiser = publisher.name.replace(|character: char| character == '"' || character.is_control(), "");
     let mut lines: Vec<String> =
         ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//Holdfast//Tickets//EN"].map(String::from).to_vec();
-    let mut entries: Vec<&Entry> = entries.iter().collect();
-    entries.sort_by_key(|entry| (entry.starts_ms, &entry.name));
-    for event in entries.chunk_by(|a, b| (a.starts_ms, &a.name) == (b.starts_ms, &b.name)) {
-        let Entry { identity, sequence, name, starts_ms, venue, page, is_cancelled, .. } = event[0];
+    lines.push(format!("METHOD:{method}"));
+    for event in events {
+        let Entry { identity, sequence, name, starts_ms, venue, notes, page, is_cancelled, .. } = event[0];
         lines.extend([
             "BEGIN:VEVENT".to_string(),
             format!("UID:{:016x}@{host}", xxh3_64(identity.as_bytes())),
             format!("SEQUENCE:{sequence}"),
             format!("DTSTAMP:{}", compact(now_ms)),
+            format!("ORGANIZER;CN=\"{organiser}\":{address}"),
             format!("DTSTART:{}", compact(*starts_ms)),
             format!("SUMMARY:{}", escaped(name)),
         ]);
         lines.extend(is_cancelled.then(|| "STATUS:CANCELLED".to_string()));
-        let seats: Vec<&str> = event.iter().map(|entry| entry.seat.as_str()).filter(|seat| !seat.is_empty()).collect();
-        let texts = [("LOCATION", venue.clone()), ("DESCRIPTION", seats.join("\n"))];
+        let description = event.iter().map(|entry| &entry.seat).chain(notes).map(String::as_str);
+        let description: Vec<&str> = description.filter(|line| !line.is_empty()).collect();
+        let texts = [("LOCATION", venue.clone()), ("DESCRIPTION", description.join("\n"))];
         let given = texts.iter().filter(|(_, text)| !text.is_empty());
         lines.extend(given.map(|(property, text)| format!("{property}:{}", escaped(text))));
         lines.extend([format!("URL:{site}{page}"), "END:VEVENT".to_string()]);
     }
     lines.push("END:VCALENDAR".into());
-    lines.iter().map(|line| folded(line)).collect()
+    File {
+        content_type: format!("text/calendar; charset=utf-8; method={method}"),
+        text: lines.iter().map(|line| folded(line)).collect(),
+    }
 }
 
 /// Formats a time in UTC without separators: `20310726T021000Z`.
@@ -107,20 +145,31 @@ mod tests {
             starts_ms: 1_942_798_200_000,
             venue: "Dodger Stadium, Los Angeles".into(),
             seat: format!("Row 4, seat {seat}"),
+            notes: vec!["Doors open 18:00".into(), String::new()],
             page: "/orders/7".into(),
             is_cancelled: true,
         };
-        let file = file("https://tickets.example/", 1_925_089_445_000, &[entry(7), entry(8)]);
+        let shop = Publisher { name: "The \"Hall\": 1", site: "https://tickets.example/", email: Some("a@b.example") };
+        let elsewhere = Entry { venue: "Fenway Park".into(), ..entry(9) };
+        for entries in [vec![Entry { is_cancelled: false, ..entry(7) }], vec![entry(7), elsewhere]] {
+            let File { content_type, text } = file(shop, 0, &entries);
+            assert!(content_type.ends_with("; method=PUBLISH") && text.contains("\r\nMETHOD:PUBLISH\r\n"), "{text}");
+            assert_eq!(text.matches("BEGIN:VEVENT").count(), entries.len(), "{text}");
+        }
+        let File { content_type, text: file } = file(shop, 1_925_089_445_000, &[entry(7), entry(8)]);
+        assert_eq!(content_type, "text/calendar; charset=utf-8; method=CANCEL");
         assert!(file.ends_with("END:VEVENT\r\nEND:VCALENDAR\r\n"), "{file}");
         assert_eq!(file.matches("BEGIN:VEVENT").count(), 1, "{file}");
         assert!(file.split("\r\n").all(|line| line.len() <= LINE_OCTETS_MAX && !line.contains('\n')), "{file}");
         let whole = file.replace("\r\n ", "");
         for line in [
             "DTSTAMP:20310102T030405Z",
+            "METHOD:CANCEL",
+            "ORGANIZER;CN=\"The Hall: 1\":mailto:a@b.example",
             "STATUS:CANCELLED",
             "DTSTART:20310726T021000Z",
             "LOCATION:Dodger Stadium\\, Los Angeles",
-            "DESCRIPTION:Row 4\\, seat 7\\nRow 4\\, seat 8",
+            "DESCRIPTION:Row 4\\, seat 7\\nRow 4\\, seat 8\\nDoors open 18:00",
             "URL:https://tickets.example/orders/7",
         ] {
             assert!(whole.lines().any(|other| other == line), "{line} in {whole}");

@@ -1,11 +1,14 @@
 //! The files that a buyer keeps of a ticket: the PDF, the image of its code, and the calendar entry.
 //!
 //! The pages and the emails share them. The same input gives the same bytes, so an email that is sent again is the same
-//! email. Nothing here does I/O, and a PDF takes milliseconds: callers make it on a blocking thread.
+//! email. A PDF takes milliseconds and may read [fonts](Fonts), so callers make it on a blocking thread.
 
 pub mod calendar;
 mod code;
+mod fonts;
 pub mod pdf;
+mod runs;
 mod text;
 
 pub use code::{Code, CodeTooLong};
+pub use fonts::{FontError, Fonts};

@@ -3,6 +3,8 @@
 //! All content is in the upper 792 points, so the page also prints on US Letter. Lines are centred, which suits both
 //! directions of writing.
 
+use std::collections::BTreeMap;
+
 use krilla::color::rgb;
 use krilla::geom::{PathBuilder, Rect, Transform};
 use krilla::metadata::Metadata;
@@ -12,7 +14,9 @@ use krilla::surface::Surface;
 use krilla::{Document, SerializeSettings};
 
 use crate::Code;
-use crate::text::{MISSING, Paragraph, Style};
+use crate::fonts::Fonts;
+use crate::runs::MISSING;
+use crate::text::{Paragraph, Style};
 
 pub const CONTENT_TYPE: &str = "application/pdf";
 
@@ -41,6 +45,9 @@ pub struct Ticket {
     pub show: String,
     /// The start, in the venue's time zone.
     pub starts: String,
+    /// `Doors open 19:00`
+    pub doors: String,
+    /// With its city.
     pub venue: String,
     /// What the title adds to show and seat, such as `Reduced`.
     pub kind: String,
@@ -49,6 +56,9 @@ pub struct Ticket {
     pub seat: String,
     pub order_number: String,
     pub price: String,
+    /// `Presented by Riverside Players`
+    pub seller: String,
+    pub refund_rule: String,
     pub code: Code,
 }
 
@@ -59,13 +69,22 @@ pub struct PdfError(String);
 
 /// Returns a PDF with a page for each ticket.
 pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> {
+    write(shop, tickets, Fonts::of_process()).or_else(|error| {
+        // A corrupt font must not cost a buyer their codes.
+        tracing::warn!("{error}; trying the built-in font alone");
+        write(shop, tickets, &Fonts::built_in())
+    })
+}
+
+fn write(shop: Shop<'_>, tickets: &[Ticket], fonts: &Fonts) -> Result<Vec<u8>, PdfError> {
+    let mut paragraphs = Paragraphs::new();
     let settings = SerializeSettings { xmp_metadata: false, enable_tagging: false, ..SerializeSettings::default() };
     let mut document = Document::new_with(settings);
     let title = tickets.first().map_or("Tickets".into(), |ticket| format!("Tickets: {}", ticket.show));
     document.set_metadata(Metadata::new().title(title));
     for (at, ticket) in tickets.iter().enumerate() {
         let mut page = document.start_page_with(PageSettings::from_wh(PAGE_WIDTH, PAGE_HEIGHT).expect("A4 has a size"));
-        let mut sheet = PageWriter { surface: page.surface(), y: 40.0, lacks_glyphs: false };
+        let mut sheet = PageWriter::new(page.surface(), fonts, &mut paragraphs);
         sheet.head(shop);
         sheet.ticket(ticket);
         sheet.foot(ticket, (tickets.len() > 1).then(|| format!("Ticket {} of {}", at + 1, tickets.len())));
@@ -75,9 +94,14 @@ pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> 
     document.finish().map_err(|error| PdfError(format!("{error:?}")))
 }
 
+/// The paragraphs of a document by text and style. Most are the same on all its pages.
+type Paragraphs = BTreeMap<(String, bool, [u32; 3]), Paragraph>;
+
 /// A page that is filled from the top.
 struct PageWriter<'a> {
     surface: Surface<'a>,
+    fonts: &'a Fonts,
+    paragraphs: &'a mut Paragraphs,
     /// The top of the free space.
     y: f32,
     lacks_glyphs: bool,
@@ -91,7 +115,11 @@ const fn bold(size: f32, height_max: f32) -> Style {
     Style { is_bold: true, ..regular(size, height_max) }
 }
 
-impl PageWriter<'_> {
+impl<'a> PageWriter<'a> {
+    fn new(surface: Surface<'a>, fonts: &'a Fonts, paragraphs: &'a mut Paragraphs) -> PageWriter<'a> {
+        PageWriter { surface, fonts, paragraphs, y: 40.0, lacks_glyphs: false }
+    }
+
     fn head(&mut self, shop: Shop<'_>) {
         let colour = colour(shop.colour).unwrap_or(BLACK);
         self.line(shop.name, bold(14.0, 20.0), colour, 8.0);
@@ -100,13 +128,14 @@ impl PageWriter<'_> {
     }
 
     fn ticket(&mut self, ticket: &Ticket) {
-        self.line(&ticket.show, bold(26.0, 100.0), BLACK, 8.0);
+        self.line(&ticket.show, bold(26.0, 66.0), BLACK, 8.0);
         self.line(&ticket.starts, regular(15.0, 20.0), BLACK, 2.0);
+        self.line(&ticket.doors, regular(15.0, 20.0), BLACK, 2.0);
         self.line(&ticket.venue, regular(15.0, 40.0), BLACK, 2.0);
         self.y += 8.0;
         self.code(&ticket.code);
         self.place(&[("SECTION", &ticket.section), ("ROW", &ticket.row), ("SEAT", &ticket.seat)]);
-        self.line(&ticket.kind, bold(16.0, 42.0), BLACK, 12.0);
+        self.line(&ticket.kind, bold(16.0, 30.0), BLACK, 12.0);
     }
 
     fn foot(&mut self, ticket: &Ticket, position: Option<String>) {
@@ -115,11 +144,13 @@ impl PageWriter<'_> {
         let facts = [position.unwrap_or_default(), format!("Order {}", ticket.order_number), ticket.price.clone()];
         let facts: Vec<String> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
         self.line(&facts.join(" · "), regular(12.0, 16.0), BLACK, 6.0);
+        self.line(&ticket.seller, regular(12.0, 16.0), BLACK, 6.0);
         let advice = "Show this code at the door, on paper or on a screen. It admits once, so do not share it.";
-        self.line(advice, regular(10.0, 26.0), GREY, 2.0);
+        self.line(advice, regular(10.0, 14.0), GREY, 2.0);
+        self.line(&ticket.refund_rule, regular(10.0, 56.0), GREY, 2.0);
         if self.lacks_glyphs {
-            let note = format!("{MISSING} marks a character that this file's font lacks. The ticket is valid.");
-            self.line(&note, regular(10.0, 26.0), GREY, 0.0);
+            let note = format!("{MISSING} marks a character that the shop's fonts lack. The ticket is valid.");
+            self.line(&note, regular(10.0, 14.0), GREY, 0.0);
         }
     }
 
@@ -168,9 +199,10 @@ impl PageWriter<'_> {
 
     /// Draws a paragraph, and returns its height.
     fn text(&mut self, text: &str, style: Style, colour: Rgb, centre: f32, top: f32) -> f32 {
-        let paragraph = Paragraph::new(text, style);
-        self.lacks_glyphs |= paragraph.lacks_glyphs;
         self.paint_with(colour);
+        let key = (text.into(), style.is_bold, [style.size, style.width_max, style.height_max].map(f32::to_bits));
+        let paragraph = self.paragraphs.entry(key).or_insert_with(|| Paragraph::new(text, style, self.fonts));
+        self.lacks_glyphs |= paragraph.lacks_glyphs;
         paragraph.draw(&mut self.surface, centre, top);
         paragraph.height()
     }
@@ -205,6 +237,7 @@ mod tests {
         Ticket {
             show: text(),
             starts: text(),
+            doors: text(),
             venue: text(),
             kind: text(),
             section: text(),
@@ -212,6 +245,8 @@ mod tests {
             seat: text(),
             order_number: "000019".into(),
             price: "€58.00".into(),
+            seller: text(),
+            refund_rule: text().repeat(4),
             code: Code::of_ticket("https://tickets.example", &"A".repeat(125)).unwrap(),
         }
     }
@@ -228,8 +263,9 @@ mod tests {
     #[test]
     fn the_longest_texts_fit_on_a_letter_page() {
         let (ticket, mut document) = (ticket(&"Wide 東 ".repeat(40)), Document::new());
+        let (fonts, mut paragraphs) = (Fonts::built_in(), Paragraphs::new());
         let mut page = document.start_page();
-        let mut sheet = PageWriter { surface: page.surface(), y: 40.0, lacks_glyphs: false };
+        let mut sheet = PageWriter::new(page.surface(), &fonts, &mut paragraphs);
         sheet.head(Shop { name: &ticket.show, colour: "" });
         sheet.ticket(&ticket);
         sheet.foot(&ticket, Some("Ticket 100 of 100".into()));

@@ -43,6 +43,8 @@ pub enum Purpose {
     Transfer,
     /// A place in a waiting room.
     Room,
+    /// In an emailed link that ends the watch of a price.
+    Unsubscribe,
 }
 
 impl Purpose {
@@ -57,6 +59,7 @@ impl Purpose {
             Purpose::Guest => format!("{issuer}/guest"),
             Purpose::Transfer => format!("{issuer}/transfer"),
             Purpose::Room => format!("{issuer}/room"),
+            Purpose::Unsubscribe => format!("{issuer}/unsubscribe"),
         }
     }
 }

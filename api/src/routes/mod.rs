@@ -23,6 +23,7 @@ pub mod signed_ticket;
 pub mod takings;
 pub mod tickets;
 pub mod transfers;
+pub mod unsubscribe;
 pub mod users;
 pub mod waitlist;
 pub mod watch;

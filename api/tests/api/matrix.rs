@@ -188,7 +188,7 @@ impl Things {
         let path = path.replace("{refundId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
-        let path = path.replace("{job}", NO_SUCH_ID);
+        let path = path.replace("{job}", NO_SUCH_ID).replace("{ticket}", NO_SUCH_ID);
         path.replace("{key}", "no-such-key").replace("{step}", "captured") + query
     }
 
@@ -230,6 +230,7 @@ impl Things {
             ) => {
                 json!({"token": "x"})
             }
+            ("POST", "/api/watches/unsubscribe") => json!({"token": "x"}),
             ("POST", "/api/tickets/{id}/resale") => json!({"price": 20}),
             ("POST", "/api/transfers") => json!({"ticketIds": [NO_SUCH_ID]}),
             ("POST", "/api/transfers/accept" | "/api/transfers/preview") => json!({"token": "x"}),

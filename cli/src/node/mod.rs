@@ -62,6 +62,7 @@ pub struct Addresses {
 /// `announce` once it serves.
 pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnce(&Addresses)) -> Result<(), Failure> {
     let files = OpenFiles::claim();
+    crate::fonts::install(&settings.fonts)?;
     let broker = settings.bus.broker()?;
     let (dir, leftovers) = Leftovers::take(&settings.data)?;
     // Loading the certificates already reports their expiry time.

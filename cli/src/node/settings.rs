@@ -119,6 +119,10 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_TERMS_URL", value_name = "URL")]
     pub terms_url: Option<String>,
 
+    /// Font files or directories for scripts that the PDF's built-in font lacks; the system's fonts come after them
+    #[arg(long, env = "HOLDFAST_FONTS", value_delimiter = ',', value_name = "PATH")]
+    pub fonts: Option<Vec<PathBuf>>,
+
     /// Bootstrap a new cluster with this node alone; ignored if the directory belongs to a cluster. Without this and
     /// --join, a new node waits for `holdfast cluster init` or `add`
     #[arg(long, env = "HOLDFAST_BOOTSTRAP", num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
@@ -289,6 +293,7 @@ impl Settings {
             cors_origins: self.cors_origins.or(below.cors_origins),
             help_address: self.help_address.or(below.help_address),
             terms_url: self.terms_url.or(below.terms_url),
+            fonts: self.fonts.or(below.fonts),
             bootstrap: self.bootstrap.or(below.bootstrap),
             join: self.join.or(below.join),
             learner: self.learner.or(below.learner),
@@ -358,6 +363,7 @@ impl Settings {
             cors_origins: self.cors_origins.unwrap_or_default(),
             help_address: self.help_address.map(contact("--help-address", contacts::help_address)).transpose()?,
             terms_url: self.terms_url.map(contact("--terms-url", contacts::page)).transpose()?,
+            fonts: self.fonts.unwrap_or_default(),
             bootstrap: self.bootstrap.unwrap_or(false),
             join: self.join.unwrap_or_default(),
             join_token: self.join_token,

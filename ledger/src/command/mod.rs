@@ -731,6 +731,11 @@ pub enum Command {
     ResumeSale {
         show: ShowId,
     },
+    /// Ends a watch with an emailed link, which the proposer has checked. Replies `Done` or `Unchanged`. Actor: anybody.
+    UnwatchByLink {
+        user: UserId,
+        ticket: TicketId,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -200,6 +200,7 @@ impl Command {
             ResumeSale { show } => {
                 since(Feature::RefundRecords).changes(Target::Show(*show)).audited(Action::ResumeSale)
             }
+            UnwatchByLink { .. } => since(Feature::UnsubscribeLinks),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

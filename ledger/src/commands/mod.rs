@@ -74,7 +74,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::JoinLine { ticket } => tickets::join_line::run(entry, caller, *ticket),
         Command::LeaveLine { ticket } => tickets::leave_line::run(entry, caller, *ticket),
         Command::WatchTicket { ticket } => tickets::watch_ticket::run(entry, caller, *ticket),
-        Command::UnwatchTicket { ticket } => tickets::unwatch_ticket::run(entry, caller, *ticket),
+        Command::UnwatchTicket { ticket } => tickets::unwatch_ticket::run(entry, caller.user()?, *ticket),
+        Command::UnwatchByLink { user, ticket } => tickets::unwatch_ticket::run(entry, *user, *ticket),
 
         Command::BeginPayment { order, token } => payments::begin_payment::run(entry, caller, *order, token),
         Command::RecordIntent { payment, intent_id } => {

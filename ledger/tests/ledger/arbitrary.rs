@@ -532,6 +532,7 @@ fn about_transfers() -> BoxedStrategy<Command> {
 fn about_guests() -> BoxedStrategy<Command> {
     prop_oneof![
         any::<bool>().prop_map(|daily| Command::SetSalesSummary { daily }),
+        (user(), ticket()).prop_map(|(user, ticket)| Command::UnwatchByLink { user, ticket }),
         text().prop_map(|agent| Command::BeginGuest { agent }),
         text().prop_map(|email| Command::SetGuestEmail { email }),
         (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),

@@ -1,33 +1,33 @@
-//! The attachments of an email that carries tickets: an image of each QR code, the PDF and the calendar file.
+//! The attachments of an email: an image of each QR code, the PDF and the calendar file.
 
 use holdfast_events::order_number::order_number;
+use holdfast_intake::display::ShowNotes;
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::{Code, calendar, pdf};
 
 use super::brand::Brand;
-use super::content::EmailContent;
-use super::format::price;
-use super::passes::Pass;
+use super::content::{CancelledEntry, EmailContent};
+use super::format::{Details, price};
+use super::passes::{CalendarKey, Pass};
 
 #[derive(Default)]
 pub(super) struct Attachments {
     /// The PNG of each code.
     pub(super) pictures: Vec<(TicketId, Vec<u8>)>,
     pub(super) pdf: Option<Vec<u8>>,
-    pub(super) calendar: Option<String>,
+    pub(super) calendar: Option<calendar::File>,
 }
 
 impl Attachments {
-    /// Renders the attachments for an email's passes, which takes milliseconds of CPU time. A file that fails to render
-    /// is logged and omitted: the email still links to the tickets.
-    pub(super) fn of(content: &EmailContent, brand: &Brand) -> Attachments {
-        let (mut files, mut pages, mut entries) = (Attachments::default(), Vec::new(), Vec::new());
+    /// Renders an email's attachments, which takes milliseconds of CPU time. A file that fails to render is logged and
+    /// omitted: the email still links to the tickets. `sender` is the address that it comes from.
+    pub(super) fn of(content: &EmailContent, brand: &Brand, sender: &str) -> Attachments {
+        let (mut files, mut pages) = (Attachments::default(), Vec::new());
         for pass in content.passes.iter().flatten() {
-            entries.extend(entry(pass));
             match Code::of_ticket(&content.site, &pass.code) {
                 Ok(code) => {
                     files.pictures.push((pass.ticket_id, code.png()));
-                    pages.push(page(pass, code));
+                    pages.push(page(content, pass, code));
                 }
                 Err(error) => tracing::warn!("email {} lacks a code: {error}", content.name),
             }
@@ -36,37 +36,67 @@ impl Attachments {
             let file = pdf::tickets(pdf::Shop { name: &brand.name, colour: &brand.colour }, &pages);
             files.pdf = file.inspect_err(|error| tracing::warn!("email {} lacks its PDF: {error}", content.name)).ok();
         }
-        files.calendar = (!entries.is_empty()).then(|| calendar::file(&content.site, content.time_ms, &entries));
+        let publisher = calendar::Publisher { name: &brand.name, site: &content.site, email: Some(sender) };
+        let entries = entries(content);
+        files.calendar = (!entries.is_empty()).then(|| calendar::file(publisher, content.time_ms, &entries));
         files
     }
 }
 
-fn page(pass: &Pass, code: Code) -> pdf::Ticket {
+/// Returns a ticket's venue with its city, and the notes of its show.
+fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
+    let venue = details.venue.clone().unwrap_or_default();
+    match details.show_id.and_then(|id| content.shows.get(&id)) {
+        Some(show) => (show.with_city(&venue), show.notes(content.time_ms)),
+        None => (venue, ShowNotes::default()),
+    }
+}
+
+fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     let details = &pass.details;
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
+    let (venue, ShowNotes { doors, seller, refund_rule }) = described(content, details);
     pdf::Ticket {
         show: details.event().into(),
         starts: text(&details.starts_in_full()),
-        venue: text(&details.venue),
+        doors,
+        venue,
         kind: details.kind().into(),
         section: text(&details.section),
         row: text(&details.row),
         seat: text(&details.seat),
         order_number: order_number(&pass.order_id.to_string()),
         price: pass.price.map(|paid| price(paid, pass.currency)).unwrap_or_default(),
+        seller,
+        refund_rule,
         code,
     }
 }
 
-fn entry(pass: &Pass) -> Option<calendar::Entry> {
+fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
+    if let Some(CancelledEntry { key, details }) = &content.cancelled_entry {
+        let page = details.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
+        let cancelled = |entry| calendar::Entry { is_cancelled: true, notes: Vec::new(), ..entry };
+        return entry(content, key, details, page).map(cancelled).into_iter().collect();
+    }
+    let own = content.passes.as_deref().unwrap_or_default();
+    let others = content.other_passes.iter().filter(|other| own.iter().any(|pass| pass.calendar == other.calendar));
+    let of_pass =
+        |pass: &Pass| entry(content, &pass.calendar, &pass.details, format!("/my/tickets/{}", pass.ticket_id));
+    own.iter().chain(others).filter_map(of_pass).collect()
+}
+
+fn entry(content: &EmailContent, key: &CalendarKey, details: &Details, page: String) -> Option<calendar::Entry> {
+    let (venue, notes) = described(content, details);
     Some(calendar::Entry {
-        identity: pass.calendar.id.clone(),
-        sequence: pass.calendar.sequence,
-        name: pass.details.event().into(),
-        starts_ms: pass.details.starts_at?.ms,
-        venue: pass.details.venue.clone().unwrap_or_default(),
-        seat: pass.details.place(),
-        page: format!("/my/tickets/{}", pass.ticket_id),
+        identity: key.id.clone(),
+        sequence: key.sequence,
+        name: details.event().into(),
+        starts_ms: details.starts_at?.ms,
+        venue,
+        seat: details.place(),
+        notes: notes.lines(),
+        page,
         is_cancelled: false,
     })
 }

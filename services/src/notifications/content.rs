@@ -3,10 +3,15 @@
 //! An email has the same content in its plain and in its HTML part. Its name is derived from its event, so a redelivery
 //! produces the same email.
 
-use holdfast_events::order_number::order_number;
-use holdfast_ledger::id::{Id, OrderId, TicketId, UserId};
+use std::collections::BTreeMap;
 
-use super::passes::Pass;
+use holdfast_events::order_number::order_number;
+use holdfast_intake::display::ShowNotes;
+use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
+
+use super::format::Details;
+use super::passes::{CalendarKey, Pass};
+use super::shows::ShowFacts;
 
 pub(super) const BUYER: &str = "You receive this because you ordered tickets with this address.";
 pub(super) const SELLER: &str = "You receive this because you sell tickets with this address.";
@@ -56,9 +61,53 @@ pub(super) struct Line {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Group {
     pub(super) name: String,
-    /// The start and the venue, as far as they are known.
-    pub(super) facts: Vec<String>,
+    pub(super) show: Option<ShowId>,
+    /// Empty if it is not known, like the venue.
+    pub(super) starts: String,
+    pub(super) venue: String,
+    pub(super) notes: ShowNotes,
     pub(super) lines: Vec<Line>,
+}
+
+impl Group {
+    /// Returns the show of a ticket, without lines.
+    pub(super) fn of(details: &Details) -> Group {
+        Group {
+            name: details.event().into(),
+            show: details.show_id,
+            starts: details.starts_in_full().unwrap_or_default(),
+            venue: details.venue.clone().unwrap_or_default(),
+            notes: ShowNotes::default(),
+            lines: Vec::new(),
+        }
+    }
+
+    pub(super) fn is_same_show(&self, other: &Group) -> bool {
+        (&self.name, self.show, &self.starts, &self.venue) == (&other.name, other.show, &other.starts, &other.venue)
+    }
+
+    /// Returns the lines below its name.
+    #[cfg(not(madsim))]
+    pub(super) fn facts(&self) -> Vec<&str> {
+        let facts = [&self.starts, &self.notes.doors, &self.venue, &self.notes.seller];
+        facts.into_iter().map(String::as_str).filter(|fact| !fact.is_empty()).collect()
+    }
+}
+
+/// The calendar entry that an email cancels.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct CancelledEntry {
+    pub(super) key: CalendarKey,
+    pub(super) details: Details,
+}
+
+/// How a recipient stops emails of one kind.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Unsubscribe {
+    /// On the page at this URL, after signing in.
+    Page(String),
+    /// With a `POST` to this signed URL (RFC 8058).
+    OneClick(String),
 }
 
 /// Tickets as an email lists them: those of an order, of one of its sellers, or of a holder.
@@ -111,11 +160,15 @@ pub(super) struct EmailContent {
     pub(super) lines: Vec<Line>,
     /// The valid codes of the listed tickets. `None` for an email that carries no codes.
     pub(super) passes: Option<Vec<Pass>>,
+    /// The recipient's further tickets for the same shows. A calendar has one entry for a show, so it lists them too.
+    pub(super) other_passes: Vec<Pass>,
+    pub(super) cancelled_entry: Option<CancelledEntry>,
+    /// The shows of the groups, as far as they have been read.
+    pub(super) shows: BTreeMap<ShowId, ShowFacts>,
     pub(super) link: Option<Link>,
     /// The reason why the recipient gets the email.
     pub(super) reason: &'static str,
-    /// The page on which the recipient unsubscribes from emails of this kind.
-    pub(super) unsubscribe: Option<String>,
+    pub(super) unsubscribe: Option<Unsubscribe>,
     /// It is about an order that costs nothing.
     pub(super) is_free: bool,
     /// A seller who has chosen the daily summary does not get it.
@@ -148,6 +201,9 @@ impl EmailContent {
             groups: Vec::new(),
             lines: Vec::new(),
             passes: None,
+            other_passes: Vec::new(),
+            cancelled_entry: None,
+            shows: BTreeMap::new(),
             link: None,
             reason,
             unsubscribe: None,

@@ -11,9 +11,11 @@ use serde::Deserialize;
 use super::brand::BrandCache;
 use super::content::{EmailContent, Limit, Template};
 use super::daily_limit::{Allowance, DailyLimit};
+use super::failure_log::FailureLog;
 use super::lookup::found;
 use super::mime::{Email, Sender};
 use super::sent_log::{SendState, Sending, SentLog};
+use super::shows;
 use super::transport::{DeliveryError, EmailTransport};
 use crate::client::Signed;
 
@@ -44,6 +46,7 @@ pub(super) struct Delivery {
     pub(super) sender: Sender,
     pub(super) limit: DailyLimit,
     pub(super) brand: BrandCache,
+    pub(super) failures: FailureLog,
 }
 
 impl Delivery {
@@ -104,6 +107,7 @@ impl Delivery {
                 return Ok(());
             }
         };
+        let content = &shows::described(&self.api, content.clone()).await?;
         let Ok(email) = Email::write(content, self.brand.get(&self.api).await?, &self.sender, address).await else {
             count(content, "no_reader");
             return Ok(());
@@ -117,11 +121,17 @@ impl Delivery {
             }
             Err(DeliveryError::Refused(why)) => {
                 count(content, "waits");
+                if self.failures.is_due(&why, self.api.now_s()) {
+                    tracing::error!("emails wait until an operator fixes the cause: {why}");
+                }
                 let waited_ms = (self.api.now_s() * 1_000).saturating_sub(content.time_ms);
                 return Err(HandlerError::Later(refused_pause(waited_ms), why));
             }
             Err(DeliveryError::Later(why)) => {
                 count(content, "later");
+                if self.failures.is_due(&why, self.api.now_s()) {
+                    tracing::warn!("emails will be retried: {why}");
+                }
                 return Err(HandlerError::Unavailable(why));
             }
         }

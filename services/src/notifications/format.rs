@@ -88,7 +88,7 @@ impl Details {
     }
 
     /// Returns the start in the venue's time zone, or in UTC if that is unknown.
-    fn starts(&self) -> Option<Shown> {
+    pub(super) fn starts(&self) -> Option<Shown> {
         self.zone().unwrap_or_else(Zone::utc).show(self.starts_at?.ms)
     }
 

@@ -10,7 +10,7 @@ use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
 use super::orders::{self, Order};
-use super::passes;
+use super::passes::{self, Pass};
 use crate::client::Signed;
 
 /// The debounce delay: the email about a change waits this long, and is skipped if another change has followed.
@@ -93,11 +93,10 @@ impl Mailer {
         tickets: &[TicketId],
         order: Option<OrderId>,
     ) -> Result<EmailContent, HandlerError> {
-        let mut passes = passes::read(&self.api, reader, tickets).await?;
-        if let Some((passes, order)) = passes.as_mut().zip(order) {
-            passes.retain(|pass| pass.order_id == order);
-        }
-        Ok(EmailContent { passes, ..content })
+        let Some(held) = passes::read_with_others(&self.api, reader, tickets).await? else { return Ok(content) };
+        let is_listed = |pass: &Pass| tickets.contains(&pass.ticket_id) && order.is_none_or(|id| pass.order_id == id);
+        let (passes, other_passes) = held.into_iter().partition(is_listed);
+        Ok(EmailContent { passes: Some(passes), other_passes, ..content })
     }
 
     pub(super) async fn tell_buyer(

@@ -8,7 +8,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use askama::Template as _;
 use base64::Engine as _;
 use holdfast_ledger::id::TicketId;
-use holdfast_printing::{calendar, pdf};
+use holdfast_printing::pdf;
 use lettre::address::Envelope;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart};
@@ -17,7 +17,7 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::attachments::Attachments;
 use super::brand::Brand;
-use super::content::{EmailContent, Line};
+use super::content::{EmailContent, Line, Unsubscribe};
 
 /// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
 const ENCODED_WORD_BYTES: usize = 39;
@@ -83,12 +83,12 @@ struct Html<'a> {
 }
 
 impl Rendering<'_> {
-    /// Returns the `Rendering-ID` of the picture of a ticket's code, which is globally unique (RFC 2392).
+    /// Returns the `Content-ID` of the picture of a ticket's code, which is globally unique (RFC 2392).
     fn picture_id(&self, ticket: TicketId) -> String {
         format!("{ticket}.{:08x}@{}", xxh3_128(self.content.name.as_bytes()) as u32, self.domain)
     }
 
-    /// Returns the `Rendering-ID` of a line's code, if the email has it.
+    /// Returns the `Content-ID` of a line's code, if the email has it.
     fn picture(&self, line: &Line) -> Option<String> {
         let ticket = line.ticket.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
         Some(self.picture_id(ticket))
@@ -98,6 +98,11 @@ impl Rendering<'_> {
     fn is_void(&self, line: &Line) -> bool {
         let passes = self.content.passes.as_ref();
         passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
+    }
+
+    /// Returns the URL that unsubscribes the recipient without a sign-in.
+    fn one_click(&self) -> Option<&str> {
+        if let Some(Unsubscribe::OneClick(url)) = &self.content.unsubscribe { Some(url) } else { None }
     }
 
     /// Returns the sentence about the attachments.
@@ -117,7 +122,10 @@ impl Rendering<'_> {
         let text = if pictures.is_empty() {
             text.singlepart(html)
         } else {
-            let related = MultiPart::related().boundary(boundary("html")).singlepart(html);
+            // RFC 2387, section 3.1, requires the type of the root part.
+            let related = format!("multipart/related; type=\"text/html\"; boundary=\"{}\"", boundary("html"));
+            let related = ContentType::parse(&related).expect("our own content type is valid");
+            let related = MultiPart::builder().header(related).singlepart(html);
             text.multipart(pictures.iter().zip(1..).fold(related, |related, ((ticket, png), number)| {
                 let picture = Attachment::new_inline_with_name(self.picture_id(*ticket), format!("code-{number}.png"));
                 related.singlepart(file(picture, png, "image/png"))
@@ -125,7 +133,7 @@ impl Rendering<'_> {
         };
         let named = |name: &str| Attachment::new(name.into());
         let pdf = pdf.as_ref().map(|bytes| file(named("tickets.pdf"), bytes, pdf::CONTENT_TYPE));
-        let calendar = calendar.as_ref().map(|text| file(named("event.ics"), text.as_bytes(), calendar::CONTENT_TYPE));
+        let calendar = calendar.as_ref().map(|it| file(named("event.ics"), it.text.as_bytes(), &it.content_type));
         if pdf.is_none() && calendar.is_none() {
             return text;
         }
@@ -150,11 +158,11 @@ impl Email {
     ) -> Result<Email, NoAddress> {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
         let mut files = Attachments::default();
-        if content.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
+        if content.cancelled_entry.is_some() || content.passes.as_ref().is_some_and(|passes| !passes.is_empty()) {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
-            let (own_content, own_brand) = (content.clone(), brand.clone());
+            let (own_content, own_brand, from) = (content.clone(), brand.clone(), sender.mailbox.email.to_string());
             // After a panic of the PDF library, which is logged, the email still links to the tickets.
-            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_content, &own_brand)).await;
+            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_content, &own_brand, &from)).await;
             files = made.unwrap_or_default();
         }
         let domain = sender.mailbox.email.domain();
@@ -162,10 +170,15 @@ impl Email {
         // RFC 3834: suppresses automatic replies.
         let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
         let mut builder = Message::builder();
-        if let Some(url) = &content.unsubscribe {
+        if let Some(Unsubscribe::Page(url) | Unsubscribe::OneClick(url)) = &content.unsubscribe {
             // RFC 2369: email clients show an unsubscribe button for it.
             let unsubscribe = HeaderName::new_from_ascii_str("List-Unsubscribe");
             builder = builder.raw_header(HeaderValue::new(unsubscribe, format!("<{url}>")));
+        }
+        if let Some(Unsubscribe::OneClick(_)) = content.unsubscribe {
+            // RFC 8058: the recipient's provider posts this to the URL.
+            let post = HeaderName::new_from_ascii_str("List-Unsubscribe-Post");
+            builder = builder.raw_header(HeaderValue::new(post, "List-Unsubscribe=One-Click".into()));
         }
         let message = builder
             .message_id(Some(format!("<{}@{domain}>", content.name)))

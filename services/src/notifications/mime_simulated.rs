@@ -34,8 +34,8 @@ pub struct Email {
 pub(super) struct NoAddress;
 
 impl Email {
-    /// Writes `content` to the recipient at `address`. The brand and the codes are left out: they may change between two
-    /// attempts, and the simulator compares those.
+    /// Writes `content` to the recipient at `address`. The brand, the notes and the codes are left out: they may change
+    /// between two attempts, and the simulator compares those.
     pub(super) async fn write(
         content: &EmailContent,
         _: Brand,
@@ -45,7 +45,7 @@ impl Email {
         if !address.contains('@') {
             return Err(NoAddress);
         }
-        let shows = content.groups.iter().map(|group| format!("{}, {}", group.name, group.facts.join(", ")));
+        let shows = content.groups.iter().map(|group| format!("{}, {}, {}", group.name, group.starts, group.venue));
         let lines = content.groups.iter().flat_map(|group| &group.lines).chain(&content.lines);
         let lines = shows.chain(lines.map(|line| format!("{}: {}", line.title, line.price)));
         let paragraphs = content.paragraphs.iter().map(|paragraph| paragraph.text.clone());

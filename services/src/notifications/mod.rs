@@ -15,6 +15,7 @@ mod content;
 mod daily_limit;
 mod delivery;
 mod emails;
+mod failure_log;
 mod format;
 mod lookup;
 mod mailer;
@@ -26,6 +27,7 @@ mod mime;
 mod orders;
 mod passes;
 mod sent_log;
+mod shows;
 pub mod transport;
 #[cfg(not(madsim))]
 pub mod webhooks;
@@ -46,6 +48,7 @@ use brand::BrandCache;
 use daily_limit::DailyLimit;
 use delivery::{Delivery, RETRY_MAX};
 use emails::locks::Unpaid;
+use failure_log::FailureLog;
 use mailer::Mailer;
 use transport::EmailTransport;
 #[cfg(not(madsim))]
@@ -163,6 +166,7 @@ impl Notifications {
             sender: self.settings.sender.clone(),
             limit: self.limit,
             brand: BrandCache::default(),
+            failures: FailureLog::default(),
         };
         let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
         let mut workers: Vec<Consumer> =
@@ -185,6 +189,8 @@ impl Notifications {
     fn consumer(&self, durable: &str, only: Option<EventType>, handler: impl Handler) -> Consumer {
         let mut settings = consumer::Settings::new(durable, only.map(wire::filter_of));
         settings.handle_timeout = HANDLE_TIMEOUT;
+        // An email waits for its mail server as long as the stream keeps its event.
+        settings.deliveries_max = u64::MAX;
         settings.put_off_max = PUT_OFF_MAX;
         settings.ack_wait = self.retry_settings.ack_wait;
         (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);

@@ -50,6 +50,8 @@ pub(super) struct TicketView {
     pub(super) price: Price,
     pub(super) currency: Currency,
     #[serde(default)]
+    pub(super) version: u64,
+    #[serde(default)]
     pub(super) price_version: u64,
     #[serde(default)]
     pub(super) details_version: u64,
@@ -86,10 +88,10 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
         let line = Line { title: details.short_name(), price, ticket: Some(id) };
-        let facts: Vec<String> = [details.starts_in_full(), details.venue.clone()].into_iter().flatten().collect();
-        match groups.iter_mut().find(|group| group.name == details.event() && group.facts == facts) {
+        let own = Group::of(details);
+        match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.lines.push(line),
-            None => groups.push(Group { name: details.event().into(), facts, lines: vec![line] }),
+            None => groups.push(Group { lines: vec![line], ..own }),
         }
     }
     let event = match (first, groups.len()) {

@@ -3,6 +3,7 @@
 mod auth;
 mod guest_orders;
 mod settings;
+mod unsubscribe;
 
 use axum::Router;
 use axum::routing::{get, post};
@@ -32,5 +33,6 @@ pub fn routes() -> Router<Pages> {
         .route("/account/keys", post(settings::create_key))
         .route("/account/keys/{id}/revoke", post(settings::revoke_key))
         .route("/account/erase", post(settings::erase))
+        .route("/unsubscribe", get(unsubscribe::show).post(unsubscribe::confirm))
         .route("/operator/claim", get(settings::claim).post(settings::claimed))
 }

@@ -22,25 +22,32 @@ fn of_seat(seat: Seat, sequence: u64) -> Option<Entry> {
         starts_ms,
         venue,
         seat: String::new(),
+        notes: Vec::new(),
         page,
         is_cancelled: false,
     })
 }
 
-fn entry(show: &Show) -> Option<Entry> {
-    Some(Entry { is_cancelled: show.is_cancelled(), ..of_seat(show.as_seat(), show.version)? })
+fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
+    let notes = show.notes(visit.now_ms()).lines();
+    Some(Entry {
+        venue: show.place(),
+        notes,
+        is_cancelled: show.is_cancelled(),
+        ..of_seat(show.as_seat(), show.version)?
+    })
 }
 
 /// `GET /shows/{id}/calendar.ics`
 pub async fn of_show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let (show, _) = Show::read(&visit.api, &id).await?;
-    calendar_file(&visit, entry(&show).as_slice())
+    calendar_file(&visit, entry(&visit, &show).as_slice())
 }
 
 /// `GET /events/{name}/{start}/calendar.ics`
 pub async fn of_event(visit: Visit, Path((name, start)): Path<(String, String)>) -> Result<Response, PageError> {
     let entry = match shows_at(&visit, &name, &start).await? {
-        Some(shows) => shows.first().and_then(entry),
+        Some(shows) => shows.first().and_then(|show| entry(&visit, show)),
         None => {
             let first = event::on_sale(&visit.api, &name, &start).await?.tickets.into_iter().next();
             first.and_then(|ticket| of_seat(ticket.seat, 0))
@@ -54,6 +61,9 @@ pub fn calendar_file(visit: &Visit, entries: &[Entry]) -> Result<Response, PageE
     if entries.is_empty() {
         return Err(PageError::no_page());
     }
-    let file = calendar::file(&visit.pages.app.settings.public_url, visit.now_ms(), entries);
-    Ok(([(header::CONTENT_TYPE, calendar::CONTENT_TYPE)], file).into_response())
+    let settings = &visit.pages.app.settings;
+    let email = settings.help_address.as_deref().filter(|address| !address.starts_with("https://"));
+    let publisher = calendar::Publisher { name: &visit.brand.name, site: &settings.public_url, email };
+    let file = calendar::file(publisher, visit.now_ms(), entries);
+    Ok(([(header::CONTENT_TYPE, file.content_type)], file.text).into_response())
 }

@@ -1,11 +1,14 @@
 //! The codes that the notifications service puts into emails. It fetches them when it renders one, so no event contains
 //! a code.
 
+use std::collections::BTreeSet;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
+use holdfast_intake::display;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, HeldTicket};
@@ -25,6 +28,9 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
 
+/// The number of a user's newest orders in which their other tickets are looked for.
+const OTHER_ORDERS_MAX: usize = 50;
+
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(super) struct TicketsQuery {
@@ -32,6 +38,8 @@ pub(super) struct TicketsQuery {
     ids: Option<String>,
     /// `true`: in place of `ids`, up to 100 tickets of the user's newest orders whose events are not over.
     upcoming: Option<bool>,
+    /// `true`: up to 100 other tickets that the user holds for the same organised shows follow.
+    others: Option<bool>,
 }
 
 /// The time after its start for which an event counts as upcoming, in milliseconds.
@@ -59,12 +67,12 @@ pub struct CalendarKey {
 impl CalendarKey {
     /// For the tickets of an organised show, which never move to another show. It is the key of the show's own entry.
     pub fn of_show(show: &str, version: u64) -> CalendarKey {
-        CalendarKey { id: format!("/shows/{show}"), sequence: version }
+        CalendarKey { id: display::calendar_id_of_show(show), sequence: version }
     }
 
     /// For a loose ticket, which has its own date.
     pub fn of_ticket(order: &str, ticket: &str, version: u64) -> CalendarKey {
-        CalendarKey { id: format!("{order} {ticket}"), sequence: version }
+        CalendarKey { id: display::calendar_id_of_ticket(order, ticket), sequence: version }
     }
 }
 
@@ -95,24 +103,45 @@ struct Pass {
     held: HeldTicket,
     completion: Completion,
     calendar: CalendarKey,
+    /// `None` for a loose ticket.
+    organised_show: Option<ShowId>,
+}
+
+/// Returns the user's further tickets for the organised shows of `passes`, oldest order first.
+fn other_tickets(state: &Ledger, user: UserId, passes: &[Pass]) -> Result<Vec<TicketId>, StoreError> {
+    let shows: BTreeSet<ShowId> = passes.iter().filter_map(|pass| pass.organised_show).collect();
+    if shows.is_empty() {
+        return Ok(Vec::new());
+    }
+    let orders = query::tickets_held(state, user, state.meta().now_ms, None, OTHER_ORDERS_MAX)?.rows;
+    let held = orders.iter().rev().flat_map(|order| &order.tickets);
+    let of_shows = held.filter(|held| held.ticket.show.is_some_and(|show| shows.contains(&show)));
+    let others = of_shows.map(|held| held.code.ticket).filter(|id| passes.iter().all(|it| it.held.code.ticket != *id));
+    Ok(others.take(ORDER_TICKETS_MAX).collect())
 }
 
 impl Pass {
+    fn read_all(state: &Ledger, user: UserId, tickets: &[TicketId]) -> Result<Vec<Pass>, StoreError> {
+        tickets.iter().filter_map(|id| Pass::read(state, user, *id).transpose()).collect()
+    }
+
     /// Returns a ticket if the user holds it, and its code is neither void nor suspended by a resale.
     fn read(state: &Ledger, user: UserId, ticket: TicketId) -> Result<Option<Pass>, StoreError> {
         let held = query::held_ticket(state, user, ticket, state.meta().now_ms)?;
         let Some(held) = held.filter(|held| held.resale.is_none()) else { return Ok(None) };
         let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
         let show = held.ticket.show.map(|id| query::show(state, id)).transpose()?.flatten();
-        let calendar = match held.ticket.show.zip(show.filter(|show| show.organiser.is_some())) {
+        let organised = held.ticket.show.zip(show.filter(|show| show.organiser.is_some()));
+        let calendar = match &organised {
             Some((id, show)) => CalendarKey::of_show(&id.to_string(), show.version),
             None => CalendarKey::of_ticket(&held.code.order.to_string(), &ticket.to_string(), held.ticket.version),
         };
-        Ok(Some(Pass { completion: Completion::read(state, held.code.order, &order)?, held, calendar }))
+        let completion = Completion::read(state, held.code.order, &order)?;
+        Ok(Some(Pass { completion, held, calendar, organised_show: organised.map(|(id, _)| id) }))
     }
 
     fn view(&self, app: &App) -> PassView<'_> {
-        let Pass { held, completion, calendar } = self;
+        let Pass { held, completion, calendar, .. } = self;
         PassView {
             ticket_id: held.code.ticket,
             order_id: held.code.order,
@@ -136,7 +165,7 @@ pub(super) async fn emailed(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
-    QueryOf(TicketsQuery { ids, upcoming }): QueryOf<TicketsQuery>,
+    QueryOf(TicketsQuery { ids, upcoming, others }): QueryOf<TicketsQuery>,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let user: UserId = path_id(&id, "id")?;
@@ -147,7 +176,11 @@ pub(super) async fn emailed(
     }
     let read = |state: &Ledger| {
         let ids = if upcoming == Some(true) { upcoming_tickets(state, user)? } else { ids.clone() };
-        ids.iter().filter_map(|id| Pass::read(state, user, *id).transpose()).collect::<Result<Vec<Pass>, _>>()
+        let mut passes = Pass::read_all(state, user, &ids)?;
+        if others == Some(true) {
+            passes.extend(Pass::read_all(state, user, &other_tickets(state, user, &passes)?)?);
+        }
+        Ok(passes)
     };
     let seen = app.read(Consistency::Linearizable, read).await?;
     Ok(json(StatusCode::OK, &seen.value.iter().map(|pass| pass.view(&app)).collect::<Vec<_>>(), seen.index))

@@ -68,6 +68,9 @@ async fn of_node(settings: &Resolved) -> Vec<Finding> {
     let runs = data_dir::is_used(&settings.data);
     let mut findings = vec![Finding::good("settings", "complete")];
     findings.extend(data_dir::check(&settings.data, runs));
+    if let Err(failure) = crate::fonts::open(&settings.fonts) {
+        findings.push(Finding::failed("fonts", &failure, "name a font file, or a directory with one"));
+    }
     findings.extend(listeners::check(settings, runs));
     findings.extend(certificates::check(settings));
     findings.extend(cluster::check(settings).await);

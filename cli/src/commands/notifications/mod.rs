@@ -57,6 +57,9 @@ pub struct NotificationsArgs {
     #[arg(long, env = "HOLDFAST_UNCONFIRMED_PER_DAY", default_value_t = UNCONFIRMED_PER_DAY, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(..=1_000))]
     unconfirmed_per_day: u32,
+    /// Font files or directories for scripts that the PDF's built-in font lacks; the system's fonts come after them
+    #[arg(long, env = "HOLDFAST_FONTS", value_delimiter = ',', value_name = "PATH")]
+    fonts: Vec<PathBuf>,
     /// Post events to loopback and private addresses as well
     #[arg(long, env = "HOLDFAST_ALLOW_PRIVATE")]
     allow_private: bool,
@@ -77,6 +80,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         None => None,
     };
     let sender = sender(args.from, smtp.as_deref())?;
+    crate::fonts::install(&args.fonts)?;
     let broker: SharedBroker = Arc::new(args.nats.servers()?);
     let api = args.api.signed(Service::Notifications)?;
     // Directories are created last, so that a rejected command leaves none behind.
@@ -155,10 +159,10 @@ pub fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
     SentLog::open(&data.join("sent"), SENT_NAMES_MAX).map_err(|error| complain(&error))
 }
 
-/// Tracks whether the mail server accepts the sender.
+/// Tracks whether the mail server can be reached and accepts the sender.
 async fn watch_mail(smtp: Arc<Smtp>, readiness: Readiness) {
     loop {
-        readiness.set("mail", !smtp.is_refused());
+        readiness.set("mail", !smtp.is_blocked());
         tokio::time::sleep(READY_INTERVAL).await;
     }
 }

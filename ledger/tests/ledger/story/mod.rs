@@ -146,6 +146,7 @@ impl<S: Write> Story<S> {
             let actor = match line.command {
                 Command::SignUp { .. }
                 | Command::SignIn { .. }
+                | Command::UnwatchByLink { .. }
                 | Command::BeginGuest { .. }
                 | Command::ResumeGuest { .. } => Actor::Anonymous,
                 Command::EnterRoom { .. } if line.name.starts_with("enter_as_guest") => Actor::Anonymous,

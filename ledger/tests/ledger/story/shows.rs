@@ -9,6 +9,7 @@
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
+//! | `unsubscribe bob t1` | the link in an email about a price |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
 //! | `nobody: find_tickets gus`, `resend gus`, `bob: collect` | sends tickets again; takes the guest orders of an address |
 //! | `ann: daily_summary true` | one email a day about sales |
@@ -80,6 +81,9 @@ fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
     let user = |arguments: &mut Arguments| subject(arguments, story).map(UserId);
     Ok(Some(match name {
         "daily_summary" => Command::SetSalesSummary { daily: text(arguments)?.parse()? },
+        "unsubscribe" => {
+            Command::UnwatchByLink { user: user(arguments)?, ticket: TicketId(subject(arguments, story)?) }
+        }
         "guest" => Command::BeginGuest { agent: String::new() },
         "guest_email" => Command::SetGuestEmail { email: text(arguments)? },
         "resume" => Command::ResumeGuest { user: user(arguments)?, email: text(arguments)?, agent: String::new() },

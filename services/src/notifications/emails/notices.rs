@@ -12,14 +12,18 @@ use futures_util::future::BoxFuture;
 use holdfast_events::consumer::{Handler, OnGap};
 use holdfast_events::wire::Time;
 use holdfast_events::wire::types::{Notice, NoticeKind};
+use holdfast_intake::display;
+use holdfast_ledger::id::ShowId;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::prelude::*;
-use crate::notifications::content::Group;
+use crate::notifications::content::{CancelledEntry, Group};
 use crate::notifications::format::Details;
+use crate::notifications::passes::CalendarKey;
+use crate::notifications::shows::ShowFacts;
 
 // Each kind has its own daily allowance, so that messages cannot use up that of a move or of the cancellation.
 pub(super) const CANCELLED: Template = Template::limited_if_free("show-cancelled", "free-cancellations");
@@ -43,7 +47,6 @@ struct Announcement {
     venue: String,
     time_zone: Option<String>,
     starts_at: Time,
-    doors_at: Option<Time>,
     refunds_end_at: Option<Time>,
 }
 
@@ -58,16 +61,19 @@ impl Announcement {
         }
     }
 
+    fn details(&self, id: ShowId) -> Details {
+        Details { show_id: Some(id), ..self.at(self.starts_at) }
+    }
+
     /// Formats a time in the venue's time zone.
     fn time(&self, time: Time) -> String {
         self.at(time).starts_in_full().unwrap_or_default()
     }
 
     /// Returns the show as a list without tickets.
-    fn listed(&self) -> Purchase {
-        let details = self.at(self.starts_at);
-        let facts = [details.starts_in_full(), details.venue.clone()].into_iter().flatten().collect();
-        let groups = vec![Group { name: self.name.clone(), facts, lines: Vec::new() }];
+    fn listed(&self, id: ShowId) -> Purchase {
+        let details = self.details(id);
+        let groups = vec![Group::of(&details)];
         Purchase { order: None, event: details.event_and_day(), groups, total: String::new(), is_free: false }
     }
 }
@@ -102,14 +108,20 @@ impl Notices {
             _ => Vec::new(),
         };
         let tickets = if held.is_empty() { None } else { mailer.tickets(&held).await? };
-        let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed()) };
-        let content = match notice.kind {
-            NoticeKind::Cancellation => cancelled(about, notice, &show, listed),
-            NoticeKind::Move => moved(about, notice, &show, listed, now_ms),
+        let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed(notice.show_id)) };
+        let facts = ShowFacts::read(&mailer.api, notice.show_id).await?.unwrap_or_default();
+        let mut content = match notice.kind {
+            NoticeKind::Cancellation => {
+                let key = calendar_key(mailer, notice, &facts).await?;
+                let cancelled_entry = key.map(|key| CancelledEntry { key, details: show.details(notice.show_id) });
+                EmailContent { cancelled_entry, ..cancelled(about, notice, &show, listed) }
+            }
+            NoticeKind::Move => moved(about, notice, &show, &facts.with_city(&show.venue), listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),
             NoticeKind::Reminder if held.is_empty() || now_ms >= show.starts_at.ms => return Ok(()),
             NoticeKind::Reminder => reminder(about, notice, &show, listed),
         };
+        content.shows.insert(notice.show_id, facts);
         if held.is_empty() {
             return mailer.send(user, &content).await;
         }
@@ -132,6 +144,19 @@ impl Handler for Notices {
     fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
         std::future::ready(Ok(OnGap::Handle)).boxed()
     }
+}
+
+/// Returns the key of the recipient's calendar entry, with a higher sequence than their earlier files have. An entry of
+/// loose tickets is named after the first of them in its order, so it is known only for a payer.
+async fn calendar_key(mailer: &Mailer, notice: &Notice, show: &ShowFacts) -> Result<Option<CalendarKey>, HandlerError> {
+    if show.organiser_id.is_some() {
+        return Ok(Some(CalendarKey { id: display::calendar_id_of_show(notice.show_id), sequence: show.version }));
+    }
+    let Some(order) = notice.order_id else { return Ok(None) };
+    let lines = mailer.order(order).await?.map(|order| order.ticket_ids()).unwrap_or_default();
+    let Some(ticket) = lines.into_iter().find(|ticket| notice.ticket_ids.contains(ticket)) else { return Ok(None) };
+    let view = TicketView::read(&mailer.api, ticket).await?;
+    Ok(view.map(|view| CalendarKey { id: display::calendar_id_of_ticket(order, ticket), sequence: view.version + 1 }))
 }
 
 fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, listed: &Purchase) -> EmailContent {
@@ -176,11 +201,18 @@ fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Pur
     finish(with_message(content, show), about, notice, listed)
 }
 
-fn moved(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase, now_ms: u64) -> EmailContent {
+fn moved(
+    about: About<'_>,
+    notice: &Notice,
+    show: &Announcement,
+    venue: &str,
+    listed: Purchase,
+    now_ms: u64,
+) -> EmailContent {
     let content = begin(MOVED, about, notice, "Moved", &listed).says(format!(
         "This event now takes place on {}, at {}. All tickets stay valid.",
         show.time(show.starts_at),
-        show.venue
+        venue
     ));
     let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
     let content = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
@@ -205,10 +237,9 @@ fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purch
 
 fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
     let content = begin(REMINDER, about, notice, "Reminder", &listed)
-        .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)));
-    let content = match show.doors_at {
-        Some(doors) => content.line("Doors open", show.time(doors)),
-        None => content,
-    };
+        .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)))
+        .says(
+            "Open your tickets once before you leave, or save the PDF: your phone then shows them without a network.",
+        );
     finish(content, about, notice, listed)
 }

@@ -2,9 +2,9 @@
 //! unpaid.
 
 use holdfast_events::wire::types::CancelReason;
-use serde::Deserialize;
 
 use super::prelude::*;
+use crate::notifications::shows::ShowFacts;
 
 const CONFIRMED: Template = Template::limited_if_free("confirmed", "free-tickets");
 const SALE: Template = Template::limited_if_free("sale", "free-sales");
@@ -15,17 +15,6 @@ pub(super) const TEMPLATES: &[Template] = &[CONFIRMED, SALE, EXPIRED, UNAVAILABL
 const RESERVED: &str = "If your bank still shows an amount, it is only reserved and will be released.";
 const MAY_HAVE_PAID: &str = "We have had an outage, and are checking the payments from that time. If you have paid for this \
     order, you will get either your tickets, with another email, or your money back.";
-
-#[derive(Deserialize)]
-struct ShowView {
-    status: String,
-    picture: Option<PicturePaths>,
-}
-
-#[derive(Deserialize)]
-struct PicturePaths {
-    small: String,
-}
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (event_type, Body::Order(body)) = received.kind() else { return Ok(()) };
@@ -55,22 +44,24 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
         .says(thanks)
         .about_order(about, "Show your tickets", purchase);
     let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
-    let show = show_of(mailer, order).await;
-    // The tickets do not wait for a picture, so a failed request leaves it out.
-    let picture = show.as_ref().ok().and_then(|show| show.as_ref()?.picture.as_ref());
-    let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
+    let show = match order.show() {
+        Some(id) => ShowFacts::read(&mailer.api, id).await.map(|show| show.map(|show| (id, show))),
+        None => Ok(None),
+    };
     // The notice of the cancellation may have been sent already, and has to stay the newest email.
-    if content.passes.as_ref().is_some_and(Vec::is_empty) && show?.is_some_and(|show| show.status == "cancelled") {
-        return Ok(());
-    }
-    let content = EmailContent { picture_url, counted_for: order.sales().into_keys().next(), ..content };
+    let show = match content.passes.as_ref().is_some_and(Vec::is_empty) {
+        true => match show? {
+            Some((_, show)) if show.is_cancelled() => return Ok(()),
+            show => show,
+        },
+        // The tickets do not wait for a picture, so a failed request leaves it out.
+        false => show.ok().flatten(),
+    };
+    let picture = show.as_ref().and_then(|(_, show)| show.picture.as_ref());
+    let picture_url = picture.map(|paths| format!("{}{}", about.site, paths.small));
+    let counted_for = order.sales().into_keys().next();
+    let content = EmailContent { picture_url, counted_for, shows: show.into_iter().collect(), ..content };
     mailer.send(order.buyer, &content).await
-}
-
-/// Returns the show that all tickets of the order are for.
-async fn show_of(mailer: &Mailer, order: &Order) -> Result<Option<ShowView>, HandlerError> {
-    let Some(show) = order.show() else { return Ok(None) };
-    found(mailer.api.get::<ShowView>(&format!("/api/shows/{show}")).await)
 }
 
 fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
@@ -81,7 +72,11 @@ fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
         .says(format!("These tickets of yours are {state}."))
         .lists(purchase)
         .leads("Show your sales", format!("{}/sell/sales", about.site));
-    EmailContent { is_in_summary: true, unsubscribe: Some(format!("{}/account/emails", about.site)), ..content }
+    EmailContent {
+        is_in_summary: true,
+        unsubscribe: Some(Unsubscribe::Page(format!("{}/account/emails", about.site))),
+        ..content
+    }
 }
 
 fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {

@@ -5,7 +5,7 @@ pub(super) use holdfast_events::wire::Body;
 pub(super) use holdfast_ledger::event::EventType;
 pub(super) use holdfast_ledger::id::{OrderId, TicketId, UserId};
 
-pub(super) use crate::notifications::content::{About, BUYER, EmailContent, Purchase, SELLER, Template};
+pub(super) use crate::notifications::content::{About, BUYER, EmailContent, Purchase, SELLER, Template, Unsubscribe};
 pub(super) use crate::notifications::format::{duration, money};
 pub(super) use crate::notifications::lookup::found;
 pub(super) use crate::notifications::mailer::{Kind, Mailer, debounce};

@@ -66,7 +66,7 @@ fn content(about: About<'_>, SummaryView { from, lines }: SummaryView) -> EmailC
         let show = Details { title: name.unwrap_or("Other events".into()), starts_at, time_zone, ..Details::default() };
         content = content.line(format!("{} · {}", show.event_and_day(), tickets(count)), money(amount, currency));
     }
-    EmailContent { unsubscribe: Some(format!("{}/account/emails", about.site)), ..content }
+    EmailContent { unsubscribe: Some(Unsubscribe::Page(format!("{}/account/emails", about.site))), ..content }
         .line("Total", total)
         .leads("Show your sales", format!("{}/sell/sales", about.site))
 }

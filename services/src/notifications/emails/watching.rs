@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::types::{self, PlaceStatus};
+use serde::Deserialize;
 
 use super::prelude::*;
 
@@ -46,13 +47,32 @@ async fn tell_watchers(
         }
         for watcher in watchers {
             let Some(content) = content.clone() else { break };
-            told = told.and(mailer.send(watcher, &content.with_reader(watcher)).await);
+            told = told.and(tell_watcher(mailer, watcher, ticket, content).await);
         }
         match next {
             Some(next) => cursor = Some(next),
             None => return told,
         }
     }
+}
+
+#[derive(Deserialize)]
+struct UnsubscribeLink {
+    url: String,
+}
+
+async fn tell_watcher(
+    mailer: &Mailer,
+    watcher: UserId,
+    ticket: TicketId,
+    mut content: EmailContent,
+) -> Result<(), HandlerError> {
+    // A cluster below version 7 has no such link.
+    let link = mailer.api.get::<UnsubscribeLink>(&format!("/api/services/users/{watcher}/watches/{ticket}")).await;
+    if let Some(link) = found(link)? {
+        content.unsubscribe = Some(Unsubscribe::OneClick(link.url));
+    }
+    mailer.send(watcher, &content.with_reader(watcher)).await
 }
 
 fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> EmailContent {
@@ -79,5 +99,7 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
 /// Ends the email with a ticket and a link to its page, where the recipient can also stop such emails.
 fn about_ticket(content: EmailContent, label: &'static str, ticket: TicketId, view: &TicketView) -> EmailContent {
     let url = format!("{}/tickets/{ticket}", content.site);
-    EmailContent { unsubscribe: Some(url.clone()), ..content }.lists(view.on_sale(ticket)).leads(label, url)
+    EmailContent { unsubscribe: Some(Unsubscribe::Page(url.clone())), ..content }
+        .lists(view.on_sale(ticket))
+        .leads(label, url)
 }

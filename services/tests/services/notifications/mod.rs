@@ -30,7 +30,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
-use holdfast_services::notifications::{Email, Notifications, SentLog, Settings};
+use holdfast_services::notifications::{Email, Notifications, RetrySettings, SentLog, Settings};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -157,6 +157,17 @@ impl Running {
         sent: SentLog,
         allow_private: bool,
     ) -> Running {
+        Running::retrying(broker, routes, post, sent, allow_private, RetrySettings::default())
+    }
+
+    fn retrying(
+        broker: Memory,
+        routes: &Routes,
+        post: Arc<dyn EmailTransport>,
+        sent: SentLog,
+        allow_private: bool,
+        retries: RetrySettings,
+    ) -> Running {
         let key = ServiceKey::from_seed(Service::Notifications, &[1; 32]);
         let api = Signed::new(Arc::new(routes.clone()), key, "holdfast", Arc::new(|| TIME_MS));
         let settings = Settings {
@@ -166,7 +177,7 @@ impl Running {
         };
         let service = Notifications::new(api, Arc::new(broker.clone()), post, sent, settings);
         // The clock stands still, so only an event that is a minute old is due.
-        let service = service.lock_email_delay(Duration::from_secs(60));
+        let service = service.lock_email_delay(Duration::from_secs(60)).retry_settings(retries);
         let (stop, stopped) = watch::channel(false);
         let task = tokio::spawn(async move { service.run(stopped).await });
         Running { broker, published: 0, stop, task }

@@ -62,6 +62,28 @@ async fn a_cancellation_names_the_refund_to_a_payer_and_none_to_a_holder() {
 }
 
 #[tokio::test]
+async fn the_cancellation_of_loose_tickets_cancels_the_entry_of_their_confirmation() {
+    let routes = Routes::with_buyer("Quartet");
+    hold(&routes);
+    let key = json!({ "id": format!("{} {}", order(), ticket()), "sequence": 3 });
+    let passes = format!("GET /api/services/users/{}/tickets", buyer());
+    routes.0.lock().unwrap().get_mut(&passes).expect("a route").1[0]["calendar"] = key;
+    routes.change_ticket(json!({ "version": 3 }));
+    announce(&routes, 30, 8, "");
+    let (post, mut running) = started(&routes).await;
+    for event in [confirmed(), notice(30, JobKind::Cancellation, payer())] {
+        running.publish(&event).await;
+        running.has_handled_all().await;
+    }
+    let files: Vec<String> = post.0.lock().unwrap().iter().map(|email| tickets::text(email, "text/calendar")).collect();
+    let uid = files[0].lines().find(|line| line.starts_with("UID:")).expect("a UID");
+    assert!(files[0].contains("SEQUENCE:3\r\n"), "{}", files[0]);
+    for line in [uid, "METHOD:CANCEL", "SEQUENCE:4"] {
+        assert!(files[1].lines().any(|other| other == line), "{line} in {}", files[1]);
+    }
+}
+
+#[tokio::test]
 async fn the_newest_email_is_true_after_a_move_back_and_after_a_cancellation() {
     let routes = Routes::with_buyer("Quartet");
     hold(&routes);
@@ -96,7 +118,8 @@ async fn a_reminder_goes_only_to_somebody_who_still_holds_a_ticket() {
         hold(&routes);
     }
     assert_eq!(post.names(), [format!("show-reminder.{}.0", id(1_031))]);
-    assert!(sentences(&post, "")[0].contains("starts on Tue 8 Apr 2031"));
+    let text = &sentences(&post, "")[0];
+    assert!(text.contains("starts on Tue 8 Apr 2031") && text.contains("Open your tickets once"), "{text}");
 }
 
 #[tokio::test]

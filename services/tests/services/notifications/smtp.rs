@@ -153,7 +153,7 @@ async fn a_misconfigured_server_loses_no_email() {
         let smtp = Arc::new(Smtp::new(&(url.replace("//", &format!("//{login}")) + options)).expect("a URL"));
         let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
         running.publish(&confirmed()).await;
-        until("an operator can see it", || smtp.is_refused()).await;
+        until("an operator can see it", || smtp.is_blocked()).await;
         let broker = running.broker.clone();
         running.end().await;
         assert_eq!(broker.unacknowledged(&ledger_stream(0), "notifications"), 1, "{login}{options}");
@@ -216,6 +216,17 @@ async fn a_silent_server_is_left_in_time() {
     running.end().await;
 }
 
+/// A port that expects TLS at once is silent, and the attempt lasts for the whole timeout.
+#[tokio::test]
+async fn a_server_that_does_not_greet_is_reported_during_the_first_attempt() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("smtp://{}", listener.local_addr().expect("an address"));
+    let smtp = Arc::new(Smtp::with_timeout(&url, PATIENCE + Duration::from_secs(10)).expect("a URL"));
+    let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
+    running.publish(&locked()).await;
+    until("an operator can see it", || smtp.is_blocked()).await;
+}
+
 /// A conversation may take minutes. The service stops first, and the event is redelivered.
 #[tokio::test]
 async fn a_silent_server_does_not_hold_up_the_end() {
@@ -233,4 +244,31 @@ async fn a_silent_server_does_not_hold_up_the_end() {
 async fn a_wrong_url_is_rejected_without_its_password() {
     let error = Smtp::new("http://user:secret@example.org").err().expect("no SMTP URL").to_string();
     assert!(error.contains("smtp://") && !error.contains("secret") && !error.contains('\n'), "{error}");
+}
+
+/// A mail server that defers its first emails.
+struct Deferring(Mutex<u32>, SentEmails);
+
+impl EmailTransport for Deferring {
+    fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
+        let mut left = self.0.lock().unwrap();
+        let Some(fewer) = left.checked_sub(1) else { return self.1.deliver(email) };
+        *left = fewer;
+        std::future::ready(Err(DeliveryError::Later("451".into()))).boxed()
+    }
+}
+
+/// Other consumers give an event up after 1,000 deliveries. tokio's clock jumps whenever all tasks wait.
+#[tokio::test(start_paused = true)]
+async fn an_email_outlasts_a_thousand_deferrals() {
+    let (routes, post) = (Routes::with_buyer("Floor"), SentEmails::default());
+    let deferring = Arc::new(Deferring(Mutex::new(1_010), post.clone()));
+    let broker = Memory::new(1, 10_000);
+    broker.connect().await.expect("a broker").ensure(&StreamSettings::ledger(0, 1)).await.expect("a stream");
+    let backoff = Duration::from_millis(1);
+    let retries = RetrySettings { retry_min: backoff, retry_max: backoff, ..RetrySettings::default() };
+    let mut running = Running::retrying(broker, &routes, deferring, SentLog::memory(100), false, retries);
+    running.publish(&expired()).await;
+    tokio::time::sleep(Duration::from_secs(1_200)).await;
+    assert_eq!(post.names().len(), 1);
 }

@@ -62,7 +62,7 @@ fn parts(email: &Email, content_type: &str) -> Vec<(String, Vec<u8>)> {
     wanted.map(|(headers, body)| (headers.replace("\r\n ", " "), decoded(headers, body))).collect()
 }
 
-fn text(email: &Email, content_type: &str) -> String {
+pub(super) fn text(email: &Email, content_type: &str) -> String {
     String::from_utf8(parts(email, content_type).remove(0).1).expect("UTF-8")
 }
 

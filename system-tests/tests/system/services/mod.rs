@@ -9,6 +9,8 @@ mod holders;
 mod keys;
 mod mails;
 mod owed;
+mod postfix;
+mod printed;
 mod provider;
 mod rates;
 mod receivers;

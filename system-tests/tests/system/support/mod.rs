@@ -5,6 +5,7 @@ pub mod follower;
 pub mod gate;
 pub mod mail;
 pub mod people;
+pub mod postfix;
 pub mod s3;
 pub mod small_disk;
 pub mod stand_in;

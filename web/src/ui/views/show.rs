@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use holdfast_api::model::shows::{
     CategoryView, NamedPriceView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView,
 };
+use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use serde::Deserialize;
 
 use super::{Seat, SeatExt};
@@ -208,8 +209,7 @@ impl Show {
 
     /// Returns the venue with its city.
     pub fn place(&self) -> String {
-        let is_named = self.venue.split(',').any(|part| part.trim().eq_ignore_ascii_case(&self.city));
-        if self.city.is_empty() || is_named { self.venue.clone() } else { format!("{}, {}", self.venue, self.city) }
+        display::venue_with_city(&self.venue, &self.city)
     }
 
     pub fn refunds_ended(&self, now_ms: u64) -> bool {
@@ -218,13 +218,24 @@ impl Show {
 
     /// Returns the rule for refunds at `now_ms`: the deadline, and the organiser's own words.
     pub fn refund_words(&self, now_ms: u64) -> String {
-        let deadline = match &self.refunds_end_at {
-            Some(_) if self.refunds_ended(now_ms) => "This event has no refunds.".into(),
-            Some(end) => format!("You can request a refund until {}.", self.at_venue(end).local),
-            None if self.refund_rule.is_empty() => "The organiser decides each refund request.".into(),
-            None => String::new(),
-        };
-        format!("{deadline}\n{}", self.refund_rule).trim().to_string()
+        display::refund_terms(&self.refund_deadline(now_ms), &self.refund_rule)
+    }
+
+    fn refund_deadline(&self, now_ms: u64) -> RefundDeadline {
+        match &self.refunds_end_at {
+            Some(_) if self.refunds_ended(now_ms) => RefundDeadline::Passed,
+            Some(end) => RefundDeadline::At(self.at_venue(end).local),
+            None => RefundDeadline::None,
+        }
+    }
+
+    /// Returns what its tickets and its calendar entry say about it at `now_ms`.
+    pub fn notes(&self, now_ms: u64) -> ShowNotes {
+        if !self.is_organised() {
+            return ShowNotes::default();
+        }
+        let doors = self.doors_at.as_ref().map(|doors| self.at_venue(doors).clock);
+        ShowNotes::new(doors.as_deref(), &self.organiser_name, &self.refund_deadline(now_ms), &self.refund_rule)
     }
 
     /// Returns whether a ticket can be bought now.

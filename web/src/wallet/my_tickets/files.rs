@@ -8,15 +8,17 @@ use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::app::worker_pool::{PoolLimits, WorkerPool};
 use holdfast_api::for_pages::CalendarKey;
+use holdfast_intake::display::ShowNotes;
 use holdfast_printing::{calendar, pdf};
 use http::{HeaderValue, header};
 
+use super::shows::Shows;
 use super::wallet::Wallet;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::shop::calendar::calendar_file;
 use crate::ui::chrome::ok;
-use crate::ui::held::{Held, HeldExt, ShowFacts};
+use crate::ui::held::{Held, HeldExt};
 use crate::ui::money::AmountExt;
 use crate::ui::views::{SeatExt, Ticket, order_number};
 use crate::ui::visit::Visit;
@@ -56,12 +58,13 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>) -> Result<Response, PageE
         let price = paid.map(|price| price.shown(ticket.currency.code())).unwrap_or_default();
         (ticket, starts, price)
     };
+    let shows = Shows::of(&visit, &tickets).await?;
     let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
     let (site, brand) = (visit.pages.app.settings.public_url.clone(), visit.brand.clone());
     let print = move || {
         let mut pages = Vec::with_capacity(tickets.len());
         for (ticket, starts, price) in tickets {
-            pages.extend(ticket.qr_code(&site)?.map(|code| pdf_page(ticket, starts, price, code)));
+            pages.extend(ticket.qr_code(&site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)));
         }
         let colour = brand.accent.as_ref().map_or("", |accent| &accent.light);
         pdf::tickets(pdf::Shop { name: &brand.name, colour }, &pages).map_err(|error| {
@@ -73,51 +76,66 @@ pub async fn pdf(visit: Visit, Path(id): Path<String>) -> Result<Response, PageE
     attachment(([(header::CONTENT_TYPE, pdf::CONTENT_TYPE)], file).into_response(), &name)
 }
 
-fn pdf_page(ticket: Held, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
+fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
+    let ShowNotes { doors, seller, refund_rule } = shows.notes(&ticket);
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind().into(),
         starts,
-        venue: ticket.seat.venue.unwrap_or_default().into_owned(),
+        doors,
+        venue: shows.venue(&ticket),
         section: ticket.seat.section.unwrap_or_default().into_owned(),
         row: ticket.seat.row.unwrap_or_default().into_owned(),
         seat: ticket.seat.seat.unwrap_or_default().into_owned(),
         order_number: ticket.order_number,
         price,
+        seller,
+        refund_rule,
         code,
     }
 }
 
 /// `GET /my/tickets/{id}/calendar.ics`
 pub async fn calendar(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    calendar_of(&visit, &named(&visit, &id).await?).await
+    calendar_of(&visit, named(&visit, &id).await?).await
 }
 
 /// `GET /orders/{id}/calendar.ics`
 pub async fn calendar_of_order(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     match of_order(&visit, &id).await {
         Err(error) if error.status == http::StatusCode::CONFLICT => Err(PageError::no_page()),
-        tickets => calendar_of(&visit, &tickets?).await,
+        tickets => calendar_of(&visit, tickets?).await,
     }
 }
 
-async fn calendar_of(visit: &Visit, tickets: &[Held]) -> Result<Response, PageError> {
-    let (mut entries, mut keys) = (Vec::new(), BTreeMap::<(u64, &str), CalendarKey>::new());
-    for ticket in tickets {
+async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, PageError> {
+    let shows = Shows::of(visit, &tickets).await?;
+    if tickets.iter().any(|ticket| shows.get(ticket).is_some()) {
+        // A calendar has one entry for an organised show, so it lists the seats of all orders.
+        let held = Wallet::read(visit).await?.groups.into_iter().flat_map(|group| group.tickets);
+        let is_new = |other: &Held| tickets.iter().all(|ticket| ticket.ticket_id != other.ticket_id);
+        let others: Vec<Held> = held.filter(|it| shows.get(it).is_some() && it.token.is_some() && is_new(it)).collect();
+        tickets.extend(others);
+    }
+    let (mut entries, mut keys) = (Vec::new(), BTreeMap::<_, CalendarKey>::new());
+    for ticket in &tickets {
         let Some(starts_ms) = ticket.seat.starts_ms() else { continue };
         // The first ticket of an event identifies its entry.
-        let key = match keys.get(&(starts_ms, ticket.name())) {
-            Some(key) => key.clone(),
-            None => calendar_key(visit, ticket).await?,
+        let event = (starts_ms, ticket.name(), shows.venue(ticket));
+        let key = match (shows.get(ticket), keys.get(&event)) {
+            (Some(show), _) => CalendarKey::of_show(&show.id, show.version),
+            (None, Some(key)) => key.clone(),
+            (None, None) => key_of_loose(visit, ticket).await?,
         };
-        keys.insert((starts_ms, ticket.name()), key.clone());
+        keys.insert(event, key.clone());
         entries.push(calendar::Entry {
             identity: key.id,
             sequence: key.sequence,
             name: ticket.name().into(),
             starts_ms,
-            venue: ticket.seat.venue.as_deref().unwrap_or_default().to_string(),
+            venue: shows.venue(ticket),
             seat: ticket.seat.place(),
+            notes: shows.notes(ticket).lines(),
             page: format!("/my/tickets/{}", ticket.ticket_id),
             is_cancelled: false,
         });
@@ -125,13 +143,7 @@ async fn calendar_of(visit: &Visit, tickets: &[Held]) -> Result<Response, PageEr
     calendar_file(visit, &entries)
 }
 
-async fn calendar_key(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageError> {
-    if let Some(show) = &ticket.seat.show_id {
-        let show = ShowFacts::read(&visit.api, &show.to_string()).await?;
-        if show.organiser_id.is_some() {
-            return Ok(CalendarKey::of_show(&show.id, show.version));
-        }
-    }
+async fn key_of_loose(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageError> {
     let path = format!("/api/tickets/{}?consistency=stale", ticket.ticket_id);
     let Ticket { version, .. } = visit.api.get(path).uncounted().json().await?;
     Ok(CalendarKey::of_ticket(&ticket.order_id.to_string(), &ticket.ticket_id.to_string(), version))

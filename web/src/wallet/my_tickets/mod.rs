@@ -6,6 +6,7 @@ mod files;
 mod list;
 mod pass;
 mod receipt;
+mod shows;
 mod wallet;
 
 use axum::Router;

@@ -6,6 +6,7 @@ use axum::response::Response;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 
+use super::shows::Shows;
 use super::wallet::Wallet;
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
@@ -38,6 +39,7 @@ struct PassPage {
     passes: Vec<Pass>,
     total: usize,
     show: Option<ShowFacts>,
+    shows: Shows,
 }
 
 impl PassPage {
@@ -116,8 +118,11 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
         }
         _ => None,
     };
+    let listed: Vec<Held> = passes.iter().map(|pass| pass.ticket.clone()).collect();
+    // The codes admit without these facts.
+    let shows = Shows::of(visit, &listed).await.unwrap_or_default();
     let chrome = Chrome::new(visit, "tickets").paused(paused);
-    ok(&PassPage { chrome, name: first.name().into(), key: id.into(), passes, total: tickets.len(), show })
+    ok(&PassPage { chrome, name: first.name().into(), key: id.into(), passes, total: tickets.len(), show, shows })
 }
 
 /// Responds with 404, on which the service worker deletes its copy.

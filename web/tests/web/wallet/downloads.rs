@@ -31,7 +31,7 @@ async fn tickets_for_the_door_need_nothing_else() {
 
     let evening = buyer.get(&calendar).await.is(200).has("SUMMARY:Saved Night\r\n").has("DTSTART:20310726T021000Z\r\n");
     let evening = evening.has("LOCATION:Dodger Stadium\\, Los Angeles\r\n").has("DESCRIPTION:Row 4\\, seat 7\r\n");
-    assert_eq!(evening.headers["content-type"], "text/calendar; charset=utf-8");
+    assert_eq!(evening.headers["content-type"], "text/calendar; charset=utf-8; method=PUBLISH");
 
     let (stranger, _) = Browser::signed_up().await;
     for file in [&door, &calendar] {

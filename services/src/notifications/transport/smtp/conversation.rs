@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use lettre::address::Envelope;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
-use lettre::transport::smtp::client::{SmtpConnection, TlsParameters};
+use lettre::transport::smtp::client::{Certificate, SmtpConnection, TlsParameters};
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use lettre::transport::smtp::{Error, SMTP_PORT, SUBMISSION_PORT, SUBMISSIONS_PORT};
@@ -38,7 +38,7 @@ pub(super) struct Server {
     credentials: Option<Credentials>,
     /// The name in `EHLO`, from the URL's path. Without one, it is the sender's domain.
     hello_name: Option<String>,
-    step_timeout: Duration,
+    pub(super) step_timeout: Duration,
     idle: Mutex<Vec<(Instant, SmtpConnection)>>,
 }
 
@@ -47,7 +47,7 @@ impl Server {
     pub(super) fn new(url: &str, step_timeout: Duration) -> Result<Server, String> {
         let url = reqwest::Url::parse(url).map_err(|error| error.to_string())?;
         let host = url.host_str().ok_or("it has no host")?.trim_matches(['[', ']']).to_string();
-        let tls = || TlsParameters::new(host.clone()).map_err(|error| error.to_string());
+        let tls = || tls_parameters(&host).map_err(|error| error.to_string());
         let mode = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, mode)| mode);
         let (encryption, port) = match (url.scheme(), mode.as_deref()) {
             ("smtp", None) => (Encryption::None, SMTP_PORT),
@@ -69,12 +69,13 @@ impl Server {
         })
     }
 
-    /// Sends one email.
-    pub(super) fn send(&self, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {
+    /// Sends one email. Calls `on_ready` once the server has greeted, and has accepted encryption and login.
+    pub(super) fn send(&self, envelope: &Envelope, bytes: &[u8], on_ready: impl FnOnce()) -> Result<(), DeliveryError> {
         let mut connection = match self.reuse() {
             Some(connection) => connection,
             None => self.connect(envelope).map_err(|error| rejection::of_server(&error))?,
         };
+        on_ready();
         // After a failure the connection is closed without QUIT, for which a silent server would make us wait again.
         transact(&mut connection, envelope, bytes)?;
         self.idle().push((Instant::now(), connection));
@@ -110,6 +111,19 @@ impl Server {
         }
         Ok(connection)
     }
+}
+
+/// Trusts the public CAs that are built in, and also those of the system, or of `SSL_CERT_FILE` in their place. That
+/// variable often names only the CA of the cluster's nodes, so it must not replace the public ones.
+fn tls_parameters(host: &str) -> Result<TlsParameters, Error> {
+    let own = rustls_native_certs::load_native_certs();
+    own.errors.iter().for_each(|error| tracing::warn!("certificates for the SMTP server: {error}"));
+    let mut parameters = TlsParameters::builder(host.into());
+    // lettre rejects all certificates if one is malformed.
+    for certificate in own.certs.into_iter().filter(|it| rustls::RootCertStore::empty().add(it.clone()).is_ok()) {
+        parameters = parameters.add_root_certificate(Certificate::from_der(certificate.to_vec())?);
+    }
+    parameters.build()
 }
 
 fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {

@@ -1,6 +1,6 @@
 //! The SMTP transport.
 //!
-//! After no reply, a 4xx reply or a broken connection, the email is retried later. A rejection of its recipient is
+//! After no reply, a broken connection or most 4xx replies, the email is retried later. A rejection of its recipient is
 //! final. After any other failure the email waits for an operator.
 //!
 //! Once the server has the final dot, it may deliver the email even if its reply takes minutes. So each step gets the
@@ -10,7 +10,8 @@
 mod conversation;
 mod rejection;
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -24,6 +25,8 @@ use crate::notifications::mime::Email;
 
 /// The longest timeout that the RFC gives any step: the reply to the final dot.
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
+/// A server that has not greeted within this part of the timeout is reported, while the attempt continues.
+const GREETING_DIVISOR: u32 = 20;
 /// The maximum number of concurrent connections.
 const CONNECTIONS_MAX: usize = 4;
 
@@ -31,8 +34,8 @@ const CONNECTIONS_MAX: usize = 4;
 pub struct Smtp {
     server: Arc<Server>,
     places: Semaphore,
-    /// The last reply, if it rejected the sender.
-    refusal: Mutex<Option<String>>,
+    /// The last attempt has failed for a reason that concerns all emails.
+    is_blocked: AtomicBool,
 }
 
 /// An invalid SMTP URL.
@@ -56,7 +59,7 @@ impl Smtp {
     /// The URL is not one of an SMTP server.
     pub fn with_timeout(url: &str, step: Duration) -> Result<Smtp, SmtpUrlError> {
         let server = Arc::new(Server::new(url, step).map_err(SmtpUrlError)?);
-        Ok(Smtp { server, places: Semaphore::new(CONNECTIONS_MAX), refusal: Mutex::default() })
+        Ok(Smtp { server, places: Semaphore::new(CONNECTIONS_MAX), is_blocked: AtomicBool::new(false) })
     }
 
     /// Returns whether the server is on this machine. Such a server usually accepts emails from `localhost`.
@@ -64,42 +67,47 @@ impl Smtp {
         matches!(self.server.host.as_str(), "localhost" | "127.0.0.1" | "::1")
     }
 
-    /// Returns whether the server rejects the sender. An operator then has to correct the configuration.
-    pub fn is_refused(&self) -> bool {
-        self.refusal().is_some()
-    }
-
-    fn refusal(&self) -> MutexGuard<'_, Option<String>> {
-        self.refusal.lock().expect("no panic while answers are noted")
-    }
-
-    /// Records a reply. Each rejection of the sender is logged once, however many emails are waiting.
-    fn note(&self, handed_over: &Result<(), DeliveryError>) {
-        let refusal = match handed_over {
-            Ok(()) | Err(DeliveryError::Never(_)) => None,
-            Err(DeliveryError::Refused(why)) => Some(why.clone()),
-            Err(DeliveryError::Later(_)) => return,
-        };
-        let mut noted = self.refusal();
-        if let Some(why) = refusal.as_ref().filter(|_| *noted != refusal) {
-            tracing::error!("emails wait until an operator fixes the cause: {why}");
-        }
-        if noted.is_some() && refusal.is_none() {
-            tracing::info!("the SMTP server accepts emails again");
-        }
-        *noted = refusal;
+    /// Returns whether the server cannot be reached or rejects the sender, as far as the last attempt has shown.
+    pub fn is_blocked(&self) -> bool {
+        self.is_blocked.load(Ordering::Relaxed)
     }
 
     /// Sends an email on a separate thread, which the process does not join at exit.
     async fn send_on_thread(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
-        let (server, (result_tx, result_rx)) = (self.server.clone(), oneshot::channel());
+        let ((ready_tx, ready_rx), (result_tx, result_rx)) = (oneshot::channel(), oneshot::channel());
+        let server = self.server.clone();
         let conversation = move || {
-            // The receiver is gone if the service has stopped.
-            let _ = result_tx.send(server.send(&envelope, &bytes));
+            // The receivers are gone if the service has stopped.
+            let _ = result_tx.send(server.send(&envelope, &bytes, || ready_tx.send(()).unwrap_or_default()));
         };
         std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;
+        self.watch_greeting(ready_rx).await;
         result_rx.await.map_err(|_| broken())?
+    }
+
+    /// Notes a server that cannot be reached, or that stays silent, as one does that expects TLS at once.
+    async fn watch_greeting(&self, ready: oneshot::Receiver<()>) {
+        let timeout = self.server.step_timeout / GREETING_DIVISOR;
+        let greeted = tokio::time::timeout(timeout, ready).await;
+        if !matches!(greeted, Ok(Ok(()))) && !self.is_blocked.swap(true, Ordering::Relaxed) && greeted.is_err() {
+            tracing::error!(
+                "emails wait: the SMTP server has not greeted within {timeout:?}; check the host and the port in \
+                 --smtp, and use smtps:// for a port that expects TLS at once"
+            );
+        }
+    }
+
+    fn note(&self, handed_over: &Result<(), DeliveryError>) {
+        match handed_over {
+            Ok(()) | Err(DeliveryError::Never(_)) => {
+                if self.is_blocked.swap(false, Ordering::Relaxed) {
+                    tracing::info!("the SMTP server accepts emails again");
+                }
+            }
+            Err(DeliveryError::Refused(_)) => self.is_blocked.store(true, Ordering::Relaxed),
+            Err(DeliveryError::Later(_)) => {}
+        }
     }
 }
 

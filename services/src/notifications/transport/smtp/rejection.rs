@@ -1,49 +1,67 @@
 //! Classifies SMTP failures.
 //!
 //! Only a rejection of `RCPT TO` is final, and only if it is about the recipient. Servers report a wrong sender,
-//! account or relay there too. Every other permanent failure waits for an operator.
+//! account or relay there too. Every other permanent failure waits for an operator, as does a transient
+//! one that names such a cause, and a failure of TLS.
 
 use std::error::Error as _;
+use std::io;
 
 use lettre::transport::smtp::Error;
+use lettre::transport::smtp::response::Code;
 
 use crate::notifications::transport::DeliveryError;
 
 /// Reply codes that concern the recipient's mailbox, if the server sends no enhanced code. 554 is excluded: Amazon SES
 /// returns it for an unverified sender.
 const ABOUT_THE_READER: [u16; 4] = [550, 551, 552, 553];
-/// Enhanced address and mailbox codes (RFC 3463) that concern the sender; all others concern the recipient. The last
-/// three are Microsoft 365's, for an account that has exceeded its quota or may not use its sender address.
-const ABOUT_THE_SENDER: [&str; 5] = ["5.1.7", "5.1.8", "5.1.90", "5.2.0", "5.2.252"];
-/// Phrases that attribute a rejection without an enhanced code to the sender, such as Exim's "relay not permitted" and
-/// "Sender verify failed".
+/// Enhanced address and mailbox codes (RFC 3463) that concern the sender. 5.1.0 does not say whose address it concerns,
+/// and Postfix sends it for a sender without a mailbox. The last three are Microsoft 365's, for an account that has
+/// exceeded its quota or may not use its sender address.
+const ABOUT_THE_SENDER: [&str; 6] = ["5.1.0", "5.1.7", "5.1.8", "5.1.90", "5.2.0", "5.2.252"];
+/// Words that attribute a rejection to the sender, as in Exim's "relay not permitted" and "Sender verify failed".
 const WORDS_ABOUT_THE_SENDER: [&str; 3] = ["relay", "sender", "authenticat"];
+/// Postfix names this table when it rejects an unknown recipient of a domain for which it relays.
+const TABLE_OF_RECIPIENTS: &str = "relay recipient table";
+/// The enhanced code of a server whose own configuration is wrong (RFC 3463).
+const MISCONFIGURED: &str = "4.3.5";
+/// The length limit of a reply in the log.
+const REPLY_CHARACTERS_MAX: usize = 200;
 
-/// Classifies a failure at any step but `RCPT TO`. The server's text is omitted, because it often repeats the
-/// recipient's address.
+/// Classifies a failure at any step but `RCPT TO`.
 pub(super) fn of_server(error: &Error) -> DeliveryError {
-    let said = match (error.status(), enhanced_code(&reply_text(error))) {
-        (Some(code), Some(enhanced)) => format!("the SMTP server replied {code} {enhanced}"),
-        (Some(code), None) => format!("the SMTP server replied {code}"),
-        (None, _) if is_timeout(error) => "the SMTP server did not respond in time".into(),
-        (None, _) if error.is_client() => {
-            format!("the SMTP server: {}; check `tls=` and the login in --smtp", crate::client::innermost(error))
-        }
-        (None, _) => format!("the SMTP server: {}", crate::client::innermost(error)),
+    let cause = crate::client::innermost(error);
+    let Some(code) = error.status() else {
+        return match tls_error(error) {
+            Some(rustls::Error::InvalidCertificate(_)) => DeliveryError::Refused(format!(
+                "the SMTP server: {cause}; it must be valid for the host in --smtp, and SSL_CERT_FILE names a CA of \
+                 your own"
+            )),
+            Some(_) => DeliveryError::Refused(format!(
+                "the SMTP server: TLS has failed: {cause}; a port with STARTTLS needs smtp:// and ?tls=required"
+            )),
+            None if is_timeout(error) => DeliveryError::Later("the SMTP server did not respond in time".into()),
+            None if error.is_client() || error.is_tls() => {
+                DeliveryError::Refused(format!("the SMTP server: {cause}; check `tls=` and the login in --smtp"))
+            }
+            None => DeliveryError::Later(format!("the SMTP server: {cause}")),
+        };
     };
-    match error.is_permanent() || error.is_client() || error.is_tls() {
-        true => DeliveryError::Refused(said),
-        false => DeliveryError::Later(said),
+    let reply = reply_text(error);
+    if error.is_permanent() || names_the_sender(&reply) || enhanced_code(&reply).as_deref() == Some(MISCONFIGURED) {
+        let words: String = without_addresses(&reply).chars().take(REPLY_CHARACTERS_MAX).collect();
+        DeliveryError::Refused(format!("the SMTP server replied {code} {words}"))
+    } else {
+        DeliveryError::Later(codes(code, &reply))
     }
 }
 
 /// Classifies a failure of `RCPT TO`.
 pub(super) fn of_recipient(error: &Error) -> DeliveryError {
-    match (of_server(error), error.status()) {
-        (DeliveryError::Refused(said), Some(code)) if is_about_the_reader(code.into(), &reply_text(error)) => {
-            DeliveryError::Never(said)
-        }
-        (meaning, _) => meaning,
+    let reply = reply_text(error);
+    match error.status().filter(|code| error.is_permanent() && is_about_the_reader((*code).into(), &reply)) {
+        Some(code) => DeliveryError::Never(codes(code, &reply)),
+        None => of_server(error),
     }
 }
 
@@ -51,15 +69,28 @@ fn reply_text(error: &Error) -> String {
     error.source().map(ToString::to_string).unwrap_or_default()
 }
 
+/// Describes a reply without its text, which may be about the recipient.
+fn codes(code: Code, reply: &str) -> String {
+    format!("the SMTP server replied {code} {}", enhanced_code(reply).unwrap_or_default()).trim_end().into()
+}
+
+/// Removes the addresses from a reply. They are personal data, and may contain any word.
+fn without_addresses(reply: &str) -> String {
+    reply.split_whitespace().filter(|word| !word.contains('@')).collect::<Vec<_>>().join(" ")
+}
+
+fn names_the_sender(reply: &str) -> bool {
+    let words = without_addresses(reply).to_lowercase().replace(TABLE_OF_RECIPIENTS, "");
+    WORDS_ABOUT_THE_SENDER.iter().any(|ours| words.contains(ours))
+}
+
 /// Returns whether a reply concerns this recipient alone. Enhanced codes 5.1 and 5.2 are about addresses and mailboxes,
 /// and 5.6 is about characters in them.
 fn is_about_the_reader(code: u16, reply: &str) -> bool {
-    // The address itself may contain any word.
-    let mut words = reply.split_whitespace().filter(|word| !word.contains('@')).map(str::to_lowercase);
     match enhanced_code(reply) {
+        _ if names_the_sender(reply) => false,
         Some(enhanced) if ABOUT_THE_SENDER.contains(&enhanced.as_str()) => false,
         Some(enhanced) => ["5.1.", "5.2.", "5.6."].iter().any(|subject| enhanced.starts_with(subject)),
-        None if words.any(|word| WORDS_ABOUT_THE_SENDER.iter().any(|ours| word.contains(ours))) => false,
         None => ABOUT_THE_READER.contains(&code),
     }
 }
@@ -73,16 +104,18 @@ fn enhanced_code(response: &str) -> Option<String> {
     response.split_whitespace().find(is_code).map(str::to_string)
 }
 
+fn io_error(error: &Error) -> Option<&io::Error> {
+    std::iter::successors(error.source(), |cause| (*cause).source()).find_map(|cause| cause.downcast_ref())
+}
+
 /// Returns whether an error is a timeout. A socket read timeout surfaces as `WouldBlock`.
 fn is_timeout(error: &Error) -> bool {
-    let mut cause = error.source();
-    while let Some(below) = cause {
-        if below.downcast_ref::<std::io::Error>().is_some_and(|error| error.kind() == std::io::ErrorKind::WouldBlock) {
-            return true;
-        }
-        cause = below.source();
-    }
-    error.is_timeout()
+    error.is_timeout() || io_error(error).is_some_and(|error| error.kind() == io::ErrorKind::WouldBlock)
+}
+
+/// Returns the cause of a failed handshake, which lettre reports as an error of the network.
+fn tls_error(error: &Error) -> Option<&rustls::Error> {
+    io_error(error)?.get_ref()?.downcast_ref()
 }
 
 #[cfg(test)]
@@ -105,6 +138,14 @@ mod tests {
             (550, "relay not permitted", false),
             (550, "Sender verify failed", false),
             (550, "<relay@example.org> is unknown", true),
+            (550, "5.1.0 <a@example.org>: Sender address rejected: User unknown in local recipient table", false),
+            (550, "5.1.0 Address rejected", false),
+            (550, "5.1.1 <a@example.org>: Sender address rejected: undeliverable address", false),
+            (
+                550,
+                "5.1.1 <sender@example.org>: Recipient address rejected: User unknown in relay recipient table",
+                true,
+            ),
             (552, "5.2.2 mailbox full", true),
         ] {
             assert_eq!(is_about_the_reader(code, response), expected, "{code} {response}");

@@ -1,0 +1,92 @@
+//! What emails say about a show that its tickets do not: the city, the doors, the seller and the refund rule.
+
+use holdfast_events::consumer::HandlerError;
+use holdfast_events::wire::Time;
+use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
+use holdfast_ledger::id::{ShowId, UserId};
+use serde::Deserialize;
+
+use super::content::EmailContent;
+use super::format::Details;
+use super::lookup::found;
+use crate::client::Signed;
+
+/// The parts of a show that emails need.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct ShowFacts {
+    status: String,
+    pub(super) version: u64,
+    city: String,
+    doors_at: Option<Time>,
+    /// `None` for a show of loose tickets.
+    pub(super) organiser_id: Option<UserId>,
+    organiser_name: String,
+    refund_rule: String,
+    refunds_end_at: Option<Time>,
+    time_zone: Option<String>,
+    venue: Option<String>,
+    pub(super) picture: Option<PicturePaths>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub(super) struct PicturePaths {
+    pub(super) small: String,
+}
+
+impl ShowFacts {
+    /// Returns `None` if the ledger does not have the show.
+    pub(super) async fn read(api: &Signed, id: ShowId) -> Result<Option<ShowFacts>, HandlerError> {
+        found(api.get::<ShowFacts>(&format!("/api/shows/{id}")).await)
+    }
+
+    pub(super) fn is_cancelled(&self) -> bool {
+        self.status == "cancelled"
+    }
+
+    pub(super) fn with_city(&self, venue: &str) -> String {
+        display::venue_with_city(venue, &self.city)
+    }
+
+    /// Returns the notes for a ticket that is written at `now_ms`.
+    pub(super) fn notes(&self, now_ms: u64) -> ShowNotes {
+        if self.organiser_id.is_none() {
+            return ShowNotes::default();
+        }
+        let at = |time: Time| {
+            let (time_zone, venue) = (self.time_zone.clone(), self.venue.clone());
+            Details { starts_at: Some(time), time_zone, venue, ..Details::default() }.starts()
+        };
+        let deadline = match self.refunds_end_at {
+            None => RefundDeadline::None,
+            Some(end) if end.ms <= now_ms => RefundDeadline::Passed,
+            Some(end) => at(end).map_or(RefundDeadline::None, |end| RefundDeadline::At(end.to_string())),
+        };
+        let doors = self.doors_at.and_then(at).map(|doors| doors.clock);
+        ShowNotes::new(doors.as_deref(), &self.organiser_name, &deadline, &self.refund_rule)
+    }
+}
+
+/// Returns the email with the city of each of its shows. One that carries tickets also gets their notes.
+pub(super) async fn described(api: &Signed, mut content: EmailContent) -> Result<EmailContent, HandlerError> {
+    let has_tickets = content.passes.as_ref().is_some_and(|passes| !passes.is_empty());
+    for group in &mut content.groups {
+        let Some(id) = group.show else { continue };
+        if !content.shows.contains_key(&id) {
+            match ShowFacts::read(api, id).await {
+                Ok(show) => content.shows.extend(show.map(|show| (id, show))),
+                // A retry would fail in the same way, and the tickets are valid without these facts.
+                Err(HandlerError::Failed(why)) => {
+                    tracing::warn!("email {} lacks facts of its show: {why}", content.name)
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        let Some(show) = content.shows.get(&id) else { continue };
+        group.venue = show.with_city(&group.venue);
+        if has_tickets {
+            group.notes = show.notes(content.time_ms);
+        }
+    }
+    Ok(content)
+}

@@ -1,0 +1,48 @@
+//! The page behind the link in an email about a price. A mail provider posts to it without cookies (RFC 8058), so the
+//! link's token is its only credential, and the response is no redirect.
+
+use askama::Template;
+use axum::extract::Query;
+use axum::response::Response;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::visit::Visit;
+
+#[derive(Template)]
+#[template(path = "unsubscribe.html")]
+struct UnsubscribePage {
+    chrome: Chrome,
+    /// The URL to which the form posts. `None` after an attempt.
+    action: Option<String>,
+    alert: String,
+}
+
+fn token(uri: &Uri) -> String {
+    #[derive(Default, Deserialize)]
+    struct Link {
+        token: String,
+    }
+    let Query(Link { token }) = Query::try_from_uri(uri).unwrap_or_default();
+    token
+}
+
+/// `GET /unsubscribe?token=`: asks for one click, because email scanners follow every link.
+pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let action = Some(format!("/unsubscribe?token={}", encoded(&token(&uri))));
+    ok(&UnsubscribePage { chrome: Chrome::new(&visit, ""), action, alert: String::new() })
+}
+
+/// `POST /unsubscribe?token=`: ends the watch, whatever the body is.
+pub async fn confirm(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let result = |alert: &str| UnsubscribePage { chrome: Chrome::new(&visit, ""), action: None, alert: alert.into() };
+    match visit.api.post("/api/watches/unsubscribe", json!({ "token": token(&uri) })).send().await {
+        Ok(_) => ok(&result("")),
+        Err(error) if error.is_correctable() => page(error.status, &result(error.message())),
+        Err(error) => Err(error),
+    }
+}
