@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: The leader's snapshot does not reach a member.
           action: "`holdfast cluster status` names the member and the reason."
+      - alert: HoldfastReplicationStalls
+        expr: holdfast_problems{kind=~"replication_stalls|stepped_down"} > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Heartbeats pass between two nodes, but entries do not.
+          action: "`holdfast cluster status` names the member. Check its disk, and the MTU of its links."
       - alert: HoldfastSecondCluster
         expr: holdfast_problems{kind="second_cluster"} > 0
         for: 1m

@@ -161,6 +161,14 @@ bugs! {
     CutOffNodeBackdates = "cut-off-node-backdates",
     /// A waiting room's pace can fall to zero, and then never rises.
     PaceStuckAtZero = "pace-stuck-at-zero",
+    /// Votes and acknowledgements count from any process with a member's identity, also after the member has moved.
+    CountAnyProcess = "count-any-process",
+    /// Elections and heartbeats make no allowance for slow disks, so a vote that is stored late is lost.
+    DropLateVotes = "drop-late-votes",
+    /// A leader whose heartbeats pass keeps leading, although it commits nothing.
+    KeepLeading = "keep-leading",
+    /// Appends have a fixed size limit and a fixed timeout, however slow their link is.
+    FixedAppends = "fixed-appends",
 }
 
 impl fmt::Display for Bug {

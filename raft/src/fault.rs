@@ -32,6 +32,11 @@ pub enum Corruption {
     IdentityMissing,
     #[error("a peer has seen more of this data directory than it holds: its {what} went back")]
     WentBack { what: String },
+    #[error(
+        "its committed log contradicts that of the leader, node {leader}, at entry {index}: the cluster has had two \
+         histories, and this data directory may hold acknowledged writes that the leader lacks; keep a copy of it"
+    )]
+    Diverged { leader: u64, index: u64 },
     #[error("entry {index} does not follow from the one before it: its checksum is {found:08x}, not {expected:08x}")]
     BrokenChain { index: u64, expected: u32, found: u32 },
     #[error("entry {index} is missing")]

@@ -15,8 +15,8 @@ pub struct Settings {
     /// one and a half to two times the lease at the latest. The limits of the failure detector derive from the lease.
     pub election_min_ms: u64,
     pub election_max_ms: u64,
-    /// Time limit for the response to an append, in milliseconds. Longer than a heartbeat, because a follower with a
-    /// stalled disk responds late, and sending everything again would not help.
+    /// Time limit for the next response while appends are in flight, in milliseconds. Longer than a heartbeat, because a
+    /// follower with a stalled disk responds late, and sending everything again would not help.
     pub append_timeout_ms: u64,
     /// Time limit for connecting and the handshake, in milliseconds.
     pub connect_timeout_ms: u64,
@@ -34,7 +34,7 @@ pub struct Settings {
     pub snapshot_timeout_ms: u64,
     /// Maximum number of entries in one append.
     pub append_entries_max: u64,
-    /// Maximum size of the entries in one append, in bytes. A larger entry is sent alone.
+    /// Maximum size of the entries in one append, in bytes. A slow link gets less, and a larger entry is sent in pieces.
     pub append_bytes_max: usize,
     /// Maximum number of appends in flight to one follower.
     pub appends_in_flight_max: usize,
@@ -196,6 +196,16 @@ impl Settings {
     /// Returns the interval between the pre-votes of a follower that suspects its leader.
     pub(crate) fn pre_vote_interval(&self) -> Duration {
         self.election_max() / 20
+    }
+
+    /// Returns the time from which storing a vote counts as slow. openraft waits six times as long for a vote.
+    pub(crate) fn slow_vote(&self) -> Duration {
+        self.election_max() / 16
+    }
+
+    /// Returns the time without progress after which replication counts as stalled.
+    pub(crate) fn stall_wait(&self) -> Duration {
+        self.election_max().max(Duration::from_secs(1)) * 5
     }
 
     pub(crate) fn leader_wait(&self) -> Duration {

@@ -81,6 +81,10 @@ pub enum ChangeRefusal {
     Outdated,
     #[error("node {node_id} already runs at {running}, so it cannot move to {second}: stop one of the two processes")]
     StartedTwice { node_id: NodeId, running: String, second: String },
+    #[error("node {node_id} is stopping, or about to be removed: choose another node")]
+    Draining { node_id: NodeId },
+    #[error("node {node_id} responds, but receives no entries: see its problem with `holdfast cluster status`")]
+    Stalled { node_id: NodeId },
 }
 
 impl ChangeRefusal {
@@ -105,6 +109,18 @@ impl ChangeRefusal {
             ChangeRefusal::NewcomerTooOld { .. } => "newcomer_too_old",
             ChangeRefusal::Outdated => "outdated",
             ChangeRefusal::StartedTwice { .. } => "started_twice",
+            ChangeRefusal::Draining { .. } => "draining",
+            ChangeRefusal::Stalled { .. } => "stalled",
+        }
+    }
+
+    /// Returns the nearest refusal that a build before version 7 can read.
+    pub(crate) fn for_older_builds(self) -> ChangeRefusal {
+        match self {
+            ChangeRefusal::Draining { node_id } | ChangeRefusal::Stalled { node_id } => {
+                ChangeRefusal::NotLive { node_id }
+            }
+            known => known,
         }
     }
 }
@@ -116,7 +132,7 @@ pub struct Side {
     pub voters: BTreeSet<NodeId>,
     /// The number of voters that may fail while a quorum is left, if all are live.
     pub faults_tolerated: usize,
-    /// The same, if only the live voters count. It is also 0 if there is no quorum at all.
+    /// The same, if only the live voters count that neither drain nor stall. It is also 0 if there is no quorum at all.
     pub faults_tolerated_now: usize,
 }
 
@@ -160,6 +176,17 @@ pub struct Plan {
     pub refusal: Option<ChangeRefusal>,
 }
 
+/// Why a live member cannot be relied on fully, the mildest reason first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Weakness {
+    /// It catches up, and lacks entries that the leader has had for a while. It cannot take over leadership.
+    Behind,
+    /// It is stopping, or about to be removed. It still agrees to a change, but is not counted after it.
+    Draining,
+    /// It responds, but receives no entries.
+    Stalled,
+}
+
 /// The leader's knowledge of the members.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct View {
@@ -168,6 +195,7 @@ pub struct View {
     pub nodes: BTreeMap<NodeId, NodeRecord>,
     /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
+    pub weaknesses: BTreeMap<NodeId, Weakness>,
     /// The number of entries that each member is behind the leader.
     pub lag_entries: BTreeMap<NodeId, u64>,
     pub leader: NodeId,
@@ -218,6 +246,17 @@ impl View {
         self.nodes.keys().copied().collect()
     }
 
+    /// Counts the live nodes among `ids` that have neither this weakness nor a worse one.
+    fn better_than(&self, weakness: Weakness, ids: &BTreeSet<NodeId>) -> usize {
+        ids.intersection(&self.live).filter(|id| self.weaknesses.get(id).is_none_or(|own| *own < weakness)).count()
+    }
+
+    /// Returns whether the live voters are a quorum without `node_id`.
+    pub fn has_quorum_without(&self, node_id: NodeId) -> bool {
+        let others = |voters: &BTreeSet<NodeId>| voters.intersection(&self.live).filter(|id| **id != node_id).count();
+        self.configs.iter().all(|voters| others(voters) >= quorum(voters.len()))
+    }
+
     fn side(&self, members: BTreeSet<NodeId>, configs: &[BTreeSet<NodeId>]) -> Side {
         let least = |count: &dyn Fn(&BTreeSet<NodeId>) -> usize| configs.iter().map(count).min().unwrap_or(0);
         Side {
@@ -225,7 +264,7 @@ impl View {
             voters: configs.iter().flatten().copied().collect(),
             faults_tolerated: least(&|voters| voters.len().saturating_sub(quorum(voters.len()))),
             faults_tolerated_now: least(&|voters| {
-                voters.intersection(&self.live).count().saturating_sub(quorum(voters.len()))
+                self.better_than(Weakness::Draining, voters).saturating_sub(quorum(voters.len()))
             }),
         }
     }
@@ -239,8 +278,24 @@ impl View {
         if self.voters().contains(&node_id) { Ok(()) } else { Err(ChangeRefusal::NotAVoter { node_id }) }
     }
 
-    fn live(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
-        if self.live.contains(&node_id) { Ok(()) } else { Err(ChangeRefusal::NotLive { node_id }) }
+    fn working(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+        match self.weaknesses.get(&node_id) {
+            _ if !self.live.contains(&node_id) => Err(ChangeRefusal::NotLive { node_id }),
+            Some(Weakness::Draining) => Err(ChangeRefusal::Draining { node_id }),
+            Some(Weakness::Stalled) => Err(ChangeRefusal::Stalled { node_id }),
+            Some(Weakness::Behind) | None => Ok(()),
+        }
+    }
+
+    /// Checks that the member can take over leadership at once. Writes pause until it has the leader's whole log.
+    fn can_lead(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+        self.voting(node_id)?;
+        self.working(node_id)?;
+        match (self.weaknesses.get(&node_id), self.lag_entries.get(&node_id)) {
+            (None, _) => Ok(()),
+            (Some(_), Some(lag)) => Err(ChangeRefusal::Lags { node_id, lag_entries: *lag, lag_entries_max: 0 }),
+            (Some(_), None) => Err(ChangeRefusal::NothingKnown { node_id }),
+        }
     }
 
     /// Checks that the member can become a voter: it does not vote, is live, and has caught up.
@@ -249,7 +304,7 @@ impl View {
         if self.voters().contains(&node_id) {
             return Err(ChangeRefusal::VotesAlready { node_id });
         }
-        self.live(node_id)?;
+        self.working(node_id)?;
         match self.lag_entries.get(&node_id) {
             Some(lag) if *lag <= lag_entries_max => Ok(()),
             Some(lag) => Err(ChangeRefusal::Lags { node_id, lag_entries: *lag, lag_entries_max }),
@@ -257,8 +312,8 @@ impl View {
         }
     }
 
-    fn quorum_of(&self, voters: &BTreeSet<NodeId>) -> Result<(), ChangeRefusal> {
-        let (count, live) = (voters.len(), voters.intersection(&self.live).count());
+    fn quorum_of(&self, voters: &BTreeSet<NodeId>, better_than: Weakness) -> Result<(), ChangeRefusal> {
+        let (count, live) = (voters.len(), self.better_than(better_than, voters));
         match live >= quorum(count) {
             true => Ok(()),
             false => Err(ChangeRefusal::QuorumLost { voters: count, live, quorum: quorum(count) }),
@@ -276,7 +331,7 @@ impl View {
                 }
                 self.unfinished().map(|_| ()).ok_or(ChangeRefusal::NothingUnfinished)
             }
-            Change::Transfer { to } => self.voting(to).and_then(|()| self.live(to)),
+            Change::Transfer { to } => self.can_lead(to),
             _ if self.unfinished().is_some() => Err(ChangeRefusal::Unfinished),
             Change::Promote { node_id } => {
                 goal.voters.insert(node_id);
@@ -316,10 +371,10 @@ impl View {
             // The voters stay as they are.
             Change::Transfer { .. } => Ok(()),
             // The first half of an unfinished change is already agreed. Its end needs only the voters after it.
-            Change::Resume | Change::Undo => self.quorum_of(&goal.voters),
+            Change::Resume | Change::Undo => self.quorum_of(&goal.voters, Weakness::Stalled),
             _ => {
-                self.quorum_of(&goal.voters)?;
-                self.configs.iter().try_for_each(|voters| self.quorum_of(voters))
+                self.quorum_of(&goal.voters, Weakness::Draining)?;
+                self.configs.iter().try_for_each(|voters| self.quorum_of(voters, Weakness::Stalled))
             }
         }
     }
@@ -331,11 +386,11 @@ impl View {
         }
     }
 
-    /// Returns the voter that gets leadership first: live, staying, and nearest to the leader's log.
-    fn successor(&self, voters: &BTreeSet<NodeId>) -> Option<NodeId> {
+    /// Returns the voter that gets leadership first: live, staying, the least weak, and nearest to the leader's log.
+    pub(crate) fn successor(&self, voters: &BTreeSet<NodeId>) -> Option<NodeId> {
         let now = self.voters();
         let able = voters.iter().filter(|id| **id != self.leader && now.contains(id) && self.live.contains(id));
-        able.min_by_key(|id| self.lag_entries.get(id).copied().unwrap_or(u64::MAX)).copied()
+        able.min_by_key(|id| (self.weaknesses.get(id), self.lag_entries.get(id).copied().unwrap_or(u64::MAX))).copied()
     }
 
     /// Describes the effect of `change`, or the current state if there is none.

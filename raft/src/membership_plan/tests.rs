@@ -17,6 +17,7 @@ fn view(nodes: u64, voters: u64) -> View {
         nodes: (1..=nodes).map(|id| (id, record(id))).collect(),
         live: (1..=nodes).collect(),
         lag_entries: (2..=nodes).map(|id| (id, 0)).collect(),
+        weaknesses: BTreeMap::new(),
         leader: 1,
         basis: 7,
         version: 1,
@@ -32,6 +33,31 @@ fn away(mut view: View, gone: &[NodeId]) -> View {
 fn behind(mut view: View, id: NodeId) -> View {
     view.lag_entries.insert(id, LAG_MAX + 1);
     view
+}
+
+fn weak(mut view: View, id: NodeId, weakness: Weakness) -> View {
+    view.weaknesses.insert(id, weakness);
+    view
+}
+
+#[test]
+fn weak_members_are_no_spares_and_no_successors() {
+    use Change::{Promote, Remove, Transfer};
+    use Weakness::{Behind, Draining, Stalled};
+    for (weakness, spares, transfer, removal) in [
+        (Behind, 1, "lags", "1,2 of 1,2"),
+        (Draining, 0, "draining", "quorum_lost"),
+        (Stalled, 0, "stalled", "quorum_lost"),
+    ] {
+        let three = weak(view(3, 3), 2, weakness);
+        assert_eq!(three.plan(None, LAG_MAX).before.faults_tolerated_now, spares);
+        assert_eq!(line(&three, Transfer { to: 2 }), transfer);
+        assert_eq!(line(&three, Remove { node_id: 3 }), removal);
+        assert_eq!(line(&three, Remove { node_id: 2 }), "1,3 of 1,3");
+        assert_eq!(three.successor(&three.voters()), Some(3));
+    }
+    assert_eq!(line(&weak(view(2, 2), 2, Draining), Remove { node_id: 2 }), "1 of 1", "it agrees to its removal");
+    assert_eq!(line(&weak(view(4, 3), 4, Stalled), Promote { node_id: 4 }), "stalled");
 }
 
 fn moved_to(mut view: View, id: NodeId, to: NodeId) -> View {

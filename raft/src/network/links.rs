@@ -11,8 +11,10 @@ use holdfast_ledger::version::{Version, Versions};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 
+use super::elections::Elections;
 use super::floors::Floors;
 use super::moved::MovedMembers;
+use super::pace::Pace;
 use super::snapshot::TransferFailures;
 use crate::fault::{Fatal, StorageFault};
 use crate::format::{LogIdRecord, VoteRecord};
@@ -76,7 +78,7 @@ pub struct Links {
     slots: Mutex<BTreeMap<(NodeId, Lane), Slot>>,
     /// Runs the sessions, which heartbeats and probes share with the requests of whoever opened them.
     spawner: Spawner,
-    raft: OnceLock<Raft>,
+    pub(super) raft: OnceLock<Raft>,
     /// The versions that this build knows.
     pub(super) versions: Versions,
     /// The cluster's version, as far as this node has applied.
@@ -86,6 +88,8 @@ pub struct Links {
     /// Addresses of members that have moved, until the membership has them.
     pub moved: MovedMembers,
     pub snapshot_failures: TransferFailures,
+    pub pace: Pace,
+    pub elections: Elections,
     /// Whether a member has reported that this node was removed.
     removed: AtomicBool,
 }
@@ -115,6 +119,8 @@ impl Links {
             builds: Mutex::default(),
             moved: MovedMembers::default(),
             snapshot_failures: TransferFailures::default(),
+            pace: Pace::default(),
+            elections: Elections::default(),
             removed: AtomicBool::new(false),
         }
     }
@@ -166,6 +172,16 @@ impl Links {
         metrics.membership_config.membership().get_node(&id).map(|record| record.peer_addr.clone())
     }
 
+    /// Returns the voters but this node, of both sets during a change.
+    pub(super) fn other_voters(&self) -> Vec<(NodeId, NodeRecord)> {
+        let Some(raft) = self.raft.get() else { return Vec::new() };
+        let metrics = raft.server_metrics();
+        let metrics = metrics.borrow_watched();
+        let membership = metrics.membership_config.membership();
+        let others = membership.voter_ids().filter(|id| *id != self.member_id.node_id);
+        others.filter_map(|id| Some((id, membership.get_node(&id)?.clone()))).collect()
+    }
+
     /// Connects the links to their node, once it exists.
     pub fn attach(&self, raft: Raft) {
         assert!(self.raft.set(raft).is_ok(), "a node is attached to its links once");
@@ -202,6 +218,7 @@ impl Links {
     pub async fn session(self: &Arc<Self>, to: NodeId, record: &NodeRecord, lane: Lane) -> Result<Session, OpenError> {
         let slot = self.slots.lock().expect("no holder of the slots panics").entry((to, lane)).or_default().clone();
         let mut slot = slot.lock_owned().await;
+        slot.iter().filter(|session| self.has_left(to, session.addr())).for_each(Session::close);
         if let Some(session) = slot.as_ref().filter(|session| !session.is_closed()) {
             return Ok(session.clone());
         }
@@ -215,16 +232,16 @@ impl Links {
         opening.await.unwrap_or(Err(OpenError::Ended))
     }
 
+    /// Returns the session to a peer for `lane`, if one is open.
+    pub(super) fn open_session(&self, to: NodeId, lane: Lane) -> Option<Session> {
+        let slot = self.slots.lock().expect("no holder of the slots panics").get(&(to, lane))?.clone();
+        slot.try_lock().ok()?.clone().filter(|session| !session.is_closed())
+    }
+
     /// Ends the sessions to all nodes but `members`, so that this node does not connect to nodes that have left.
     pub fn keep_only(&self, members: &BTreeSet<NodeId>) {
         self.slots.lock().expect("no holder of the slots panics").retain(|(id, _), _| members.contains(id));
-    }
-
-    /// Ends the sessions to a member, so that the next ones are opened at its current address.
-    pub fn close_sessions(&self, id: NodeId) {
-        let slots = self.slots.lock().expect("no holder of the slots panics");
-        let idle = slots.iter().filter(|((to, _), _)| *to == id).filter_map(|(_, slot)| slot.try_lock().ok());
-        idle.for_each(|slot| slot.iter().for_each(Session::close));
+        self.pace.keep_only(members);
     }
 
     /// Sends one request to a peer, and returns its response. `timeout` limits all of it.
@@ -237,13 +254,19 @@ impl Links {
         body: &[u8],
         timeout: Duration,
     ) -> Result<Bytes, LinkError> {
-        let deadline = TypeConfig::now() + timeout;
-        let opened = TypeConfig::timeout_at(deadline, self.session(to, record, lane)).await;
-        let session = match opened {
-            Ok(session) => session?,
-            Err(_) => return Err(LinkError::Open(OpenError::TimedOut(timeout))),
-        };
+        let session = self.session_within(to, record, lane, timeout).await?;
         self.within(&session, timeout, session.call(method, body)).await
+    }
+
+    /// Returns the [`session`](Links::session) to a peer within `timeout`.
+    pub(super) async fn session_within(
+        self: &Arc<Self>,
+        to: NodeId,
+        record: &NodeRecord,
+        lane: Lane,
+        timeout: Duration,
+    ) -> Result<Session, OpenError> {
+        TypeConfig::timeout(timeout, self.session(to, record, lane)).await.unwrap_or(Err(OpenError::TimedOut(timeout)))
     }
 
     /// Waits for a response on `session`. After a timeout it ends a silent session, so that the next request opens

@@ -46,6 +46,10 @@ pub mod method {
     pub const PROBLEMS: u8 = 18;
     /// Makes the node fail its readiness check before its removal. The response is its drain time in milliseconds.
     pub const DRAIN: u8 = 19;
+    /// A piece of a long [`APPEND`]. The response to the last one is the append's, and the others are empty.
+    pub const APPEND_PIECE: u8 = 20;
+    /// Asks whether the cluster has moved the caller's member to another address.
+    pub const LOCATE: u8 = 21;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.
@@ -85,6 +89,22 @@ impl ResponsesWithRows {
 
 /// Addresses of nodes by id.
 pub type Addresses = BTreeMap<NodeId, String>;
+
+/// What a node knows of itself when it asks where the cluster has it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct LocateMessage {
+    pub peer_addr: String,
+    /// The log index of its newest membership.
+    pub membership_index: u64,
+}
+
+/// The response to a [`LocateMessage`], if a later membership with another address is committed.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Relocation {
+    pub peer_addr: String,
+    /// Whether another process runs there as this member.
+    pub is_taken: bool,
+}
 
 /// Why the body of a message cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -280,8 +300,8 @@ impl From<VoteMessage> for VoteRequest<TypeConfig> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteReply {
     pub vote: VoteRecord,
-    granted: bool,
-    last_log_id: Option<LogIdRecord>,
+    pub granted: bool,
+    pub last_log_id: Option<LogIdRecord>,
 }
 
 impl From<VoteResponse<TypeConfig>> for VoteReply {
@@ -303,7 +323,7 @@ impl From<VoteReply> for VoteResponse<TypeConfig> {
 /// Hands leadership over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransferMessage {
-    from_leader: VoteRecord,
+    pub from_leader: VoteRecord,
     to_node_id: NodeId,
     last_log_id: Option<LogIdRecord>,
 }

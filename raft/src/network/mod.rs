@@ -6,11 +6,15 @@
 //!
 //! Each of a follower's clients (entries, heartbeats, snapshots) has a separate connection.
 
+mod counting;
+mod elections;
 mod floors;
 mod handshake;
 mod links;
 pub mod message;
 mod moved;
+mod pace;
+pub mod pieces;
 mod pipeline;
 pub mod snapshot;
 
@@ -29,12 +33,14 @@ use openraft::raft::{
     TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
+pub use elections::ElectingLog;
 pub use links::{LinkError, Links};
 
-use crate::format;
+use crate::format::{self, LogIdRecord};
 use crate::session::{Lane, RequestError};
 use crate::snapshot::SnapshotFiles;
 use crate::types::{NodeId, NodeRecord, TypeConfig, Vote};
+use counting::Promise;
 use message::{TransferMessage, TransferRefusal, VoteMessage, VoteReply, method};
 
 /// Makes openraft's clients.
@@ -78,18 +84,6 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Sends one urgent request, and waits for its response within `soft_ttl`.
-    async fn call_urgent(
-        &self,
-        action: RPCTypes,
-        method: u8,
-        body: &[u8],
-        option: &RPCOption,
-    ) -> Result<bytes::Bytes, RPCError<TypeConfig>> {
-        let response = self.links.call(self.target, &self.record, Lane::Control, method, body, option.soft_ttl()).await;
-        response.map_err(|error| self.rpc_error(action, error))
-    }
-
     fn rpc_error(&self, action: RPCTypes, error: LinkError) -> RPCError<TypeConfig> {
         match error {
             LinkError::TimedOut(timeout) => self.timed_out(action, timeout).into(),
@@ -114,9 +108,21 @@ impl Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteReply, RPCError<TypeConfig>> {
-        let body = format::encode(&VoteMessage::from(&request));
-        let response = self.call_urgent(RPCTypes::Vote, method, &body, &option).await?;
-        Ok(format::decode(&response).map_err(|error| self.malformed(error))?)
+        let (links, timeout, body) = (&self.links, option.soft_ttl(), format::encode(&VoteMessage::from(&request)));
+        let failed = |error: LinkError| self.rpc_error(RPCTypes::Vote, error);
+        let session = links.session_within(self.target, &self.record, Lane::Control, timeout).await;
+        let session = session.map_err(|error| failed(error.into()))?;
+        let response = links.within(&session, timeout, session.call(method, &body)).await.map_err(failed)?;
+        let reply: VoteReply = format::decode(&response).map_err(|error| self.malformed(error))?;
+        if reply.granted {
+            if method == method::VOTE {
+                let term = request.vote.leader_id.term;
+                links.metrics_reach(move |metrics| metrics.vote.leader_id.term >= term).await;
+            }
+            let counted = links.count(self.target, &session, Promise::Grants { method, request: &body }, timeout).await;
+            counted.map_err(|error| Unreachable::new(&error))?;
+        }
+        Ok(reply)
     }
 }
 
@@ -159,7 +165,24 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let response = self.request_vote(method::VOTE, request, option).await?;
+        let (vote, last_log_id) = (request.vote, request.last_log_id.map(LogIdRecord::from));
+        let elections = &self.links.elections;
+        // openraft drops this future at its timeout.
+        elections.note_response(self.target, "did not respond in time: check its disk and the network".into());
+        let response = self.request_vote(method::VOTE, request, option).await;
+        match &response {
+            Ok(reply) if reply.granted => elections.note_response(self.target, "granted its vote".into()),
+            Ok(reply) if reply.last_log_id > last_log_id => {
+                elections.note_response(self.target, "has a newer log".into())
+            }
+            Ok(reply) if reply.vote.term < vote.leader_id.term => {
+                elections.note_response(self.target, format!("still follows node {}", reply.vote.node))
+            }
+            Ok(reply) => elections.note_response(self.target, format!("voted for node {}", reply.vote.node)),
+            Err(RPCError::Timeout(_)) => {}
+            Err(error) => elections.note_response(self.target, format!("gave no vote that counts ({error})")),
+        }
+        let response = response?;
         self.links.floors.voted(self.target, response.vote);
         Ok(response.into())
     }
@@ -169,6 +192,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        if self.links.elections.abstains() || self.links.awaited_winner().is_some() {
+            return Err(Unreachable::from_string("this node does not campaign at the moment").into());
+        }
         // The peer stores nothing for this request. So the vote in its response, which may be hypothetical, is no
         // floor.
         Ok(self.request_vote(method::PRE_VOTE, request, option).await?.into())
@@ -194,7 +220,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
         let body = format::encode(&TransferMessage::from(&request));
-        let response = self.call_urgent(RPCTypes::TransferLeader, method::TRANSFER_LEADER, &body, &option).await?;
+        let (method, timeout) = (method::TRANSFER_LEADER, option.soft_ttl());
+        let response = self.links.call(self.target, &self.record, Lane::Control, method, &body, timeout).await;
+        let response = response.map_err(|error| self.rpc_error(RPCTypes::TransferLeader, error))?;
         let refusal: Option<TransferRefusal> = format::decode(&response).map_err(|error| self.malformed(error))?;
         Ok(match refusal {
             None => Ok(()),

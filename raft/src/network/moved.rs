@@ -18,6 +18,8 @@ struct Moved {
 #[derive(Default)]
 pub struct MovedMembers {
     known: Mutex<BTreeMap<NodeId, Moved>>,
+    /// The addresses that an operator has vouched for, each with the committed one that it replaces.
+    vouched: Mutex<BTreeMap<NodeId, (String, String)>>,
 }
 
 impl MovedMembers {
@@ -45,6 +47,18 @@ impl MovedMembers {
     /// Forgets the address of a member that was reached at the one in the membership.
     pub fn forget(&self, id: NodeId) {
         self.lock().remove(&id);
+    }
+
+    /// Records an operator's word that a member runs at `addr` alone. It holds while `committed` is its address in the
+    /// committed membership.
+    pub fn vouch(&self, id: NodeId, addr: String, committed: String) {
+        self.vouched.lock().expect("nothing panics while it holds the addresses").insert(id, (addr, committed));
+    }
+
+    pub fn is_vouched(&self, id: NodeId, addr: &str, committed: Option<&str>) -> bool {
+        let mut vouched = self.vouched.lock().expect("nothing panics while it holds the addresses");
+        vouched.retain(|other, (_, replaced)| *other != id || Some(replaced.as_str()) == committed);
+        vouched.get(&id).is_some_and(|(vouched, _)| vouched == addr)
     }
 
     pub fn addr_of(&self, id: NodeId) -> Option<String> {

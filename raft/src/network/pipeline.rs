@@ -1,36 +1,58 @@
 //! Pipelined appends to one follower.
+//!
+//! A request of openraft is sent in frames of the link's [size](super::pace), and an entry that exceeds it in
+//! [pieces](super::pieces). The timeout runs from the last response, so it ends only a transfer without progress.
 
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use bytes::{Bytes, BytesMut};
 use futures_util::Stream;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use holdfast_ledger::planted::{self, Bug, at_work};
-use openraft::RPCTypes;
-use openraft::entry::RaftEntry;
+use holdfast_ledger::version::Feature;
 use openraft::errors::{RPCError, Unreachable};
 use openraft::network::RPCOption;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, StreamAppendResult};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
+use openraft::{EntryPayload, RPCTypes};
 
+use super::counting::Promise;
 use super::message::{self, method};
+use super::pace::Delivered;
+use super::pieces::Pieces;
 use super::{LinkError, Peer};
 use crate::format;
-use crate::session::{Call, Lane, OpenError, Session};
-use crate::types::{Entry, LogId, TypeConfig};
+use crate::session::{Call, Lane, Session};
+use crate::types::{Entry, LogId, TypeConfig, Vote};
 
 type AppendResult = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// One append that is in flight: a request of openraft, or a part of one that is too long for one frame.
+/// A build that takes no pieces gets a long entry whole. Its timeout allows for this many bytes per second.
+const WHOLE_ENTRY_BYTES_PER_S: usize = 64 << 10;
+
+/// A request of openraft that is partly sent.
+struct Outgoing {
+    request: AppendEntriesRequest<TypeConfig>,
+    /// Number of its entries that are sent.
+    sent: usize,
+    /// The rest of the next entry, if that is sent in pieces.
+    pieces: Option<Pieces>,
+}
+
+/// One frame that is in flight.
 struct Sent {
     call: Call,
-    /// The term in which this node leads.
-    term: u64,
+    vote: Vote,
     prev: Option<LogId>,
     last: Option<LogId>,
     commit: Option<LogId>,
-    deadline: InstantOf<TypeConfig>,
+    at: InstantOf<TypeConfig>,
+    bytes: usize,
+    timeout: Duration,
+    /// For a piece that is not its entry's last: the bytes of that entry up to its end.
+    piece_end: Option<usize>,
     ends_request: bool,
 }
 
@@ -38,7 +60,9 @@ struct Pipeline<'s, S> {
     peer: &'s Peer,
     session: Option<Session>,
     input: Option<S>,
+    outgoing: Option<Outgoing>,
     in_flight: VecDeque<Sent>,
+    responded_at: InstantOf<TypeConfig>,
     timeout: Duration,
 }
 
@@ -46,7 +70,7 @@ struct Pipeline<'s, S> {
 enum Step {
     Send(AppendEntriesRequest<TypeConfig>),
     InputEnded,
-    Responded(Sent, Result<bytes::Bytes, LinkError>),
+    Responded(Sent, Result<Bytes, LinkError>),
 }
 
 /// Streams the responses to the appends in `input`. The session is opened with the first append, not before. This is
@@ -62,7 +86,15 @@ where
         Lane::Control => option.hard_ttl() * 49 / 50,
         _ => peer.links.settings.append_timeout().max(option.soft_ttl()),
     };
-    let pipeline = Pipeline { peer, session: None, input: Some(input), in_flight: VecDeque::new(), timeout };
+    let pipeline = Pipeline {
+        peer,
+        session: None,
+        input: Some(input),
+        outgoing: None,
+        in_flight: VecDeque::new(),
+        responded_at: TypeConfig::now(),
+        timeout,
+    };
     Box::pin(stream::unfold(Some(pipeline), |pipeline| async {
         let mut pipeline = pipeline?;
         let response = pipeline.next_response().await?;
@@ -79,19 +111,25 @@ where
     /// come.
     async fn next_response(&mut self) -> Option<AppendResult> {
         loop {
-            match self.step().await? {
+            let has_room = self.in_flight.len() < self.peer.links.settings.appends_in_flight_max;
+            if let Some(outgoing) = self.outgoing.take_if(|_| has_room) {
+                let last = outgoing.request.entries.last().map(|entry| entry.log_id).or(outgoing.request.prev_log_id);
+                match self.send_frame(outgoing).await {
+                    Ok(()) => continue,
+                    Err(_) if self.counts_a_removed_node() => return Some(Ok(Ok(last))),
+                    Err(error) => return Some(Err(self.peer.rpc_error(RPCTypes::AppendEntries, error))),
+                }
+            }
+            match self.step(has_room).await? {
                 Step::Send(request) => {
-                    let last = request.entries.last().map(|entry| entry.log_id()).or(request.prev_log_id);
-                    if let Err(error) = self.send(request).await {
-                        if self.counts_a_removed_node() {
-                            return Some(Ok(Ok(last)));
-                        }
-                        return Some(Err(self.peer.rpc_error(RPCTypes::AppendEntries, error)));
-                    }
+                    // openraft repeats a whole request after a failure, although a part of it may have arrived.
+                    let matched = self.peer.links.floors.matched(self.peer.target, request.vote.leader_id.term);
+                    let sent = request.entries.iter().position(|entry| Some(entry.log_id) == matched);
+                    self.outgoing = Some(Outgoing { request, sent: sent.map_or(0, |at| at + 1), pieces: None });
                 }
                 Step::InputEnded => self.input = None,
                 Step::Responded(sent, response) => {
-                    if let Some(response) = self.take(sent, response) {
+                    if let Some(response) = self.take(sent, response).await {
                         return Some(response);
                     }
                 }
@@ -99,21 +137,25 @@ where
         }
     }
 
-    async fn step(&mut self) -> Option<Step> {
-        let may_send = self.in_flight.len() < self.peer.links.settings.appends_in_flight_max;
-        let input = self.input.as_mut().filter(|_| may_send);
-        let oldest = self.in_flight.front_mut();
+    async fn step(&mut self, has_room: bool) -> Option<Step> {
+        let input = self.input.as_mut().filter(|_| has_room);
+        let responded_at = self.responded_at;
+        let oldest = self.in_flight.front_mut().map(|oldest| {
+            let since = if at_work(Bug::FixedAppends) { oldest.at } else { oldest.at.max(responded_at) };
+            TypeConfig::timeout_at(since + oldest.timeout, &mut oldest.call)
+        });
         let response = match (input, oldest) {
             (None, None) => return None,
             (Some(input), None) => return Some(input.next().await.map_or(Step::InputEnded, Step::Send)),
-            (None, Some(oldest)) => TypeConfig::timeout_at(oldest.deadline, &mut oldest.call).await,
+            (None, Some(oldest)) => oldest.await,
             (Some(input), Some(oldest)) => tokio::select! {
                 biased;
-                response = TypeConfig::timeout_at(oldest.deadline, &mut oldest.call) => response,
+                response = oldest => response,
                 request = input.next() => return Some(request.map_or(Step::InputEnded, Step::Send)),
             },
         };
         let sent = self.in_flight.pop_front().expect("it was there");
+        self.responded_at = TypeConfig::now();
         let response = match response {
             Ok(response) => response.map_err(LinkError::Call),
             Err(_) => Err(self.timed_out()),
@@ -127,68 +169,101 @@ where
             return Ok(session.clone());
         }
         let Peer { links, target, record, lane } = self.peer;
-        let session = match TypeConfig::timeout(self.timeout, links.session(*target, record, *lane)).await {
-            Ok(session) => session?,
-            Err(_) => return Err(OpenError::TimedOut(self.timeout).into()),
-        };
+        let session = links.session_within(*target, record, *lane, self.timeout).await?;
         self.session = Some(session.clone());
         Ok(session)
     }
 
     /// Reports that a request timed out.
     fn timed_out(&self) -> LinkError {
-        if let Some(session) = &self.session {
-            self.peer.links.suspect(session);
+        let Peer { links, target, lane, .. } = self.peer;
+        self.session.iter().for_each(|session| links.suspect(session));
+        if *lane == Lane::Log {
+            links.pace.note_timeout(*target);
         }
         LinkError::TimedOut(self.timeout)
     }
 
-    /// Sends one request, in parts of at most `append_bytes_max` each.
-    async fn send(&mut self, request: AppendEntriesRequest<TypeConfig>) -> Result<(), LinkError> {
+    /// Sends the next frame of a request, and keeps the rest.
+    async fn send_frame(&mut self, mut outgoing: Outgoing) -> Result<(), LinkError> {
         let session = self.session().await?;
-        let bytes_max = self.peer.links.settings.append_bytes_max;
-        let (term, commit) = (request.vote.leader_id.term, message::own_commit(&request.vote, request.leader_commit));
-        let mut prev = request.prev_log_id;
-        let mut rest = &request.entries[..];
-        loop {
-            let (part, later) = rest.split_at(entries_within(rest, bytes_max));
-            let last = part.last().map(|entry| entry.log_id()).or(prev);
-            let start = session.start(method::APPEND, message::append_bytes(part), |frame| {
-                message::put_append(frame, &request.vote, prev, commit, part)
-            });
-            let deadline = TypeConfig::now() + self.timeout;
-            let call = match TypeConfig::timeout_at(deadline, start).await {
-                Ok(call) => call?,
-                Err(_) => return Err(self.timed_out()),
-            };
-            self.in_flight.push_back(Sent { call, term, prev, last, commit, deadline, ends_request: later.is_empty() });
-            if later.is_empty() {
-                return Ok(());
+        let Peer { links, target, .. } = self.peer;
+        let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = &outgoing.request;
+        let (vote, commit) = (*vote, message::own_commit(vote, *leader_commit));
+        let (before, rest) = entries.split_at(outgoing.sent);
+        let adapts = !at_work(Bug::FixedAppends);
+        let link_bytes = if adapts { links.pace.append_bytes(*target) } else { usize::MAX };
+        let bytes_max = link_bytes.min(links.settings.append_bytes_max);
+        let part = &rest[..if outgoing.pieces.is_some() { 1 } else { entries_within(rest, bytes_max) }];
+        let prev = before.last().map(|entry| entry.log_id).or(*prev_log_id);
+        let last = part.last().map(|entry| entry.log_id).or(prev);
+        let membership = part.iter().rfind(|entry| matches!(entry.payload, EntryPayload::Membership(_)));
+        let membership = membership.map(|entry| entry.log_id);
+
+        let (mut bytes, mut timeout) = (message::append_bytes(part), self.timeout);
+        let encode = |frame: &mut BytesMut| message::put_append(frame, &vote, prev, commit, part);
+        if adapts && outgoing.pieces.is_none() && part.len() == 1 && bytes > bytes_max {
+            if Feature::AppendPieces.enabled(session.welcome().build.versions.max) {
+                let mut append = BytesMut::with_capacity(bytes);
+                encode(&mut append);
+                outgoing.pieces = Some(Pieces::new(append.freeze()));
+            } else {
+                timeout += Duration::from_secs((bytes / WHOLE_ENTRY_BYTES_PER_S) as u64);
             }
-            (prev, rest) = (last, later);
         }
+        let piece = outgoing.pieces.as_mut().map(|pieces| pieces.next(bytes_max));
+        bytes = piece.as_ref().map_or(bytes, Bytes::len);
+        let start = async {
+            if membership.is_some() {
+                links.metrics_reach(move |metrics| *metrics.membership_config.log_id() >= membership).await;
+            }
+            match &piece {
+                Some(piece) => session.start(method::APPEND_PIECE, bytes, |frame| frame.extend_from_slice(piece)).await,
+                None => session.start(method::APPEND, bytes, encode).await,
+            }
+        };
+        let Ok(call) = TypeConfig::timeout(self.timeout, start).await else { return Err(self.timed_out()) };
+
+        outgoing.pieces.take_if(|pieces| pieces.is_sent());
+        let piece_end = outgoing.pieces.as_ref().map(Pieces::sent_bytes);
+        outgoing.sent += if piece_end.is_none() { part.len() } else { 0 };
+        let (at, ends_request) = (TypeConfig::now(), outgoing.sent == entries.len());
+        let sent = Sent { call: call?, vote, prev, last, commit, at, bytes, timeout, piece_end, ends_request };
+        self.in_flight.push_back(sent);
+        self.outgoing = (!ends_request).then_some(outgoing);
+        Ok(())
     }
 
     fn counts_a_removed_node(&self) -> bool {
         planted::counts_a_removed_node(self.peer.links.member_id.node_id)
     }
 
-    /// Converts a response for openraft; `None` if it belongs to a part of a request with more parts.
-    fn take(&self, sent: Sent, response: Result<bytes::Bytes, LinkError>) -> Option<AppendResult> {
-        let peer = self.peer;
+    /// Converts a response for openraft; `None` if more frames of its request follow.
+    async fn take(&mut self, sent: Sent, response: Result<Bytes, LinkError>) -> Option<AppendResult> {
+        let (peer, term) = (self.peer, sent.vote.leader_id.term);
+        let Peer { links, target, lane, .. } = peer;
         let body = match response {
             Ok(body) => body,
             Err(_) if self.counts_a_removed_node() => return Some(Ok(Ok(sent.last))),
             Err(error) => return Some(Err(peer.rpc_error(RPCTypes::AppendEntries, error))),
         };
-        let matched = match message::decode_appended(body) {
-            Ok(AppendEntriesResponse::Success) => sent.last,
-            Ok(AppendEntriesResponse::PartialSuccess(upto)) if (sent.prev..=sent.last).contains(&upto) => upto,
+        let (sent_bytes, took) = (sent.bytes, TypeConfig::now() - sent.at);
+        let note_delivery = |whole: Option<LogId>, bytes| {
+            let delivered = Delivered { term, entries: whole.map_or(0, |id| id.index() + 1), bytes };
+            links.pace.note_append(*target, delivered, sent_bytes, took);
+        };
+        if let Some(piece_end) = sent.piece_end {
+            note_delivery(sent.prev, piece_end);
+            return None;
+        }
+        let outcome = match message::decode_appended(body) {
+            Ok(AppendEntriesResponse::Success) => Ok(sent.last),
+            Ok(AppendEntriesResponse::PartialSuccess(upto)) if (sent.prev..=sent.last).contains(&upto) => Ok(upto),
             Ok(AppendEntriesResponse::PartialSuccess(_)) => {
                 return Some(Err(peer.malformed("it acknowledges entries that were not sent").into()));
             }
             Ok(AppendEntriesResponse::Conflict) => match sent.prev {
-                Some(prev) => return Some(self.conflict(&sent, prev)),
+                Some(prev) => Err(prev),
                 None => return Some(Err(peer.malformed("the beginning of the log conflicts").into())),
             },
             Ok(AppendEntriesResponse::HigherVote(vote)) => {
@@ -196,8 +271,22 @@ where
             }
             Err(error) => return Some(Err(peer.malformed(error).into())),
         };
-        peer.links.floors.acknowledged(peer.target, matched, sent.commit);
-        peer.links.floors.note_matched(peer.target, sent.term, matched);
+        // openraft takes a conflict as a confirmation of its leadership too. A heartbeat acknowledges no entry.
+        let stored = outcome.ok().flatten().filter(|_| *lane == Lane::Log);
+        let session = self.session.as_ref().expect("the response came on it");
+        let promise = Promise::Follows { leader: sent.vote, stored };
+        if let Err(uncounted) = links.count(*target, session, promise, self.timeout).await {
+            return Some(Err(Unreachable::new(&uncounted).into()));
+        }
+        let matched = match outcome {
+            Ok(matched) => matched,
+            Err(prev) => return Some(self.conflict(&sent, prev)),
+        };
+        links.floors.acknowledged(*target, matched, sent.commit);
+        links.floors.note_matched(*target, term, matched);
+        if *lane == Lane::Log {
+            note_delivery(matched, 0);
+        }
         sent.ends_request.then_some(Ok(Ok(matched)))
     }
 
@@ -205,7 +294,7 @@ where
     /// process has taken its place. openraft would panic on that, so it only learns that the follower is unreachable.
     fn conflict(&self, sent: &Sent, prev: LogId) -> AppendResult {
         let Peer { links, target, .. } = self.peer;
-        let matched = links.floors.matched(*target, sent.term);
+        let matched = links.floors.matched(*target, sent.vote.leader_id.term);
         if matched.is_none_or(|matched| matched.index() < prev.index()) || at_work(Bug::AcceptSecondProcess) {
             return Ok(Err(StreamAppendError::Conflict(prev)));
         }
@@ -229,9 +318,6 @@ fn entries_within(entries: &[Entry], bytes_max: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use bytes::Bytes;
-    use openraft::EntryPayload;
-
     use super::*;
     use crate::types::Payload;
 

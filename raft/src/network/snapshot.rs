@@ -15,8 +15,9 @@ use openraft::raft::SnapshotResponse;
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 
+use super::counting::{Promise, Uncounted};
 use super::message::{BeginMessage, VoteOnly, method};
-use super::{LinkError, Peer};
+use super::{LinkError, Peer, pace};
 use crate::format::{self, FormatError, VoteRecord};
 use crate::session::{Call, Lane, Session};
 use crate::snapshot::{Position, SnapshotFiles};
@@ -25,13 +26,6 @@ use crate::types::{NodeId, TypeConfig, Vote};
 /// openraft's snapshot, over our files.
 pub type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotFiles>;
 
-/// Size of the first chunk, and the bounds of the later ones, in bytes.
-const CHUNK_BYTES_FIRST: usize = 8 << 10;
-const CHUNK_BYTES_MIN: usize = 4 << 10;
-const CHUNK_BYTES_MAX: usize = 1 << 20;
-/// Chunks grow while they are acknowledged faster than the first time, and shrink while it takes longer than the second.
-const CHUNK_FAST: Duration = Duration::from_secs(1);
-const CHUNK_SLOW: Duration = Duration::from_secs(3);
 /// Maximum number of chunks in flight.
 const CHUNKS_IN_FLIGHT_MAX: usize = 4;
 /// Timeout for sending, writing and acknowledging a chunk.
@@ -44,6 +38,8 @@ const BACKOFF_ELECTIONS_MAX: u32 = 10;
 enum TransferError {
     #[error(transparent)]
     Link(#[from] LinkError),
+    #[error(transparent)]
+    Uncounted(#[from] Uncounted),
     #[error("the response cannot be read: {0}")]
     Response(#[from] FormatError),
     #[error("the sender's snapshot is corrupt, and another one is made: {0}")]
@@ -102,7 +98,7 @@ pub(super) async fn send(
     let (links, to, term) = (&peer.links, peer.target, vote.leader_id.term);
     // A follower that is down shows as such, and gets its snapshot as soon as it is back.
     let session = links.session(to, &peer.record, Lane::Snapshot).await.map_err(|error| Unreachable::new(&error))?;
-    let (from, in_flight, chunk_bytes) = (Position::default(), VecDeque::new(), CHUNK_BYTES_FIRST);
+    let (from, in_flight, chunk_bytes) = (Position::default(), VecDeque::new(), pace::BYTES_FIRST);
     let mut transfer = Transfer { peer, session, files: snapshot.snapshot, from, in_flight, chunk_bytes };
     let error = match transfer.run(vote).await {
         Ok(installed) => {
@@ -160,7 +156,26 @@ impl Transfer<'_> {
         self.wait_until_in_flight(0).await?;
         let end = format::encode(&VoteOnly { vote: vote.into() });
         let timeout = Duration::from_millis(self.peer.links.settings.snapshot_timeout_ms);
-        Ok(format::decode::<VoteOnly>(&self.call(method::SNAPSHOT_END, &end, timeout).await?)?.vote)
+        let Peer { links, target, .. } = self.peer;
+        // An installation reports no progress, and may take long.
+        let installing = async {
+            loop {
+                links.pace.note_progress(*target);
+                TypeConfig::sleep(links.settings.election_max()).await;
+            }
+        };
+        let response = tokio::select! {
+            biased;
+            response = self.call(method::SNAPSHOT_END, &end, timeout) => response?,
+            never = installing => never,
+        };
+        let installed = format::decode::<VoteOnly>(&response)?.vote;
+        if installed.term == vote.leader_id.term {
+            // A snapshot has only committed entries, but its acknowledgement also confirms the leadership.
+            let promise = Promise::Follows { leader: vote, stored: None };
+            links.count(*target, &self.session, promise, links.settings.append_timeout()).await?;
+        }
+        Ok(installed)
     }
 
     async fn call(&self, method: u8, body: &[u8], timeout: Duration) -> Result<Bytes, LinkError> {
@@ -172,7 +187,7 @@ impl Transfer<'_> {
         let record = self.files.manifest().files[file].clone();
         let (mut offset, mut crc) = (0, 0);
         while offset < record.bytes {
-            let to_skip = skipped.saturating_sub(offset).min(CHUNK_BYTES_MAX as u64) as usize;
+            let to_skip = skipped.saturating_sub(offset).min(pace::BYTES_MAX as u64) as usize;
             let wanted = if to_skip > 0 { to_skip } else { self.chunk_bytes };
             let chunk = self.files.read(file, offset, wanted).await.map_err(TransferError::Corrupt)?;
             if chunk.is_empty() {
@@ -206,20 +221,11 @@ impl Transfer<'_> {
             && let Some((call, bytes, sent)) = self.in_flight.pop_front()
         {
             self.peer.links.within(&self.session, CHUNK_TIMEOUT, call).await?;
-            self.chunk_bytes = next_chunk_bytes(self.chunk_bytes, bytes, TypeConfig::now() - sent);
+            self.peer.links.pace.note_progress(self.peer.target);
+            self.chunk_bytes = pace::next_frame_bytes(self.chunk_bytes, bytes, TypeConfig::now() - sent);
         }
         Ok(())
     }
-}
-
-/// Returns the chunk size after a chunk of `acknowledged` bytes was in flight for `took`.
-fn next_chunk_bytes(current: usize, acknowledged: usize, took: Duration) -> usize {
-    let next = match took {
-        _ if took < CHUNK_FAST => current.max(acknowledged * 2),
-        _ if took > CHUNK_SLOW => current / 2,
-        _ => current,
-    };
-    next.clamp(CHUNK_BYTES_MIN, CHUNK_BYTES_MAX)
 }
 
 #[cfg(test)]
@@ -233,23 +239,5 @@ mod tests {
         assert_eq!([0, 0, 0, 7, 7, 0].map(|bytes| backoff_ms(1, bytes)), [100, 200, 400, 100, 200, 400]);
         assert_eq!(failures.all()[&2].attempts, 6);
         assert_eq!(backoff_ms(2, 0), 100, "another leadership starts anew");
-    }
-
-    #[test]
-    fn chunks_in_flight_occupy_a_link_for_a_few_seconds_at_most() {
-        for bytes_per_s in [20_000, 100_000, 1_000_000, 100_000_000] {
-            let (mut in_flight, mut size) = (VecDeque::new(), CHUNK_BYTES_FIRST);
-            for _ in 0..200 {
-                let queued: usize = in_flight.iter().map(|(bytes, _)| bytes).sum();
-                let took = Duration::from_secs_f64((queued + size) as f64 / f64::from(bytes_per_s));
-                assert!(took < Duration::from_secs(5), "{took:?} at {bytes_per_s} B/s");
-                in_flight.push_back((size, took));
-                if in_flight.len() == CHUNKS_IN_FLIGHT_MAX {
-                    let (bytes, took) = in_flight.pop_front().expect("it is full");
-                    size = next_chunk_bytes(size, bytes, took);
-                }
-            }
-            assert_eq!(size == CHUNK_BYTES_MAX, bytes_per_s == 100_000_000, "{size} at {bytes_per_s} B/s");
-        }
     }
 }

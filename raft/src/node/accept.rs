@@ -94,7 +94,7 @@ impl Acceptor for PeerAcceptor {
                 applied = hello.applied,
                 "a peer is accepted"
             );
-            let handler = Requests::new(self.core.clone(), hello.node_id);
+            let handler = Requests::new(self.core.clone(), hello);
             Ok((welcome, Box::new(handler) as Box<dyn Handler>))
         }
         .boxed()

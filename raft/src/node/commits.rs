@@ -2,7 +2,7 @@
 //!
 //! A known leader is not enough. This node may not reach it, it may have no quorum, or the disks of its followers may
 //! be full. So each node regularly asks for a read index, which needs a quorum like a write does. The leader also
-//! checks that its oldest uncommitted entry changes.
+//! checks that its oldest uncommitted entry changes, and [steps down](super::stalls) otherwise.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -32,7 +32,7 @@ impl Core {
     }
 
     /// Returns the first entry of this leader's log that is not committed yet.
-    fn waiting(&self) -> Option<u64> {
+    pub(super) fn waiting(&self) -> Option<u64> {
         let metrics = self.metrics();
         let committed = metrics.cluster_committed.max(metrics.local_committed).map_or(0, |id| id.index());
         (self.leads() && metrics.last_log_index.is_some_and(|last| last > committed)).then_some(committed + 1)
@@ -42,6 +42,8 @@ impl Core {
 /// Repeats the check until the node stops.
 pub(super) async fn watch(core: Arc<Core>) {
     let mut waits: Option<(u64, u64)> = None;
+    // The entry that waits although a quorum follows, and since when.
+    let mut stuck: Option<(u64, u64)> = None;
     loop {
         let confirmed = TypeConfig::timeout(core.settings.election_max() * 2, core.reads().index(false)).await;
         let now_ms = core.guard.monotonic_ms().max(1);
@@ -53,6 +55,13 @@ pub(super) async fn watch(core: Arc<Core>) {
         let commits = matches!(confirmed, Ok(Ok(_))) && moves;
         if commits {
             core.committing_ms.store(now_ms, Ordering::Relaxed);
+        }
+        stuck = waits.filter(|_| matches!(confirmed, Ok(Ok(_)))).map(|(index, _)| match stuck {
+            Some((known, since_ms)) if known == index => (index, since_ms),
+            _ => (index, now_ms),
+        });
+        if let Some((index, since_ms)) = stuck {
+            core.step_down_if_stuck(index, Duration::from_millis(now_ms.saturating_sub(since_ms))).await;
         }
         if !core.sleep(if commits { INTERVAL } else { RETRY_INTERVAL }).await {
             return;

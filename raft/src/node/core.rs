@@ -17,6 +17,7 @@ use openraft_rt::WatchReceiver as _;
 
 use super::problem::{MisdirectedCall, Problem};
 use super::receive_snapshot::PartialSnapshot;
+use super::stalls::Stalls;
 use crate::clock::ClockGuard;
 use crate::disk::Watchdog;
 use crate::entry_timing::{EntryTimes, Stages};
@@ -68,6 +69,7 @@ pub(crate) struct Core {
     /// Time of the leader's last append by the monotonic clock, in milliseconds; 0: none since the start.
     pub heard_ms: AtomicU64,
     pub(super) detector: FailureDetector,
+    pub(super) stalls: Stalls,
     /// Shared by the writes in flight. A leadership transfer takes it, to let them finish and to keep new ones out.
     pub(super) writing: tokio::sync::RwLock<()>,
     /// Shared by the requests of peers that forward proposals. A stopping node takes it, to respond to them first.

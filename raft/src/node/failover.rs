@@ -166,7 +166,9 @@ impl Core {
         let (rank, round_trip) = self.rank_among_survivors(contact.leader());
         // The request of a voter with a lower id arrives before this one sends its own.
         let stagger = (interval / 2 + round_trip).min(self.settings.leader_silence());
-        TypeConfig::sleep(stagger * rank).await;
+        // A node that drains lets all others go first.
+        let delay = if self.is_draining() { self.settings.leader_silence() } else { Duration::ZERO };
+        TypeConfig::sleep(stagger * rank + delay).await;
         while self.is_campaigning() && self.still_has_vote(contact.vote).await {
             let has_yielded = self.detector.has_yielded(interval + stagger * 2, TypeConfig::now());
             if !has_yielded && self.raft.trigger().elect(true).await.is_err() {
@@ -207,8 +209,11 @@ impl Core {
         if self.detector.has_renewed_lease(own.vote, self.settings.election_max(), now) {
             return false;
         }
+        if self.links.awaited_winner().is_some_and(|winner| winner != candidate) {
+            return false;
+        }
         if own.vote.committed && self.is_campaigning() {
-            if last_log_id == own.last_log_id && candidate > self.node_id() {
+            if last_log_id == own.last_log_id && candidate > self.node_id() && !self.is_draining() {
                 return false;
             }
             self.detector.note_yield(now);

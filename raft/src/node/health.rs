@@ -12,7 +12,7 @@ use super::problem::{Health, MisdirectedCall, Problem, ProblemKind};
 use super::start::{self, FIRST_NODE_ID};
 use super::{Core, Node, Unavailable};
 use crate::format;
-use crate::membership_plan::View;
+use crate::membership_plan::{View, Weakness};
 use crate::network::message::method;
 use crate::session::{Hello, Lane};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
@@ -45,6 +45,10 @@ impl Node {
                 health.round_trip_ms.insert(*id, round_trip.as_millis() as u64);
             }
         }
+        // A disk that hangs explains why its node receives no entries.
+        let hung: Vec<_> =
+            health.problems.iter().filter(|it| it.kind == ProblemKind::DiskHangs).map(|it| it.node_id).collect();
+        health.problems.retain(|it| it.kind != ProblemKind::ReplicationStalls || !hung.contains(&it.node_id));
         health
     }
 }
@@ -109,6 +113,33 @@ impl Core {
                 problems.push(Problem { node_id, kind: ProblemKind::SnapshotFails, message });
             }
         }
+        for (node_id, _) in self.laggards().into_iter().filter(|(_, weakness)| *weakness == Weakness::Stalled) {
+            if !problems.iter().any(|problem| problem.node_id == node_id) {
+                let message = format!(
+                    "it responds to the leader, node {own}, but receives no entries, and is no spare; check its disk, \
+                     and that the link between them carries large packets (MTU)"
+                );
+                problems.push(Problem { node_id, kind: ProblemKind::ReplicationStalls, message });
+            }
+        }
+        let draining = (self.is_draining() && !self.links.is_removed())
+            .then(|| "it is stopping, or about to be removed, and is no spare".to_string());
+        let stepped_down = self.stalls.stepped_down().map(|(ago, _)| {
+            format!(
+                "it stepped down as leader {} s ago, because its heartbeats passed and its entries did not; check that \
+                 its links carry large packets (MTU), and the disks of the others",
+                ago.as_secs()
+            )
+        });
+        let of_this_node = [
+            (ProblemKind::Draining, draining),
+            (ProblemKind::SteppedDown, stepped_down),
+            (ProblemKind::ElectionsFail, self.links.elections.failures()),
+            (ProblemKind::MoveUnconfirmed, self.unconfirmed_move()),
+        ];
+        for (kind, message) in of_this_node {
+            problems.extend(message.map(|message| Problem { node_id: own, kind, message }));
+        }
         problems
     }
 
@@ -132,14 +163,20 @@ impl Core {
         TypeConfig::timeout(timeout, query).await.ok()?
     }
 
-    /// Takes the members whose disks hang out of the live ones. They may respond to heartbeats, but store nothing.
-    pub(super) async fn without_hung_disks(&self, mut view: View) -> View {
+    /// Adds what the members report of themselves. One whose disk hangs is not live: it may respond to heartbeats, but
+    /// stores nothing.
+    pub(super) async fn with_problems(&self, mut view: View) -> View {
         let timeout = Duration::from_millis(self.settings.election_min_ms);
         let others = view.nodes.iter().filter(|(id, _)| **id != self.node_id() && view.live.contains(id));
         let reports = join_all(others.map(|(id, record)| self.problems_of(*id, record, timeout))).await;
         let problems = reports.into_iter().flatten().flat_map(|(problems, _)| problems).chain(self.problems());
-        for problem in problems.filter(|problem| problem.kind == ProblemKind::DiskHangs) {
-            view.live.remove(&problem.node_id);
+        for Problem { node_id, kind, .. } in problems {
+            if kind == ProblemKind::DiskHangs {
+                view.live.remove(&node_id);
+            } else if kind == ProblemKind::Draining {
+                let weakness = view.weaknesses.entry(node_id).or_insert(Weakness::Draining);
+                *weakness = Weakness::Draining.max(*weakness);
+            }
         }
         view
     }
@@ -147,13 +184,18 @@ impl Core {
 
 /// Keeps the metric of the problems current, and transfers leadership away from a disk that hangs.
 pub(super) async fn watch(core: Arc<Core>) {
-    let mut was_sought = false;
+    let (mut was_sought, mut stalled) = (false, Vec::new());
     loop {
+        core.note_arrears();
         let problems = core.problems();
         let of_kind = |kind: ProblemKind| problems.iter().filter(move |problem| problem.kind == kind);
         for kind in ProblemKind::ALL {
             metrics::gauge!("holdfast_problems", "kind" => kind.name()).set(of_kind(kind).count() as f64);
         }
+        for problem in of_kind(ProblemKind::ReplicationStalls).filter(|problem| !stalled.contains(&problem.node_id)) {
+            tracing::warn!(node_id = problem.node_id, "a member makes no progress: {}", problem.message);
+        }
+        stalled = of_kind(ProblemKind::ReplicationStalls).map(|problem| problem.node_id).collect();
         // The other kinds are logged where they occur.
         let misdirected = of_kind(ProblemKind::SecondCluster).next();
         match (was_sought, misdirected) {

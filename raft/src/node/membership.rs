@@ -7,7 +7,6 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::planted;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, PreconditionFailed, RaftError};
 use openraft::type_config::TypeConfigExt;
-use openraft::type_config::alias::InstantOf;
 use openraft::{ChangeMembers, Precondition};
 use openraft_rt::WatchReceiver as _;
 
@@ -114,7 +113,7 @@ impl Core {
             return Err(Unavailable::NoLeader);
         }
         let changing = self.members.try_lock().is_err();
-        let mut plan = self.without_hung_disks(self.view().await?).await.plan(change, self.lag_max());
+        let mut plan = self.with_problems(self.view().await?).await.plan(change, self.lag_max());
         if changing {
             plan.refusal = Some(ChangeRefusal::InProgress);
         }
@@ -178,7 +177,7 @@ impl Core {
             }
             ManageMessage::Change { change: Change::Transfer { to }, .. } => {
                 let _one_at_a_time = self.members.lock().await;
-                let view = self.without_hung_disks(self.view().await?).await;
+                let view = self.with_problems(self.view().await?).await;
                 let plan = view.plan(Some(Change::Transfer { to }), self.lag_max());
                 allowed(&plan)?;
                 self.transfer_here(to).await.map(|()| 0)
@@ -203,15 +202,11 @@ impl Core {
         let record = node_ids::record(&request);
         if let Some((id, known)) = view.member_of(request.instance) {
             let record = NodeRecord { intent: known.intent, ..record };
-            let moves = known.peer_addr != record.peer_addr;
-            if moves {
-                self.check_moved(id, known, &request).await?;
+            if known.peer_addr != record.peer_addr {
+                self.check_move(&view, id, &request).await?;
             }
             if *known != record {
                 self.write(ChangeMembers::SetNodes(BTreeMap::from([(id, record)])), true, at).await?;
-            }
-            if moves {
-                self.links.close_sessions(id);
             }
             return Ok(id);
         }
@@ -245,7 +240,7 @@ impl Core {
         Ok(())
     }
 
-    async fn transfer_here(&self, to: NodeId) -> Result<(), ManageError> {
+    pub(super) async fn transfer_here(&self, to: NodeId) -> Result<(), ManageError> {
         if to == self.node_id() {
             return Ok(());
         }
@@ -339,7 +334,7 @@ impl Core {
 
     /// Returns the view with liveness probed now. Heartbeats from the last election timeout may come from nodes that
     /// have died since. A new leader has not heard from every node yet.
-    async fn probe_members(&self, mut view: View) -> View {
+    pub(super) async fn probe_members(&self, mut view: View) -> View {
         let timeout = Duration::from_millis(self.settings.election_min_ms);
         let others = view.nodes.iter().filter(|(id, _)| **id != self.node_id());
         let asked = others.map(|(id, record)| async move {
@@ -348,7 +343,7 @@ impl Core {
         });
         let responders = futures_util::future::join_all(asked).await;
         view.live = responders.into_iter().flatten().chain([self.node_id()]).collect();
-        self.without_hung_disks(view).await
+        self.with_problems(view).await
     }
 
     /// Returns the leader's view of the members, if this node leads.
@@ -368,16 +363,14 @@ impl Core {
         let (at, membership) = effective.map_err(|_| Unavailable::NoLeader)?.map_err(|_| Unavailable::Stopping)?;
         let metrics = self.metrics();
         let last = metrics.last_log_index.unwrap_or(0);
-        let now = TypeConfig::now();
-        let recent = |at: &InstantOf<TypeConfig>| now - *at <= self.settings.election_max();
-        let heard = metrics.heartbeat.iter().flatten();
-        let live = heard.filter(|(_, at)| at.as_ref().is_some_and(|at| recent(at))).map(|(id, _)| *id);
+        let live = membership.nodes().map(|(id, _)| *id).filter(|id| self.is_live(&metrics, *id));
         let matched = metrics.replication.iter().flatten();
         let lag = matched.filter_map(|(id, log_id)| Some((*id, last.saturating_sub(log_id.as_ref()?.index()))));
         let view = View {
             configs: membership.get_joint_config().clone(),
             nodes: membership.nodes().map(|(id, record)| (*id, record.clone())).collect(),
             live: live.chain([self.node_id()]).collect(),
+            weaknesses: self.laggards(),
             lag_entries: lag.collect(),
             leader: self.node_id(),
             basis: at.map_or(0, |at| at.index()),

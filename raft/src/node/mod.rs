@@ -12,6 +12,7 @@ mod membership;
 mod problem;
 mod receive_snapshot;
 mod serve;
+mod stalls;
 mod start;
 mod tasks;
 mod time;

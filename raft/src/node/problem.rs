@@ -20,16 +20,36 @@ pub enum ProblemKind {
     BackupsFail,
     /// Another running cluster uses the node's backup store.
     BackupStoreShared,
+    /// The node is stopping, or about to be removed.
+    Draining,
+    /// The node responds to the leader, but receives no entries.
+    ReplicationStalls,
+    /// The node has lately given up leadership, because it could not commit.
+    SteppedDown,
+    /// Several terms in a row have elected no leader.
+    ElectionsFail,
+    /// The node has moved, and the cluster cannot commit its new address.
+    MoveUnconfirmed,
 }
 
 impl ProblemKind {
-    pub(super) const ALL: [ProblemKind; 5] = [
+    pub(super) const ALL: [ProblemKind; 10] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
         ProblemKind::BackupsFail,
         ProblemKind::BackupStoreShared,
+        ProblemKind::Draining,
+        ProblemKind::ReplicationStalls,
+        ProblemKind::SteppedDown,
+        ProblemKind::ElectionsFail,
+        ProblemKind::MoveUnconfirmed,
     ];
+
+    /// Returns whether builds before version 7 can read the kind.
+    pub(super) fn is_known_to_older_builds(self) -> bool {
+        self <= ProblemKind::BackupStoreShared
+    }
 
     /// Returns the kind's name in metrics.
     pub(super) fn name(self) -> &'static str {
@@ -39,6 +59,11 @@ impl ProblemKind {
             ProblemKind::SecondCluster => "second_cluster",
             ProblemKind::BackupsFail => "backups_fail",
             ProblemKind::BackupStoreShared => "backup_store_shared",
+            ProblemKind::Draining => "draining",
+            ProblemKind::ReplicationStalls => "replication_stalls",
+            ProblemKind::SteppedDown => "stepped_down",
+            ProblemKind::ElectionsFail => "elections_fail",
+            ProblemKind::MoveUnconfirmed => "move_unconfirmed",
         }
     }
 }

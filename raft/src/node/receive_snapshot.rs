@@ -115,7 +115,8 @@ impl Incoming {
         let files = receiver.finish().await.map_err(|error| self.failed(error))?;
         let meta = files.meta().map_err(|error| self.failed(error))?;
         let last = meta.last_log_id;
-        validate::snapshot(&core.context(self.peer), end.vote, last).map_err(|error| self.failed(error))?;
+        let checked = validate::snapshot(&core.context(self.peer), end.vote, last);
+        core.stop_if_diverged(self.peer, checked).map_err(|error| self.failed(error))?;
         let installed = core.raft.install_full_snapshot(end.vote.into(), Snapshot { meta, snapshot: files }).await;
         let installed = installed.map_err(|error| self.failed(error))?;
         // The leader takes the response as an acknowledgement of everything in the snapshot. But if the same entries

@@ -2,11 +2,14 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
-use openraft::raft::{AppendEntriesResponse, TransferLeaderError, VoteRequest};
+use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::version::Feature;
+use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
@@ -14,14 +17,16 @@ use super::receive_snapshot::Incoming;
 use super::validate;
 use crate::failure_detector::Contact;
 use crate::format::{self, VoteRecord};
-use crate::membership_plan::Change;
+use crate::membership_plan::{Change, ChangeRefusal};
 use crate::network::message::{
     self, Addresses, ManageMessage, ResponsesWithRows, TransferMessage, TransferRefusal, VoteMessage, VoteReply, method,
 };
+use crate::network::pieces::Assembly;
 use crate::proposer::GroupResult;
 use crate::proposer::batch;
 use crate::raise::RaiseMessage;
-use crate::session::{Handler, PeerFailure, PeerResponse};
+use crate::response::ManageError;
+use crate::session::{Handler, Hello, Lane, PeerFailure, PeerResponse};
 use crate::state::StateStore;
 use crate::types::{NodeId, TypeConfig};
 
@@ -30,13 +35,19 @@ pub struct Requests {
     core: Arc<Core>,
     /// The node that sends the requests.
     peer: NodeId,
+    lane: Lane,
+    /// Whether its build lacks the problems and refusals of version 7.
+    is_older: bool,
+    /// The long append that this session is sending.
+    pieces: Assembly,
     /// The snapshot that this session is sending.
     incoming: Arc<Incoming>,
 }
 
 impl Requests {
-    pub fn new(core: Arc<Core>, peer: NodeId) -> Requests {
-        Requests { core, peer, incoming: Incoming::new(peer) }
+    pub fn new(core: Arc<Core>, hello: &Hello) -> Requests {
+        let (peer, is_older) = (hello.node_id, !Feature::WeakMembers.enabled(hello.build.versions.max));
+        Requests { core, peer, lane: hello.lane, is_older, pieces: Assembly::default(), incoming: Incoming::new(peer) }
     }
 }
 
@@ -62,6 +73,7 @@ impl Handler for Requests {
         let is_replication = matches!(
             method,
             method::APPEND
+                | method::APPEND_PIECE
                 | method::VOTE
                 | method::PRE_VOTE
                 | method::TRANSFER_LEADER
@@ -74,7 +86,11 @@ impl Handler for Requests {
             return async { Err(PeerFailure::Removed) }.boxed();
         }
         match method {
-            method::APPEND => append(core, self.peer, body).boxed(),
+            method::APPEND => append(core, self.peer, self.lane, body).boxed(),
+            method::APPEND_PIECE => match self.pieces.add(body) {
+                Ok(Some(whole)) => append(core, self.peer, self.lane, whole).boxed(),
+                added => std::future::ready(added.map(|_| Bytes::new()).map_err(malformed)).boxed(),
+            },
             method::VOTE => vote(core, self.peer, body).boxed(),
             method::PRE_VOTE => pre_vote(core, self.peer, body).boxed(),
             method::TRANSFER_LEADER => transfer_leader(core, body).boxed(),
@@ -83,11 +99,12 @@ impl Handler for Requests {
             method::PROPOSE => propose(core, body).boxed(),
             method::PROPOSE_SHOWN => propose_shown(core, body).boxed(),
             method::ADDRESSES => addresses(core, self.peer, body).boxed(),
-            method::MANAGE => manage(core, body).boxed(),
+            method::LOCATE => locate(core, self.peer, body).boxed(),
+            method::MANAGE => manage(core, body, self.is_older).boxed(),
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
-            method::PLAN => plan(core, body).boxed(),
+            method::PLAN => plan(core, body, self.is_older).boxed(),
             method::RAISE => raise(core, body).boxed(),
-            method::PROBLEMS => async move { Ok(format::encode(&core.problems())) }.boxed(),
+            method::PROBLEMS => problems(core, self.is_older).boxed(),
             method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
             method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
             method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),
@@ -98,24 +115,49 @@ impl Handler for Requests {
     }
 }
 
-async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
+async fn append(core: Arc<Core>, peer: NodeId, lane: Lane, body: Bytes) -> PeerResponse {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
-    validate::append(&core.context(peer), &request).map_err(malformed)?;
+    core.stop_if_diverged(peer, validate::append(&core.context(peer), &request)).map_err(malformed)?;
+    core.links.elections.note_rival(request.vote.leader_id.term);
     core.detector.note_append(Contact { vote: request.vote, at: TypeConfig::now() });
     if !request.entries.is_empty() {
         core.logged_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
-    let response = core.raft.append_entries(request).await.map_err(stopped)?;
+    let response = match lane == Lane::Control && request.entries.is_empty() && !at_work(Bug::DropLateVotes) {
+        true => heartbeat(&core, request).await?,
+        false => core.raft.append_entries(request).await.map_err(stopped)?,
+    };
     if !matches!(response, AppendEntriesResponse::HigherVote(_)) {
         core.heard_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     }
     Ok(message::encode_appended(&response))
 }
 
+/// Responds to a heartbeat. openraft waits until all earlier entries are synced, so that slow disks would cost the leader
+/// its lease. But a heartbeat acknowledges no entry. It only says that this node has not voted in a later term.
+async fn heartbeat(
+    core: &Core,
+    request: AppendEntriesRequest<TypeConfig>,
+) -> Result<AppendEntriesResponse<TypeConfig>, PeerFailure> {
+    let (vote, prev) = (request.vote, request.prev_log_id);
+    let still_follows = async {
+        TypeConfig::sleep(Duration::from_millis(core.settings.heartbeat_ms / 10)).await;
+        let follows =
+            core.raft.with_raft_state(move |state| *state.vote_ref() == vote && state.log_ids.last() >= prev.as_ref());
+        follows.await.unwrap_or(false) && core.watchdog.stall().is_none()
+    };
+    tokio::select! {
+        biased;
+        response = core.raft.append_entries(request) => response.map_err(stopped),
+        true = still_follows => Ok(AppendEntriesResponse::Success),
+    }
+}
+
 async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
+    core.links.elections.note_rival(request.vote.term);
     let response = core.raft.vote(request.into()).await.map_err(stopped)?;
     Ok(format::encode(&VoteReply::from(response)))
 }
@@ -132,6 +174,7 @@ async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
 
 async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let request: TransferMessage = format::decode(&body).map_err(malformed)?;
+    core.links.elections.note_transfer(request.from_leader.term);
     core.transfer_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     let response = core.raft.handle_transfer_leader(request.into()).await.map_err(stopped)?;
     let refusal = response.err().map(|error| match error {
@@ -176,9 +219,23 @@ async fn addresses(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     Ok(format::encode(&known))
 }
 
-async fn plan(core: Arc<Core>, body: Bytes) -> PeerResponse {
+async fn locate(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
+    Ok(format::encode(&core.locate(peer, format::decode(&body).map_err(malformed)?).await))
+}
+
+async fn problems(core: Arc<Core>, is_older: bool) -> PeerResponse {
+    let mut problems = core.problems();
+    problems.retain(|problem| !is_older || problem.kind.is_known_to_older_builds());
+    Ok(format::encode(&problems))
+}
+
+async fn plan(core: Arc<Core>, body: Bytes, is_older: bool) -> PeerResponse {
     let change: Option<Change> = format::decode(&body).map_err(malformed)?;
-    Ok(format::encode(&core.plan_here(change).await))
+    let mut plan = core.plan_here(change).await;
+    if is_older && let Ok(plan) = &mut plan {
+        plan.refusal = plan.refusal.take().map(ChangeRefusal::for_older_builds);
+    }
+    Ok(format::encode(&plan))
 }
 
 async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
@@ -186,7 +243,11 @@ async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.raise_here(message).await))
 }
 
-async fn manage(core: Arc<Core>, body: Bytes) -> PeerResponse {
+async fn manage(core: Arc<Core>, body: Bytes, is_older: bool) -> PeerResponse {
     let request: ManageMessage = format::decode(&body).map_err(malformed)?;
-    Ok(format::encode(&core.manage_here(request).await))
+    let response = match core.manage_here(request).await {
+        Err(ManageError::Refused(refusal)) if is_older => Err(refusal.for_older_builds().into()),
+        response => response,
+    };
+    Ok(format::encode(&response))
 }

@@ -16,9 +16,7 @@ use crate::disk::SharedDisk;
 use crate::fault::{Corruption, StorageFault};
 use crate::identity::{Identity, MemberId};
 use crate::log_store::LogStore;
-use crate::membership_plan::Change;
-use crate::network::message::ManageMessage;
-use crate::network::{Links, Network};
+use crate::network::{ElectingLog, Links, Network};
 use crate::proposer::Proposer;
 use crate::proposer::batch::Group;
 use crate::reads::Reads;
@@ -74,6 +72,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         fatal.clone(),
         (versions, state.version()),
     ));
+    let (log, machine) = (ElectingLog::new(log, links.clone()), machine.in_sequence());
     let raft = Raft::new(member_id.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
         .await
         .map_err(|error| StartError::Replication(error.to_string()))?;
@@ -102,6 +101,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         listens,
         heard_ms: AtomicU64::new(0),
         detector: Default::default(),
+        stalls: Default::default(),
         writing: Default::default(),
         responding: Default::default(),
         transfer_ms: AtomicU64::new(0),
@@ -213,6 +213,8 @@ pub(super) async fn stop(core: &Arc<Core>) {
         let _ = TypeConfig::timeout(DRAIN, drained).await;
     }
     core.stop.raise();
+    // The Raft task may wait for a canvass.
+    core.links.elections.note_rival(u64::MAX);
     if let Err(error) = core.raft.shutdown().await {
         tracing::warn!(%error, "replication did not end properly");
     }
@@ -230,12 +232,13 @@ pub(super) async fn yield_leadership(core: &Core) {
         return;
     }
     let Ok(view) = core.view().await else { return };
-    let view = core.without_hung_disks(view).await;
-    let voters = view.voters();
-    let others = voters.iter().filter(|id| **id != core.node_id() && view.live.contains(id));
-    let nearest = others.min_by_key(|id| view.lag_entries.get(id).copied().unwrap_or(u64::MAX));
-    if let Some(to) = nearest.copied() {
-        let transfer = core.manage_here(ManageMessage::Change { change: Change::Transfer { to }, basis: None });
+    let view = core.with_problems(view).await;
+    // This node goes in any case, so a successor that no plan would allow is better than none.
+    if let Some(to) = view.successor(&view.voters()) {
+        let transfer = async {
+            let _one_at_a_time = core.members.lock().await;
+            core.transfer_here(to).await
+        };
         match TypeConfig::timeout(DRAIN, transfer).await {
             Ok(Ok(_)) => tracing::info!(to, "leadership is handed over"),
             _ => tracing::info!(to, "leadership was not taken over in time; the others will elect"),

@@ -7,6 +7,7 @@ use openraft::raft::AppendEntriesRequest;
 use openraft_rt::WatchReceiver as _;
 
 use super::core::Core;
+use crate::fault::Corruption;
 use crate::format::{LogIdRecord, VoteRecord};
 use crate::types::{LogId, NodeId, TypeConfig};
 
@@ -31,6 +32,19 @@ pub enum InvalidRequest {
 }
 
 impl Core {
+    /// Returns the result of a check of a leader's request. If that contradicts the committed log, this node stops: its
+    /// state is of another history, and it must not serve it.
+    pub(super) fn stop_if_diverged(
+        &self,
+        leader: NodeId,
+        checked: Result<(), InvalidRequest>,
+    ) -> Result<(), InvalidRequest> {
+        if let Err(InvalidRequest::Committed(index)) = checked {
+            self.fatal.latch(Corruption::Diverged { leader, index }.into());
+        }
+        checked
+    }
+
     pub(super) fn context(&self, sender: NodeId) -> Context {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();

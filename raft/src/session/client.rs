@@ -52,6 +52,8 @@ pub struct Session {
 }
 
 struct Shared {
+    /// The address that was dialled.
+    addr: String,
     outgoing: mpsc::Sender<Bytes>,
     in_flight: Arc<Semaphore>,
     /// The id of the last request. Held until its frame is queued, because the peer ignores a request that comes
@@ -93,12 +95,12 @@ impl Session {
     ) -> Result<Session, OpenError> {
         let open = async {
             let connection = transport.connect(addr, timeout).await.map_err(OpenError::Connect)?;
-            Session::greet(connection, hello).await
+            Session::greet(connection, addr, hello).await
         };
         tokio::time::timeout(timeout, open).await.unwrap_or(Err(OpenError::TimedOut(timeout)))
     }
 
-    async fn greet(mut connection: Connection, hello: &Hello) -> Result<Session, OpenError> {
+    async fn greet(mut connection: Connection, addr: &str, hello: &Hello) -> Result<Session, OpenError> {
         if let Some(other) = connection.principal.filter(|holder| !hello.is_for(holder)) {
             let rejected = SessionRefusal::Certificate { holder: other.to_string(), node_id: hello.expected_node_id };
             return Err(OpenError::Refused(rejected));
@@ -112,6 +114,7 @@ impl Session {
         };
         let calls = Calls { waiting: BTreeMap::new(), closed: false, heard: Instant::now() };
         let shared = Arc::new(Shared {
+            addr: addr.to_string(),
             outgoing: connection.outgoing,
             in_flight: Arc::new(Semaphore::new(IN_FLIGHT_MAX)),
             last_id: tokio::sync::Mutex::new(0),
@@ -124,6 +127,11 @@ impl Session {
     /// Returns the peer's greeting.
     pub fn welcome(&self) -> &Welcome {
         &self.welcome
+    }
+
+    /// Returns the address that was dialled.
+    pub fn addr(&self) -> &str {
+        &self.shared.addr
     }
 
     pub fn is_closed(&self) -> bool {

@@ -40,12 +40,13 @@ pub struct StateMachine {
     flushes: WatchReceiver<u64>,
     /// The times at which entries reach each stage, if they are recorded.
     stages: Option<Arc<Stages>>,
+    checks_sequence: bool,
 }
 
 impl StateMachine {
     pub(super) fn new(shared: Arc<Shared>) -> StateMachine {
         let flushes = shared.flushes.subscribe();
-        StateMachine { shared, flushes, stages: None }
+        StateMachine { shared, flushes, stages: None, checks_sequence: false }
     }
 
     /// Returns the machine with a record of the times at which it applies entries.
@@ -53,9 +54,24 @@ impl StateMachine {
         StateMachine { stages: Some(stages), ..self }
     }
 
+    /// Returns a machine that stops at an entry which does not follow the last applied one, and at a snapshot which is
+    /// behind it. This version of openraft can apply entries ahead of a snapshot that waits in its queue. A node always
+    /// checks; openraft's test suite applies entries with gaps.
+    pub(crate) fn in_sequence(self) -> StateMachine {
+        StateMachine { checks_sequence: true, ..self }
+    }
+
+    /// Returns the index of the entry that is to be applied next, if the sequence is checked.
+    fn next_index(&self) -> Option<u64> {
+        self.checks_sequence.then(|| self.shared.read(|held| held.last_applied.map_or(0, |id| id.index() + 1)))
+    }
+
     /// Applies an entry, and records its time and duration.
     fn apply_timed(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
         let index = entry.log_id.index();
+        if let Some(next) = self.next_index().filter(|next| *next != index) {
+            return Err(StorageFault::Replication(format!("entry {index} was to be applied in place of entry {next}")));
+        }
         let begun = TypeConfig::now();
         if let Some(stages) = &self.stages {
             stages.applying(index);
@@ -198,6 +214,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, files: SnapshotFiles) -> io::Result<()> {
         self.shared.fatal.check()?;
+        let end = meta.last_log_id.map_or(0, |id| id.index() + 1);
+        if let Some(next) = self.next_index().filter(|next| end < *next) {
+            let reason = format!("a snapshot of {end} entries was to replace a state of {next}");
+            return Err(self.shared.fatal.latch(StorageFault::Replication(reason)).into());
+        }
         let (snapshot_store, wanted) = (self.shared.snapshot_store.clone(), meta.last_log_id);
         let placed = runtime::blocking(move || {
             files.verify()?;
@@ -262,6 +283,44 @@ mod tests {
     use crate::fault::Fatal;
     use crate::runtime::watch_channel;
     use crate::state::{self, LogLink, StateSettings};
+
+    /// Returns a machine that has applied the entries 0 and 1.
+    async fn in_sequence(synced_end: WatchReceiver<u64>) -> (StateMachine, state::StateHandle) {
+        let link = LogLink::empty(synced_end, state::unbounded_durable_end());
+        let opened = state::open(Arc::new(SimDisk::new(1)), StateSettings::default(), Fatal::default(), link);
+        let (machine, handle) = opened.await.expect("opens");
+        let mut machine = machine.in_sequence();
+        machine.apply(stream::iter([0, 1].map(blank))).await.expect("applied");
+        (machine, handle)
+    }
+
+    fn blank(index: u64) -> io::Result<EntryResponder<TypeConfig>> {
+        Ok((Entry { log_id: LogId::new_term_index(1, index), payload: EntryPayload::Blank }, None))
+    }
+
+    #[tokio::test]
+    async fn a_gap_or_a_repeated_entry_stops_the_node() {
+        let (_synced, synced_end) = watch_channel(u64::MAX);
+        for index in [1, 3] {
+            let (mut machine, handle) = in_sequence(synced_end.clone()).await;
+            assert!(machine.apply(stream::iter([blank(index)])).await.is_err());
+            let reason = format!("entry {index} was to be applied in place of entry 2");
+            assert_eq!(machine.shared.fatal.latched(), Some(StorageFault::Replication(reason)));
+            assert_eq!(handle.applied_index(), 1);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_snapshot_behind_the_state_stops_the_node() {
+        let (_synced, synced_end) = watch_channel(u64::MAX);
+        let (mut machine, handle) = in_sequence(synced_end).await;
+        let late = machine.get_snapshot_builder().await.build_snapshot().await.expect("built");
+        machine.apply(stream::iter([blank(2)])).await.expect("applied");
+        assert!(machine.install_snapshot(&late.meta, late.snapshot).await.is_err());
+        let reason = "a snapshot of 2 entries was to replace a state of 3".to_string();
+        assert_eq!(machine.shared.fatal.latched(), Some(StorageFault::Replication(reason)));
+        assert_eq!(handle.applied_index(), 2);
+    }
 
     #[tokio::test]
     async fn many_changes_are_flushed_before_the_interval_is_over() {

@@ -53,7 +53,9 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
                 bar.behind(*lag_entries);
                 wait
             }
-            Some(ChangeRefusal::NotLive { .. } | ChangeRefusal::NothingKnown { .. }) => wait,
+            Some(
+                ChangeRefusal::NotLive { .. } | ChangeRefusal::NothingKnown { .. } | ChangeRefusal::Stalled { .. },
+            ) => wait,
             Some(ChangeRefusal::InProgress) => wait.max(IN_PROGRESS_WAIT),
             _ => break,
         };

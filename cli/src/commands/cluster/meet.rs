@@ -4,6 +4,9 @@
 //! This command asks each node for its address and sends the list to all of them. The ledger is not changed, and
 //! nothing can be lost, because nodes check each other on every connection. The next leader writes the addresses into
 //! the log.
+//!
+//! A node that has moved counts only once all voters, or a majority without it, have agreed. If too many are lost for
+//! that, the operator can vouch that it is no copy of a node that still runs.
 
 use std::time::{Duration, Instant};
 
@@ -24,6 +27,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct MeetArgs {
+    /// Let moved nodes vote although other voters are missing. If a moved node still runs at its old address, or is
+    /// started there again, acknowledged writes can be lost
+    #[arg(long)]
+    pub old_processes_stopped: bool,
     #[command(flatten)]
     pub reach: OperatorArgs,
 }
@@ -43,7 +50,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
     let nodes = responding_nodes
         .iter()
         .filter_map(|(_, status)| Some(PeerAddress { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
-    let all = PeerAddresses { cluster_id, nodes: nodes.collect() };
+    let all = PeerAddresses { cluster_id, nodes: nodes.collect(), old_processes_stopped: args.old_processes_stopped };
     for (address, _) in &responding_nodes {
         operators.request_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
     }

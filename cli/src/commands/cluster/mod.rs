@@ -60,7 +60,7 @@ pub enum ClusterCommand {
     Raise(raise::RaiseArgs),
     /// Show a new token for the first operator, while nobody has claimed that role
     ClaimToken(claim_token::ClaimTokenArgs),
-    /// Tell nodes the new addresses of the others, after all have moved; nothing is lost
+    /// Tell nodes the new addresses of the others, after all have moved
     Meet(meet::MeetArgs),
     /// Create a token that lets one node join with --join, valid for an hour
     Token(token::TokenArgs),

@@ -82,6 +82,9 @@ pub fn outlook(plan: &Plan) -> String {
     }
     let sentence = match plan.before.faults_tolerated_now {
         0 if live < voters => format!("One more failure would stop all changes: {of} respond."),
+        0 if plan.before.faults_tolerated > 0 => {
+            "One more failure would stop all changes: a voter is stopping or receives no entries.".into()
+        }
         0 if voters == 1 => "One failure would stop all changes: add two nodes with `holdfast cluster add`.".into(),
         0 => "One failure would stop all changes: add a node with `holdfast cluster add`.".into(),
         1 => "One more failure would change nothing; after it, the next one would stop all changes.".into(),

@@ -97,7 +97,7 @@ pub const CATALOGUE: &[Metric] = &[
     counter("holdfast_leader_changes_total", "Leader changes that this node has seen"),
     counter("holdfast_leader_suspicions_total", "Times that this node had evidence that its leader is gone: refused or silent")
         .by(&["evidence"]),
-    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, backups_fail, backup_store_shared, or snapshot_fails on the leader")
+    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, draining, stepped_down, elections_fail, move_unconfirmed, backups_fail, backup_store_shared, or snapshot_fails and replication_stalls on the leader")
         .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
     // Proposals and their cost.

@@ -22,6 +22,9 @@ pub struct PeerAddresses {
     /// 32 hex digits. Nodes of other clusters reject the request.
     pub cluster_id: String,
     pub nodes: Vec<PeerAddress>,
+    /// Whether the operator vouches that no earlier process of these nodes still runs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub old_processes_stopped: bool,
 }
 
 /// The address at which peers reach a node.
@@ -37,7 +40,7 @@ pub async fn learn(
     State(node): State<Node>,
     body: Result<Json<PeerAddresses>, JsonRejection>,
 ) -> Result<Json<Value>, ErrorResponse> {
-    let Json(PeerAddresses { cluster_id, nodes }) = body?;
+    let Json(PeerAddresses { cluster_id, nodes, old_processes_stopped }) = body?;
     let refused = |message: String| ErrorResponse(StatusCode::BAD_REQUEST, message);
     if parse_hex(&cluster_id) != Some(node.status().cluster_id) {
         return Err(refused("cluster_id: this node belongs to another cluster".into()));
@@ -48,6 +51,10 @@ pub async fn learn(
     for PeerAddress { peer_addr, .. } in &nodes {
         host_and_port("peer_addr", peer_addr).map_err(|failure| refused(failure.to_string()))?;
     }
-    node.learn_addresses(nodes.into_iter().map(|it| (it.node_id, it.peer_addr)).collect());
+    let addresses = || nodes.iter().map(|it| (it.node_id, it.peer_addr.clone())).collect();
+    node.learn_addresses(addresses());
+    if old_processes_stopped {
+        node.vouch_for_addresses(addresses());
+    }
     Ok(Json(json!({ "noted": true })))
 }

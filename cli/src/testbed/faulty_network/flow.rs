@@ -25,6 +25,8 @@ pub enum Flow {
     Held,
     /// At most this many bytes per second.
     Slow { bytes_per_s: u32 },
+    /// A connection is held at its first longer write, as on a path that drops large packets.
+    SmallOnly { bytes_max: usize },
     /// Bytes arrive this late.
     Delayed(Duration),
     /// Bytes are dropped, and the connection is closed.
@@ -67,7 +69,10 @@ pub async fn pump(
                     tokio::time::sleep(Duration::from_secs_f64(seconds)).await;
                 }
                 Flow::Delayed(delay) => tokio::time::sleep_until(sent_at + delay).await,
-                Flow::Open | Flow::Held => {}
+                flow @ Flow::SmallOnly { bytes_max } if chunk.len() > bytes_max => {
+                    let _ = flows.wait_for(|flows| flows.get(&ends) != Some(&flow)).await;
+                }
+                Flow::Open | Flow::Held | Flow::SmallOnly { .. } => {}
             }
             if chunk.is_empty() {
                 break;

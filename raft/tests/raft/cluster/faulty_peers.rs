@@ -8,11 +8,11 @@ use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::fault::StorageFault;
 use holdfast_raft::membership_plan::ChangeRefusal;
-use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Start};
+use holdfast_raft::node::{Consistency, JoinRequest, ManageError, ProblemKind, Start};
 use holdfast_raft::session::Lane;
 use holdfast_raft::settings::Settings;
 
-use super::filtered::{APPEND, Fate, FilteredNetwork, PROPOSE_SHOWN};
+use super::filtered::{APPEND, Fate, FilteredNetwork, PROPOSE_SHOWN, VOTE};
 use super::harness::{Cluster, Environment, eventually, has, put, quick, sign_up};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -73,6 +73,23 @@ async fn a_forwarded_proposal_outlasts_a_slow_leadership_transfer() {
         None => Fate::Arrives,
     });
     follower.propose(sign_up("anna")).await.expect("its outcome is known");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn repeated_failed_terms_are_reported_with_their_cause_until_one_succeeds() {
+    let network = FilteredNetwork::default();
+    let mut cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    network.filter(|request| if request.method == VOTE { Fate::Breaks } else { Fate::Arrives });
+    cluster.stop(cluster.leader().await).await;
+    let failures = || {
+        let problems = cluster.running().flat_map(|(_, node)| node.problems());
+        problems.filter(|problem| problem.kind == ProblemKind::ElectionsFail).collect::<Vec<_>>()
+    };
+    let cause = "gave no vote that counts";
+    eventually("a report", || async { failures().iter().any(|problem| problem.message.contains(cause)) }).await;
+    network.heal();
+    eventually("the report ends", || async { failures().is_empty() }).await;
+    put(cluster.node(cluster.leader().await), "anna").await;
 }
 
 /// Stops a follower, and returns its number and that of a node that does not run yet, on a copy of its disk.

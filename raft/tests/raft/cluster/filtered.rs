@@ -13,6 +13,7 @@ use tokio::sync::mpsc;
 
 /// Method numbers on the wire, which never change.
 pub const APPEND: u8 = 1;
+pub const VOTE: u8 = 2;
 pub const PROPOSE_SHOWN: u8 = 15;
 pub const SNAPSHOT_CHUNK: u8 = 10;
 pub const SNAPSHOT_RESUME: u8 = 17;

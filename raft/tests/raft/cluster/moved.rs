@@ -57,6 +57,22 @@ async fn a_follower_that_keeps_moving_gets_all_entries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn one_of_two_voters_moves() {
+    let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
+    cluster.join().await;
+    cluster.eventually_voters(1, 2).await;
+    put(cluster.node(1), "anna").await;
+    cluster.stop(1).await;
+    cluster.move_away(1);
+    cluster.restart(1).await;
+    eventually("the membership has the new address", || async {
+        cluster.node(0).status().members.iter().any(|(_, record, _)| record.peer_addr.starts_with("moved-"))
+    })
+    .await;
+    put(cluster.node(1), "berta").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn nodes_that_all_moved_meet_once_they_get_the_addresses() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     put(cluster.node(0), "anna").await;

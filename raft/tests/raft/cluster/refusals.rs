@@ -5,8 +5,10 @@ use holdfast_ledger::version::Versions;
 use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::format::{LogIdRecord, VoteRecord};
 use holdfast_raft::identity::{Identity, MemberId};
+use holdfast_raft::message;
 use holdfast_raft::node::{Start, Unavailable};
 use holdfast_raft::session::{DurableExtent, Hello, Lane, OpenError, Session, SessionRefusal};
+use holdfast_raft::types::{LogId, Vote};
 use holdfast_raft::version::Build;
 
 use super::harness::{Cluster, Environment, eventually, put, quick, sign_up};
@@ -169,6 +171,26 @@ async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
     let fault = tokio::time::timeout(TIMEOUT, cluster.node(newcomer).fatal()).await;
     let known = Versions::SHIPPED;
     assert_eq!(fault, Ok(StorageFault::Version { what: "the cluster".into(), found: next().max, known }));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_stops_when_its_leader_contradicts_its_committed_log() {
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let index = put(cluster.node(0), "anna").await.index;
+    eventually("it has the entry", || async { cluster.node(0).status().applied_index >= index }).await;
+    let own = cluster.node(0).status();
+    let (leader, record, _) = own.members.iter().find(|(id, _, _)| *id != own.node_id).expect("a peer");
+    // A leader of a later term, with an entry of its own where this node has an earlier one committed.
+    let (vote, other) = (Vote::new_committed(own.term + 9, *leader), LogId::new_term_index(own.term + 9, 1));
+    let reach = DurableExtent { vote: Some(vote.into()), last_log_id: Some(other.into()) };
+    let hello = Hello { node_id: *leader, instance: record.instance, reach, ..hello(&cluster) };
+    let transport = cluster.environment.transport();
+    let session = Session::open(&*transport, cluster.node(0).peer_addr(), &hello, TIMEOUT).await.unwrap();
+    let mut append = bytes::BytesMut::new();
+    message::put_append(&mut append, &vote, Some(other), None, &[]);
+    assert!(session.call(message::method::APPEND, &append).await.is_err());
+    let diverged = Corruption::Diverged { leader: *leader, index: 1 };
+    assert_eq!(cluster.node(0).fatal().now_or_never(), Some(diverged.into()));
 }
 
 /// Returns the versions of a build that is one version ahead.

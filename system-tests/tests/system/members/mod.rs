@@ -1,6 +1,7 @@
 //! Real processes join, vote, transfer leadership and leave, by the commands of `holdfast cluster`.
 
 mod bad_input;
+mod degraded;
 mod places;
 mod problems;
 mod quorum;
@@ -8,7 +9,11 @@ mod removal;
 mod scaling;
 mod second_process;
 mod tokens;
+mod twins;
 mod unfinished;
+
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::Value;
@@ -60,6 +65,40 @@ pub async fn wait_for_voters(cluster: &Cluster, index: usize, count: usize) {
 async fn readyz(cluster: &Cluster, index: usize) -> u16 {
     let url = format!("http://{}/readyz", cluster.members[index].operator);
     http(WAIT).get(url).send().await.expect("a response").status().as_u16()
+}
+
+/// Returns whether the output of `cluster status` has this problem.
+fn has_problem(status: &Value, node_id: u64, kind: &str) -> bool {
+    status["problems"].as_array().is_some_and(|all| all.iter().any(|it| it["node_id"] == node_id && it["kind"] == kind))
+}
+
+/// Delays every sync of a node, until it is dropped.
+struct SlowSyncs(Child);
+
+impl SlowSyncs {
+    fn of(cluster: &Cluster, index: usize, delay: Duration) -> SlowSyncs {
+        let pid = cluster.members[index].pid().expect("it runs");
+        let mut strace = Command::new("strace");
+        strace.args(["-f", "-qq", "-o", "/dev/null", "-p", &pid.to_string(), "-e", "trace=fsync,fdatasync"]);
+        strace.args(["-e", &format!("inject=fsync,fdatasync:delay_enter={}ms", delay.as_millis())]);
+        let slow = SlowSyncs(strace.stdin(Stdio::null()).spawn().expect("strace is installed"));
+        let is_traced = |thread: std::fs::DirEntry| {
+            !std::fs::read_to_string(thread.path().join("status")).is_ok_and(|it| it.contains("TracerPid:\t0\n"))
+        };
+        let started = Instant::now();
+        while !std::fs::read_dir(format!("/proc/{pid}/task")).expect("its threads").flatten().all(is_traced) {
+            assert!(started.elapsed() < WAIT, "strace does not attach");
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        slow
+    }
+}
+
+impl Drop for SlowSyncs {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
 }
 
 fn log(cluster: &Cluster, index: usize) -> String {

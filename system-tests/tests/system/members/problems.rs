@@ -1,7 +1,7 @@
 //! Problems that stop no node show in its log, its metrics and `cluster status`, until they end.
 
 use std::fs;
-use std::process::{Child, Command, Stdio};
+use std::time::Duration;
 
 use holdfast_cli::client::Client;
 use holdfast_cli::node::operator::StatusView;
@@ -9,28 +9,9 @@ use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_cli::testbed::sale::Seller;
 use serde_json::json;
 
-use super::{ask, id, log, readyz, until};
+use super::{SlowSyncs, ask, has_problem, id, log, readyz, until};
 use crate::support::small_disk::SmallDisk;
 use crate::support::{Load, PATIENCE, WAIT, cluster, holdfast, http, text};
-
-/// Keeps every sync of a process from returning, until it is dropped.
-struct HungSyncs(Child);
-
-impl HungSyncs {
-    fn of(pid: u32) -> HungSyncs {
-        let mut strace = Command::new("strace");
-        strace.args(["-f", "-qq", "-o", "/dev/null", "-p", &pid.to_string(), "-e", "trace=fsync,fdatasync"]);
-        strace.args(["-e", "inject=fsync,fdatasync:delay_enter=600s"]).stdin(Stdio::null());
-        HungSyncs(strace.spawn().expect("strace is installed"))
-    }
-}
-
-impl Drop for HungSyncs {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
 
 /// Waits until the node's metric counts this many problems of a kind.
 async fn until_counted(cluster: &Cluster, node: usize, kind: &str, count: u32) {
@@ -52,7 +33,7 @@ async fn a_leader_whose_disk_hangs_transfers_leadership_and_counts_as_failed() {
     let client = Client::new(&cluster.urls()[other..=other], PATIENCE).expect("a client");
     let seller = Seller::sign_up(&client, "seller@hung.example", "password").await.expect("a seller");
 
-    let hung = HungSyncs::of(cluster.members[leader].pid().expect("it runs"));
+    let hung = SlowSyncs::of(&cluster, leader, Duration::from_secs(600));
     until("it is not ready", async || {
         seller.create(&[json!({ "title": "A", "price": 5 })]).await.expect("the others commit");
         readyz(&cluster, leader).await == 503
@@ -65,8 +46,7 @@ async fn a_leader_whose_disk_hangs_transfers_leadership_and_counts_as_failed() {
     until("its log says so", async || log(&cluster, leader).contains("the disk hangs")).await;
     let (_, status) = ask(&cluster, other, &["status"]);
     assert_eq!(status["before"]["faults_tolerated_now"], 0, "{status}");
-    let problem = &status["problems"][0];
-    assert_eq!((&problem["node_id"], &problem["kind"]), (&json!(leader_id), &json!("disk_hangs")), "{status}");
+    assert!(has_problem(&status, leader_id, "disk_hangs"), "{status}");
 
     drop(hung);
     cluster.wait_for_voters().await.expect("it is ready again");

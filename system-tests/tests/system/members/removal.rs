@@ -1,8 +1,9 @@
 //! A member drains before it is removed, and can be named by its address.
 
 use holdfast_cli::testbed::cluster::Cluster;
+use rustix::process::{Pid, Signal, kill_process};
 
-use super::{readyz, until, voters};
+use super::{done, has_problem, id, readyz, refused, until, voters};
 use crate::support::{WAIT, holdfast_beside, http, plan, text};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -24,4 +25,26 @@ async fn a_member_fails_its_readiness_check_and_still_serves_before_its_removal(
     assert!(text(&removed.stdout).contains("drains for 4s"), "{}", text(&removed.stdout));
     assert_eq!(voters(&cluster, 0), 2);
     until("it serves no more", async || tickets().await == 503).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stopping_voter_is_shown_and_is_neither_a_spare_nor_a_successor() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut plan = plan(dir.path(), 3);
+    plan.flags.extend(["--drain-s", "60"].map(str::to_string));
+    let cluster = Cluster::start(plan).await.expect("the cluster forms");
+    let leader = cluster.wait_for_leader().await.expect("a leader");
+    let [stopping, other] = [1, 2].map(|next| (leader + next) % 3);
+    let (stopping_id, other_id) = (id(&cluster, stopping).await, id(&cluster, other).await);
+    let pid = cluster.members[stopping].pid().and_then(|pid| Pid::from_raw(pid as i32)).expect("it runs");
+    kill_process(pid, Signal::TERM).expect("the signal is sent");
+
+    until("it is shown, and is no spare", async || {
+        let status = done(&cluster, other, &["status"]);
+        let warns = status["outlook"].as_str().is_some_and(|it| it.contains("is stopping or receives no entries"));
+        has_problem(&status, stopping_id, "draining") && status["before"]["faults_tolerated_now"] == 0 && warns
+    })
+    .await;
+    refused(&cluster, other, &["transfer", &stopping_id.to_string()], "draining");
+    refused(&cluster, other, &["remove", &other_id.to_string()], "quorum_lost");
 }
