@@ -123,6 +123,13 @@ impl Schedule {
             FaultKind::CrashAt { nth, .. } => unless(nth > 0, "nth: 1 or more"),
             FaultKind::SlowPeer { max_ms, .. } => unless(max_ms > 0, "max_ms: above 0"),
             FaultKind::Bandwidth { bytes_per_s } => unless(bytes_per_s > 0, "bytes_per_s: above 0"),
+            FaultKind::SlowFailover { sync_ms } => unless((1..=1_000).contains(&sync_ms), "sync_ms: 1 to 1000"),
+            FaultKind::LargeFramesLost { bytes_max, .. } => {
+                unless((1_000..=4_000).contains(&bytes_max), "bytes_max: 1000 to 4000")
+            }
+            FaultKind::SlowCatchUp { bytes_per_s, .. } => {
+                unless((10_000..=1_000_000).contains(&bytes_per_s), "bytes_per_s: 10000 to 1000000")
+            }
             FaultKind::SlowBank { by_ms } => unless((1..=20_000).contains(&by_ms), "by_ms: 1 to 20000"),
             FaultKind::Swizzle { every_ms } => unless(every_ms > 0, "every_ms: above 0"),
             FaultKind::Overload { callers } => {
@@ -147,6 +154,7 @@ impl Schedule {
             | FaultKind::BadBlock { .. }
             | FaultKind::RestoreAgain {}
             | FaultKind::StartTwice { .. }
+            | FaultKind::CopyBehindPartition { .. }
             | FaultKind::Undo { .. }
             | FaultKind::ClockJump { .. }
             | FaultKind::ClockDrift { .. }

@@ -120,6 +120,16 @@ pub enum FaultKind {
     /// An operator starts a copy of the node's data directory on another machine, and stops it when the time is up. The
     /// copy may vote a second time, so no seed expands to this fault.
     StartTwice { node: Target },
+    /// The leader loses its link to a follower, and a copy of that follower replaces it. Then the leader and the copy lose
+    /// their links to the others, which still reach the original. An operator replaces both when the time is up.
+    CopyBehindPartition { node: Target },
+    /// Every sync of every node takes this long, in milliseconds, and the leader is killed. Writes must resume.
+    SlowFailover { sync_ms: u64 },
+    /// A connection of the node falls silent at its first longer frame, and the node gets a longer entry. Writes must
+    /// resume.
+    LargeFramesLost { node: Target, bytes_max: u64 },
+    /// The node misses long entries, and comes back on links of this many bytes per second. It must catch up.
+    SlowCatchUp { node: Target, bytes_per_s: u64 },
     /// An operator begins to demote the node, and the leader dies between the two steps of joint consensus. The
     /// operator undoes the change, or promotes the node again if it was completed.
     Undo { node: Target },
@@ -261,6 +271,10 @@ impl FaultKind {
             FaultKind::StoreFaults { .. } => ("store_faults", Scope::Cluster),
             FaultKind::StoreLosesSegment { .. } => ("store_loses_segment", Scope::Cluster),
             FaultKind::StartTwice { node } => ("start_twice", Scope::Member(*node)),
+            FaultKind::CopyBehindPartition { node } => ("copy_behind_partition", Scope::Member(*node)),
+            FaultKind::SlowFailover { .. } => ("slow_failover", Scope::Cluster),
+            FaultKind::LargeFramesLost { node, .. } => ("large_frames_lost", Scope::Node(*node)),
+            FaultKind::SlowCatchUp { node, .. } => ("slow_catch_up", Scope::Node(*node)),
             FaultKind::Undo { node } => ("undo", Scope::Member(*node)),
             FaultKind::Overload { .. } => ("overload", Scope::Clients),
             FaultKind::ClientLoss { .. } => ("client_loss", Scope::Clients),

@@ -63,6 +63,10 @@ traps! {
     RankByArrival in "gatecrasher-tries-to-get-past-a-room" by "ranks",
     CutOffNodeBackdates in "waiting-room-on-a-node-that-is-cut-off" by "ranks",
     PaceStuckAtZero in "waiting-room-opens-on-slow-disks" by "room progress",
+    CountAnyProcess in "copy-replaces-a-voter-behind-a-partition" by "observer",
+    DropLateVotes in "leader-dies-while-syncs-take-a-second" by "liveness",
+    KeepLeading in "leader-loses-large-frames" by "liveness",
+    FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",
 }
 
 /// Returns a run with the bug: its scenario under `seed` if it has one, and otherwise the schedule of `seed`.

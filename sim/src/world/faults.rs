@@ -173,6 +173,15 @@ impl World {
             FaultKind::Wipe { keeps_identity, .. } => self.lose_disk(node(), id, keeps_identity),
             FaultKind::Stale { .. } => _ = self.records().copies.insert(id, machine().disk().copy()),
             FaultKind::StartTwice { .. } => self.operate(self.clone().start_twice(node(), id, ends)),
+            FaultKind::CopyBehindPartition { .. } => self.operate(self.clone().copy_behind_partition(node(), id, ends)),
+            FaultKind::SlowFailover { sync_ms } => self.operate(self.clone().fail_over_slowly(id, sync_ms, ends)),
+            FaultKind::LargeFramesLost { bytes_max, .. } => {
+                self.env.network.begin(id, fault.what.clone(), target.map(ip));
+                self.operate(self.clone().exceed_links(node(), bytes_max, ends));
+            }
+            FaultKind::SlowCatchUp { .. } => {
+                self.operate(self.clone().catch_up_slowly(node(), id, fault.what.clone(), ends))
+            }
             FaultKind::Leave { returns, .. } if self.is_safe_to_lose() => {
                 self.operate(self.clone().take_out(node(), id, returns, ends));
             }
@@ -237,6 +246,7 @@ impl World {
             | FaultKind::SlowPeer { .. }
             | FaultKind::Bandwidth { .. }
             | FaultKind::FalseEvidence { .. }
+            | FaultKind::LargeFramesLost { .. }
             | FaultKind::WrongPeer { .. } => self.env.network.end(id),
             FaultKind::ClientLoss { .. } => self.clients.loss_permille.store(0, Ordering::Relaxed),
             FaultKind::ClockDrift { .. } => machine().clock.drift(0),
@@ -264,6 +274,9 @@ impl World {
             | FaultKind::Leave { .. }
             | FaultKind::Depart { .. }
             | FaultKind::StartTwice { .. }
+            | FaultKind::CopyBehindPartition { .. }
+            | FaultKind::SlowFailover { .. }
+            | FaultKind::SlowCatchUp { .. }
             | FaultKind::Undo { .. }
             | FaultKind::Arrive { .. }
             | FaultKind::Raise {}

@@ -13,6 +13,7 @@ pub mod bank;
 pub mod broker;
 pub mod clocks;
 mod damage;
+mod degraded;
 mod disaster;
 mod disks;
 pub mod environment;

@@ -38,8 +38,8 @@ struct Active {
     connections: BTreeMap<(SocketAddr, SocketAddr), bool>,
     /// By the fault's id. Connections to the first address reach the second.
     detours: BTreeMap<u32, (IpAddr, IpAddr)>,
-    /// By the fault's id: two machines, and the fate of all frames between them.
-    severed: BTreeMap<u32, ((IpAddr, IpAddr), Fate)>,
+    /// By the fault's id and two machines: the fate of all frames between them.
+    severed: BTreeMap<(u32, (IpAddr, IpAddr)), Fate>,
 }
 
 fn connection(one: SocketAddr, other: SocketAddr) -> (SocketAddr, SocketAddr) {
@@ -73,14 +73,14 @@ impl NetworkFaults {
     /// Drops all frames between two machines. With `resets`, each ends its connection.
     pub fn sever(&self, id: u32, machines: (IpAddr, IpAddr), resets: bool) {
         let fate = if resets { Fate::Disconnect } else { Fate::Copies(Vec::new()) };
-        self.active().severed.insert(id, (machines, fate));
+        self.active().severed.insert((id, machines), fate);
     }
 
     pub fn end(&self, id: u32) {
         let mut active = self.active();
         active.faults.remove(&id);
         active.detours.remove(&id);
-        active.severed.remove(&id);
+        active.severed.retain(|(fault, _), _| *fault != id);
     }
 }
 
@@ -107,6 +107,9 @@ fn decide(faults: &BTreeMap<u32, (FaultKind, Option<IpAddr>)>, rng: &mut SmallRn
             FaultKind::Bandwidth { bytes_per_s } => {
                 Fate::Held(Duration::from_nanos(frame.len() as u64 * 1_000_000_000 / bytes_per_s))
             }
+            FaultKind::SlowCatchUp { bytes_per_s, .. } if *machine == Some(to) => {
+                Fate::Held(Duration::from_nanos(frame.len() as u64 * 1_000_000_000 / bytes_per_s))
+            }
             FaultKind::Delays { permille, max_ms } if draw < *permille => {
                 Fate::Copies(vec![(Duration::from_micros(amount % (max_ms * 1_000).max(1)), frame.clone())])
             }
@@ -131,11 +134,17 @@ impl FrameFaults for NetworkFaults {
     fn fate(&self, from: SocketAddr, to: SocketAddr, frame: &Bytes) -> Fate {
         let mut active = self.active();
         let Active { faults, streams, connections, severed, .. } = &mut *active;
-        let is_dead = *connections.entry(connection(from, to)).or_default();
+        let is_too_long = faults.values().any(|(what, machine)| {
+            matches!(what, FaultKind::LargeFramesLost { bytes_max, .. } if frame.len() as u64 > *bytes_max)
+                && [Some(from.ip()), Some(to.ip())].contains(machine)
+        });
+        let is_dead = connections.entry(connection(from, to)).or_default();
+        *is_dead |= is_too_long;
+        let is_dead = *is_dead;
         let link = [(from.ip(), to.ip()), (to.ip(), from.ip())];
         let fate = if is_dead {
             Fate::Copies(Vec::new())
-        } else if let Some((_, fate)) = severed.values().find(|(machines, _)| link.contains(machines)) {
+        } else if let Some((_, fate)) = severed.iter().find(|((_, machines), _)| link.contains(machines)) {
             fate.clone()
         } else if faults.is_empty() {
             Fate::Deliver

@@ -8,16 +8,18 @@ use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options};
 use holdfast_raft::transport::sim::SimNetwork;
 use madsim::runtime::Handle;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::World;
 use super::clocks::elapsed;
 use super::environment::options;
-use super::members::{http_addr, peer_addr};
+use super::members::{http_addr, ip, peer_addr};
 use crate::random;
 
 /// The address of the first spare machine.
 const SPARES_FROM: Ipv4Addr = Ipv4Addr::new(10, 2, 0, 101);
+/// The time within which a message is delivered and stored.
+const SETTLING: Duration = Duration::from_millis(200);
 
 impl World {
     /// Runs a copy of a machine's node until it stops or `ends`. If no other fault interferes, the copy must be
@@ -25,20 +27,53 @@ impl World {
     pub(super) async fn start_twice(self: Arc<World>, number: u32, fault: u32, ends: Duration) {
         let quiet = self.begin_quiet();
         let node_id = self.node_id(number);
-        let disk = SimDisk::new(random::number(self.env.seed, &format!("spare disk {fault}")));
-        disk.restore(&self.env.machines[&number].disk().copy());
-        self.records().stale.insert(number);
-        let stop = self.run_on_spare(number, disk, ends).await;
-        self.env.trace.note(format_args!("the copy of n{number} ends: {stop:?}"));
+        let stop = self.run_on_spare(number, fault, ends).await;
         if self.is_still_quiet(quiet) && !(stop.is_some() && node_id.is_some_and(|id| self.is_live(id))) {
             self.env.observed().violate(format!("a copy of n{number} was not rejected while n{number} was up"));
         }
         self.watch_old(number).await;
     }
 
-    /// Runs a node on a new machine with this disk, until `ends` at most. Returns the reason if it stops by itself.
-    async fn run_on_spare(&self, number: u32, disk: SimDisk, ends: Duration) -> Option<String> {
-        let ip = IpAddr::V4(Ipv4Addr::from_bits(SPARES_FROM.to_bits() + self.records().spares.len() as u32));
+    /// Lets a copy that only the leader reaches replace a follower that only the others reach, and then separates the two
+    /// sides. If both twins counted, each side would have a quorum, and the observer would see their states differ.
+    pub(super) async fn copy_behind_partition(self: Arc<World>, number: u32, fault: u32, ends: Duration) {
+        let Some(leader) = self.leader().filter(|leader| *leader != number && self.is_safe_to_lose()) else {
+            return self.env.trace.note(format_args!("fault {fault} has no target"));
+        };
+        let (copy, others) = (self.next_spare(), self.env.members.all().into_iter().filter(|other| *other != leader));
+        let sever = |one, other| self.env.network.sever(fault, (one, ip(other)), false);
+        sever(ip(leader), number);
+        others.clone().for_each(|other| sever(copy, other));
+        // The original stores what was on its way to it.
+        sleep(SETTLING).await;
+        let partition = async {
+            let copy_addr = SocketAddr::new(copy, peer_addr(number).port()).to_string();
+            let has_moved = |world: &World| {
+                let statuses = world.statuses();
+                let mut members = statuses.iter().flat_map(|(_, status)| &status.members);
+                members.any(|(_, record, _)| record.peer_addr == copy_addr)
+            };
+            if self.wait_until(ends.saturating_sub(elapsed() + SETTLING * 10), has_moved).await.is_some() {
+                sleep(SETTLING * 5).await;
+                self.env.trace.note(format_args!("the copy has replaced n{number}, and the sides are separated"));
+                others.for_each(|other| sever(ip(leader), other));
+            }
+        };
+        futures_util::future::join(self.run_on_spare(number, fault, ends), partition).await;
+        self.env.network.end(fault);
+        self.replace(number).await;
+    }
+
+    fn next_spare(&self) -> IpAddr {
+        IpAddr::V4(Ipv4Addr::from_bits(SPARES_FROM.to_bits() + self.records().spares.len() as u32))
+    }
+
+    /// Runs a copy of a machine's node on a new machine, until `ends` at most. Returns the reason if it stops by itself.
+    async fn run_on_spare(&self, number: u32, fault: u32, ends: Duration) -> Option<String> {
+        let disk = SimDisk::new(random::number(self.env.seed, &format!("spare disk {fault}")));
+        disk.restore(&self.env.machines[&number].disk().copy());
+        self.records().stale.insert(number);
+        let ip = self.next_spare();
         let spare = Handle::current().create_node().name(format!("copy of n{number}")).ip(ip).build();
         self.records().spares.push(spare.id());
         let options = Options {
@@ -57,6 +92,8 @@ impl World {
         });
         let stop = timeout(ends.saturating_sub(elapsed()), running).await;
         Handle::current().kill(spare.id());
-        stop.ok()?.ok()
+        let stop = stop.ok().and_then(Result::ok);
+        self.env.trace.note(format_args!("the copy of n{number} ends: {stop:?}"));
+        stop
     }
 }

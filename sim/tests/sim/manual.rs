@@ -12,13 +12,17 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 11] = [
+const OTHERS: [&str; 15] = [
     "arrive",
+    "copy_behind_partition",
     "depart",
+    "large_frames_lost",
     "lying_disk",
     "restore",
     "restore_again",
     "restore_archive",
+    "slow_catch_up",
+    "slow_failover",
     "stale",
     "start_twice",
     "store_away",

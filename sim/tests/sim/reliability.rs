@@ -47,6 +47,7 @@ fn known() -> BTreeSet<String> {
     let mut known: BTreeSet<String> =
         ["stale", "depart", "arrive", "restore", "restore_again", "start_twice", "raft/tests"].map(String::from).into();
     known.extend(["restore_archive", "store_away", "store_faults", "store_loses_segment"].map(String::from));
+    known.extend(["copy_behind_partition", "large_frames_lost", "slow_catch_up", "slow_failover"].map(String::from));
     known.extend(FAMILIES.iter().flat_map(|family| family.kinds).map(|kind| kind.to_string()));
     known.extend(CHECKS.iter().map(|check| check.name.to_string()));
     known.extend(Bug::ALL.iter().map(|bug| bug.name().to_string()));
