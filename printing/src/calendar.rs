@@ -76,7 +76,7 @@ pub fn file(publisher: Publisher<'_>, now_ms: u64, entries: &[Entry]) -> File {
         lines.extend([
             "BEGIN:VEVENT".to_string(),
             format!("UID:{:016x}@{host}", xxh3_64(identity.as_bytes())),
-            format!("SEQUENCE:{sequence}"),
+            format!("SEQUENCE:{}", as_integer(*sequence)),
             format!("DTSTAMP:{}", compact(now_ms)),
             format!("ORGANIZER;CN=\"{organiser}\":{address}"),
             format!("DTSTART:{}", compact(*starts_ms)),
@@ -131,6 +131,12 @@ fn folded(line: &str) -> String {
     folded + "\r\n"
 }
 
+/// Returns a sequence as a calendar's integer, which has 31 bits (RFC 5545, 3.3.8). A sequence is a version, whose
+/// upper 32 bits count restores.
+fn as_integer(sequence: u64) -> u64 {
+    ((sequence >> 32) * 10_000 + (sequence & u64::from(u32::MAX))).min(i32::MAX as u64)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -140,7 +146,7 @@ mod tests {
         let name = format!("Dvořák; \"Rusalka\", {}", "Akt eins\\zwei – ".repeat(8));
         let entry = |seat: u32| Entry {
             identity: seat.to_string(),
-            sequence: 3,
+            sequence: (2 << 32) + 3,
             name: name.clone(),
             starts_ms: 1_942_798_200_000,
             venue: "Dodger Stadium, Los Angeles".into(),
@@ -165,6 +171,7 @@ mod tests {
         for line in [
             "DTSTAMP:20310102T030405Z",
             "METHOD:CANCEL",
+            "SEQUENCE:20003",
             "ORGANIZER;CN=\"The Hall: 1\":mailto:a@b.example",
             "STATUS:CANCELLED",
             "DTSTART:20310726T021000Z",
