@@ -30,7 +30,7 @@ const SCOPES: [(&str, &str); 3] = [
 
 type Key = KeyView<'static>;
 
-pub trait KeyExt {
+trait KeyExt {
     /// Describes what the key allows.
     fn allows(&self) -> String;
 }

@@ -54,7 +54,7 @@ type Events = EventsView;
 
 type Relay = RelayView;
 
-pub trait RelayExt {
+trait RelayExt {
     /// Returns the phase in words, and its colour.
     fn words(&self) -> (&'static str, &'static str);
 }
@@ -129,7 +129,7 @@ enum Actor<'a> {
     Certificate { hash: &'a str, short: &'a str },
 }
 
-pub trait AuditRowExt {
+trait AuditRowExt {
     fn who(&self) -> Actor<'_>;
     fn short_hash(&self) -> &str;
 }

@@ -22,7 +22,7 @@ type Webhook = WebhookView<'static>;
 /// The last response of a receiver.
 type LastResponse = LastAnswer;
 
-pub trait LastResponseExt {
+trait LastResponseExt {
     fn time(&self) -> Moment;
     fn is_good(&self) -> bool;
     /// Returns the response in words.
@@ -48,7 +48,7 @@ impl LastResponseExt for LastResponse {
     }
 }
 
-pub trait WebhookExt {
+trait WebhookExt {
     fn events(&self) -> String;
     fn missed(&self) -> u64;
     fn path(&self, what: &str) -> String;

@@ -32,7 +32,7 @@ pub fn routes() -> Router<Pages> {
 
 type Request = RequestView<'static>;
 
-pub trait RequestExt {
+trait RequestExt {
     fn number(&self) -> String;
 }
 

@@ -18,7 +18,7 @@ type Status = StatusView;
 
 pub type Job = JobView;
 
-pub trait JobExt {
+trait JobExt {
     fn title(&self) -> &'static str;
     fn is_running(&self) -> bool;
     /// Returns the class and the text of its tag.
@@ -65,7 +65,7 @@ impl JobExt for Job {
 /// The refunds of a show in one currency.
 type Refunds = SumsView;
 
-pub trait RefundsExt {
+trait RefundsExt {
     /// Returns the label, the amount and the number of refunds of each status.
     fn figures(&self) -> [(&'static str, String, Count); 4];
     fn all(&self) -> u64;

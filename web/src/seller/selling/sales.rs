@@ -38,7 +38,7 @@ const COLUMNS: [&str; 14] = [
 
 type Sale = SaleView<'static>;
 
-pub trait SaleExt {
+trait SaleExt {
     fn price(&self) -> String;
     /// Returns the sum that the buyer got back, if any.
     fn refunded(&self) -> Option<String>;
