@@ -1,5 +1,6 @@
-//! A copy of a node takes over while its original still runs, and a node moves while a voter is lost.
+//! A copy of a node takes over while its original still runs, a node moves while a voter is lost, and histories diverge.
 
+use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
@@ -22,11 +23,14 @@ fn signal(cluster: &Cluster, node: usize, signal: Signal) {
     kill_process(pid, signal).expect("the signal is sent");
 }
 
+fn copy(from: &Path, to: &Path) {
+    assert!(Command::new("cp").arg("-a").arg(from).arg(to).status().expect("cp").success());
+}
+
 /// Starts a node at other addresses, on a copy of the data directory of one that is halted or stopped.
 fn start_copy(cluster: &mut Cluster, original: usize) {
     let data = &cluster.members[original].data;
-    let copied = Command::new("cp").arg("-a").arg(data).arg(data.with_file_name(format!("node-{}", COPY + 1))).status();
-    assert!(copied.expect("cp").success());
+    copy(data, &data.with_file_name(format!("node-{}", COPY + 1)));
     assert_eq!(cluster.grow(Vec::new()).expect("starts"), COPY);
 }
 
@@ -68,12 +72,11 @@ fn cut(cluster: &mut Cluster, one: usize, other: usize) {
     cluster.net().set(End::Node(other), End::Node(one), Flow::Held);
 }
 
-async fn assert_exits_as_started_twice(cluster: &mut Cluster, node: usize) {
-    until("the original exits", async || {
-        cluster.status().await[node].is_none() && log(cluster, node).contains("holdfast: ")
-    })
-    .await;
-    assert!(log(cluster, node).contains("was started twice"), "{}", log(cluster, node));
+/// Waits until a node has exited with code 6 for this reason.
+async fn assert_exits(cluster: &mut Cluster, node: usize, reason: &str) {
+    let has_said = || log(cluster, node).lines().any(|line| line.starts_with("holdfast: "));
+    until("it exits", async || has_said()).await;
+    assert!(log(cluster, node).contains(reason), "{}", log(cluster, node));
     assert_eq!(cluster.stop(node).expect("it has ended"), Some(6));
 }
 
@@ -106,7 +109,7 @@ async fn an_original_behind_a_partition_is_in_no_quorum_once_its_copy_has_taken_
     assert!(has_no_leader(&cluster.status().await), "{}", log(&cluster, third));
 
     cluster.net().heal();
-    assert_exits_as_started_twice(&mut cluster, original).await;
+    assert_exits(&mut cluster, original, "was started twice").await;
     let at_third = Client::new(&cluster.urls()[third..=third], PATIENCE).expect("a client");
     let listed = at_third.list("/api/tickets", None, 10).await.expect("tickets");
     assert_eq!(listed.iter().map(|ticket| ticket["id"].as_str()).collect::<Vec<_>>(), [Some(&*tickets[0])]);
@@ -122,7 +125,7 @@ async fn a_halted_original_exits_when_it_resumes_after_its_copy_has_taken_over()
     start_copy(&mut cluster, original);
     wait_until_moved(&cluster, original).await;
     signal(&cluster, original, Signal::CONT);
-    assert_exits_as_started_twice(&mut cluster, original).await;
+    assert_exits(&mut cluster, original, "was started twice").await;
     wait_until_the_copy_is_ready(&cluster).await;
 }
 
@@ -147,4 +150,40 @@ async fn a_node_that_moves_while_another_is_lost_counts_on_an_operators_word() {
     assert!(met.status.success(), "{}", text(&met.stderr));
     wait_until_the_copy_is_ready(&cluster).await;
     assert!(!has_problem(&done(&cluster, COPY, &["status"]), moved_id, "move_unconfirmed"));
+}
+
+/// Old copies of most data directories begin a second history, which no node can prevent.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_whose_committed_log_contradicts_the_leaders_exits() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let mut cluster = cluster(dir.path(), 3).await;
+    let ids = [id(&cluster, 0).await, id(&cluster, 1).await].map(|id| id.to_string());
+    let kept = [0, 1].map(|node| dir.path().join(format!("kept-{node}")));
+    (0..3).for_each(|node| cluster.kill(node));
+    (0..2).for_each(|node| copy(&cluster.members[node].data, &kept[node]));
+    (0..3).for_each(|node| cluster.restart(node).expect("starts"));
+    let client = Client::new(&cluster.urls()[2..], PATIENCE).expect("a client");
+    let seller = Seller::sign_up(&client, "seller@twins.example", "password").await.expect("a seller");
+    for _ in 0..20 {
+        seller.create(&[json!({ "title": "Seat", "price": 5 })]).await.expect("a ticket");
+    }
+    cluster.kill(0);
+    cluster.kill(1);
+    let first_term =
+        cluster.wait_for("a status", |all| all[2].is_some()).await.expect("it runs")[2].as_ref().map(|it| it.term);
+    assert_eq!(cluster.stop(2).expect("stops"), Some(0));
+
+    for (node, kept) in kept.iter().enumerate() {
+        std::fs::remove_dir_all(&cluster.members[node].data).expect("removed");
+        copy(kept, &cluster.members[node].data);
+        cluster.restart(node).expect("starts");
+    }
+    until("the second history has a later term", async || {
+        let leader = cluster.wait_for_leader().await.expect("a leader");
+        ask(&cluster, leader, &["transfer", &ids[1 - leader]]);
+        cluster.status().await[leader].as_ref().map(|it| it.term) > first_term
+    })
+    .await;
+    cluster.restart(2).expect("starts");
+    assert_exits(&mut cluster, 2, "its committed log contradicts that of the leader").await;
 }
