@@ -36,7 +36,7 @@ pub async fn state_elsewhere(node: Node) {
     let command = Command::RecordPaymentsElsewhere;
     loop {
         let is_missing = node.read(Consistency::Stale, |state| Ok(!state.deployment()?.payments_elsewhere)).await;
-        if is_missing == Ok(true) && command.needs() <= node.cluster_version() {
+        if is_missing == Ok(true) && command.properties().needs <= node.cluster_version() {
             // A failure is retried after the interval.
             let _ = node.propose(Submitted { actor: Actor::System, idempotency: None, command: command.clone() }).await;
         }
