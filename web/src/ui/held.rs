@@ -142,7 +142,6 @@ impl Group {
 pub struct ShowFacts {
     pub id: String,
     pub name: String,
-    pub version: u64,
     status: String,
     pub organiser_id: Option<String>,
     pub organiser_name: Option<String>,
