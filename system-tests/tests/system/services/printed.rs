@@ -122,7 +122,6 @@ impl Sale {
     async fn buy(&mut self, show: &str) -> (String, Email) {
         let lock = ApiRequest::post(format!("/api/shows/{show}/orders"), json!({ "quantity": 1 }));
         let order = self.send(&self.buyer, lock).await["id"].as_str().expect("an id").to_string();
-        self.send(&self.buyer, ApiRequest::post(format!("/api/orders/{order}/confirm"), json!({}))).await;
         (order, self.next_email("confirmed.").await)
     }
 
