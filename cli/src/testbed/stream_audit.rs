@@ -167,7 +167,7 @@ impl Scan {
                     .extend(["expired", "unavailable"].map(|template| format!("{template}.{entity}.{version}")));
             }
             EventType::UserTicketsRequested => {
-                drop(self.mails_may.insert(format!("tickets-resent.{entity}.{version}")))
+                self.mails_may.insert(format!("tickets-resent.{entity}.{version}"));
             }
             EventType::UserApiKeyCreated => drop(self.mails_may.insert(format!("key-created.{entity}.{version}"))),
             EventType::RefundRequested | EventType::RefundUpdated => {
