@@ -210,10 +210,13 @@ pub async fn pay(
     let order = complaints.settle(order)?;
     if let Some(email) = email {
         let is_payable = |state: &Ledger| {
-            let now_ms = state.meta().now_ms;
-            let is_locked = |order: &Order| order.status == OrderStatus::Created && now_ms < order.deadline_ms;
-            Ok(query::order(state, order)?
-                .is_some_and(|order| order.user == caller.signed_in.user && is_locked(&order)))
+            let own = query::order(state, order)?.filter(|order| order.user == caller.signed_in.user);
+            Ok(own.is_some_and(|order| match order.status {
+                OrderStatus::Created => state.meta().now_ms < order.deadline_ms,
+                // A free order is complete at once if its guest has given an address before.
+                OrderStatus::Complete => order.total_minor() == 0,
+                _ => false,
+            }))
         };
         users::set_contact(&app, &caller, email, is_payable).await?;
     }

@@ -1,6 +1,7 @@
 //! Guests lock first, give an address when they pay, and come back by the link in their email.
 
 use holdfast_ledger::command::Service;
+use holdfast_ledger::entities::Policy;
 use holdfast_services::key::ServiceKey;
 use serde_json::{Value, json};
 
@@ -69,10 +70,7 @@ async fn a_form_without_its_token_makes_no_guest() {
 /// Lets a new guest pay for two tickets, and returns the order's page.
 async fn bought_as(guest: &Browser, email: &str) -> String {
     let order = guest.hold(&page(&Show::standing(&World::shared().url, 20, 10).await), "best").await;
-    let pay = format!("{order}/pay");
-    let declined = guest.submit(&order, &pay, &[("token", "tok_chargeDeclined"), ("email", email)]).await.is(402);
-    let declined = declined.has(&format!("value=\"{email}\""));
-    guest.answer(declined, &pay, &[("token", "tok_visa"), ("email", email)]).await.is(303);
+    guest.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa"), ("email", email)]).await.is(303);
     order
 }
 
@@ -144,4 +142,13 @@ async fn verification_link(email: &str) -> String {
     let path = format!("/api/services/users/{}/link", user.as_str().unwrap());
     let link = service.post(&path, json!({ "request": request })).await;
     format!("/auth/{}", link.is(200).body["url"].as_str().unwrap().split_once("/auth/").unwrap().1)
+}
+
+#[tokio::test]
+async fn a_declined_card_leaves_the_address_in_the_form() {
+    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
+    let (guest, email) = (Browser::at(&world.url), new_email());
+    let order = guest.hold(&page(&Show::standing(&world.url, 20, 10).await), "best").await;
+    let typed = [("token", "tok_chargeDeclined"), ("email", &email)];
+    guest.submit(&order, &format!("{order}/pay"), &typed).await.is(402).has(&format!("value=\"{email}\""));
 }
