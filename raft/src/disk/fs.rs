@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::{Disk, OpenFile, Purpose};
 use crate::engine::empty::EmptyEngine;
-use crate::engine::rocks::{EngineLimits, RocksEngine, check_cpu};
+use crate::engine::rocks::{EngineLimits, RocksEngine};
 use crate::engine::{EngineError, SharedEngine};
 
 /// The suffix of the new file that [`Disk::replace`] writes before it takes the old one's place.
@@ -24,9 +24,8 @@ pub struct FsDisk {
 }
 
 impl FsDisk {
-    /// Opens the directory `root`, and makes it if it does not exist. Fails on a CPU that cannot run its engine.
+    /// Opens the directory `root`, and makes it if it does not exist.
     pub fn open(root: impl Into<PathBuf>) -> io::Result<FsDisk> {
-        check_cpu()?;
         let root = root.into();
         fs::create_dir_all(&root)?;
         Ok(FsDisk { root, limits: EngineLimits::default() })

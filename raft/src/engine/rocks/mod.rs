@@ -21,11 +21,9 @@ use super::{Batch, ChangedRow, Durability, Engine, EngineError, Order, Purpose, 
 use crate::caches;
 use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 
-mod cpu;
 mod files;
 mod options;
 
-pub use cpu::check_cpu;
 pub use options::EngineLimits;
 
 /// A database up to this size is read in full at every startup, in bytes.
