@@ -28,6 +28,8 @@ pub enum Fate {
     Disconnect,
     /// Delivered after this time, and all later frames wait: a slow line, or a peer that reads slowly.
     Held(Duration),
+    /// The same for a frame that is still being sent during this time: it is lost if its sender ends the connection.
+    Sending(Duration),
     /// Delivered once for each of these copies, after its delay. This covers duplication, delay and reordering, and
     /// also corruption if a copy has other bytes. Without copies the frame is lost and the connection stays open, which
     /// TCP never does.
@@ -171,6 +173,12 @@ async fn send(
             Fate::Held(delay) => {
                 tokio::time::sleep(delay).await;
                 if sender.send(Box::new(frame)).await.is_err() {
+                    return;
+                }
+            }
+            Fate::Sending(duration) => {
+                tokio::time::sleep(duration).await;
+                if frames.is_closed() || sender.send(Box::new(frame)).await.is_err() {
                     return;
                 }
             }

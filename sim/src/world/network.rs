@@ -108,7 +108,7 @@ fn decide(faults: &BTreeMap<u32, (FaultKind, Option<IpAddr>)>, rng: &mut SmallRn
                 Fate::Held(Duration::from_nanos(frame.len() as u64 * 1_000_000_000 / bytes_per_s))
             }
             FaultKind::SlowCatchUp { bytes_per_s, .. } if *machine == Some(to) => {
-                Fate::Held(Duration::from_nanos(frame.len() as u64 * 1_000_000_000 / bytes_per_s))
+                Fate::Sending(Duration::from_nanos(frame.len() as u64 * 1_000_000_000 / bytes_per_s))
             }
             FaultKind::Delays { permille, max_ms } if draw < *permille => {
                 Fate::Copies(vec![(Duration::from_micros(amount % (max_ms * 1_000).max(1)), frame.clone())])
@@ -155,7 +155,7 @@ impl FrameFaults for NetworkFaults {
         let verb = match &fate {
             Fate::Deliver => "sent",
             Fate::Disconnect => "cut",
-            Fate::Held(_) => "held",
+            Fate::Held(_) | Fate::Sending(_) => "held",
             Fate::Copies(copies) => match &copies[..] {
                 [] => "lost",
                 [(_, copy)] if copy != frame => "damaged",
