@@ -789,6 +789,8 @@ export interface RefundRequested {
   amount: number;
   /** Counts from 0, and rises with each retry under a new idempotency key. */
   attempt: number;
+  /** Absent for `ledger`. */
+  channel?: 'ledger' | 'provider' | 'dispute' | 'manual';
   currency: string;
   /** The provider's code, if the refund has failed. */
   failure?: string;
@@ -817,6 +819,8 @@ export interface RefundUpdated {
   amount: number;
   /** Counts from 0, and rises with each retry under a new idempotency key. */
   attempt: number;
+  /** Absent for `ledger`. */
+  channel?: 'ledger' | 'provider' | 'dispute' | 'manual';
   currency: string;
   /** The provider's code, if the refund has failed. */
   failure?: string;
@@ -898,6 +902,50 @@ export interface NoticeCreated {
   version: number;
 }
 
+/** A user's tickets are to be sent to their address again. */
+export interface UserTicketsRequested {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** The address was verified. */
+  verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** A refund that began at the provider, or before cluster version 7, has its record. */
+export interface RefundRecorded {
+  /** It shrinks if the money reaches the payer in another way first. */
+  amount: number;
+  /** Counts from 0, and rises with each retry under a new idempotency key. */
+  attempt: number;
+  /** Absent for `ledger`. */
+  channel?: 'ledger' | 'provider' | 'dispute' | 'manual';
+  currency: string;
+  /** The provider's code, if the refund has failed. */
+  failure?: string;
+  id: string;
+  orderId: string;
+  /** Absent for an order that cost nothing. */
+  paymentId?: string;
+  /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+  reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
+  status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
+  tickets: Array<{
+    amount: number;
+    id: string;
+    showId?: string;
+  }>;
+  /** The payer. */
+  userId: string;
+  /** Rises by one with every change. 0 when it is first owed. */
+  version: number;
+}
+
 /** The body of each type of event, by the header `ce-type`. */
 export interface Events {
   'ticket:created': TicketCreated;
@@ -940,6 +988,8 @@ export interface Events {
   'user:sales_summarised': UserSalesSummarised;
   'show:cancelled': ShowCancelled;
   'notice:created': NoticeCreated;
+  'user:tickets_requested': UserTicketsRequested;
+  'refund:recorded': RefundRecorded;
 }
 
 export type EventType = keyof Events;

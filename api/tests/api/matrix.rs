@@ -304,6 +304,9 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         For::Services if is_service => must(status != 401, "a service is known"),
         For::Services => must(is_refused, "it is for services"),
         _ if is_nobody => must(status == 401, "it needs somebody who is signed in"),
+        For::SignedIn if route.method == "POST" && route.path == "/api/users/me/guest-orders" => {
+            must(status == 403, "it is for verified accounts, and no caller here has one")
+        }
         For::SignedIn => must(status != 403 || caller == "buyer", "any account may ask"),
         For::OperatorsReading if matches!(caller, "read" | "admin") => {
             must(status != 403, "it is for operators who read")
