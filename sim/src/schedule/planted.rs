@@ -37,7 +37,7 @@ traps! {
     ArchiveUncommitted in "archive-of-a-leader-without-a-quorum" by "observer",
     IgnoreHungDisk in "disk-hangs-on-the-leader" by "observer",
     TrustSnapshot in "state-and-snapshot-corrupt-together" by "crash",
-    AcceptSecondProcess in "node-started-twice" by "crash",
+    AcceptSecondProcess in "node-started-twice" by "observer",
     IgnoreEvidence in "leader-is-killed-and-replaced-at-once" by "liveness",
     ElectWithoutQuorum in "false-evidence-at-each-follower" by "observer",
     LeaseStaysDropped in "false-evidence-at-each-follower" by "observer",
@@ -64,7 +64,7 @@ traps! {
     CutOffNodeBackdates in "waiting-room-on-a-node-that-is-cut-off" by "ranks",
     PaceStuckAtZero in "waiting-room-opens-on-slow-disks" by "room progress",
     CountAnyProcess in "copy-replaces-a-voter-behind-a-partition" by "observer",
-    DropLateVotes in "leader-dies-while-syncs-take-a-second" by "liveness",
+    DropLateVotes in "leader-dies-while-syncs-are-slow" by "liveness",
     KeepLeading in "leader-loses-large-frames" by "liveness",
     FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",
 }

@@ -25,7 +25,7 @@ const TELL: &[(&str, &[&str])] = &[
     ("false-evidence-at-each-follower", &[" cut", " lost"]),
     ("node-started-twice", &["a copy of n2 starts"]),
     ("copy-replaces-a-voter-behind-a-partition", &["and the sides are separated"]),
-    ("leader-dies-while-syncs-take-a-second", &["writes have resumed on slow disks"]),
+    ("leader-dies-while-syncs-are-slow", &["writes have resumed on slow disks"]),
     ("leader-loses-large-frames", &["writes have resumed beside links that lose large frames"]),
     ("follower-catches-up-on-a-slow-link", &["has caught up in"]),
     ("membership-change-is-undone", &["at before_membership_apply", "operator requests Undo: Some(Ok(()))"]),
