@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::entities::{Order, Payment, Place, Ticket, User};
+use holdfast_ledger::entities::{Order, OrderRefund, Payment, Place, Ticket, User};
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::id::Id;
+use holdfast_ledger::id::{ID_BYTES, Id};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
@@ -31,6 +31,8 @@ fn versions(store: &MemoryStore) -> BTreeMap<Id, u64> {
         .extend(table::<Payment>(store, Table::Payments).into_iter().map(|(key, payment)| (id(key), payment.version)));
     versions.extend(table::<Place>(store, Table::Places).into_iter().map(|(key, place)| (id(key), place.version)));
     versions.extend(table::<User>(store, Table::Users).into_iter().map(|(key, user)| (id(key), user.version)));
+    let refunds = table::<OrderRefund>(store, Table::Refunds).into_iter();
+    versions.extend(refunds.map(|(key, refund)| (id(key[ID_BYTES..].to_vec()), refund.version)));
     versions
 }
 
