@@ -111,12 +111,13 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Returns whether money of an order has gone back at the provider, or before version 7.
+    /// Returns whether money of an order has ever gone back at the provider, or before version 7. Such a refund changes
+    /// its channel if it fails later.
     fn has_outside_money(&self, order: &str) -> bool {
-        self.sales
-            .refunds
-            .values()
-            .any(|(_, it)| it.order == order && it.channel.is_some_and(|it| it.is_providers_own()))
+        self.evidence.events.rows.iter().any(|row| match &row.subject {
+            Subject::Refund(it) => it.order == order && it.channel.is_some_and(|channel| channel.is_providers_own()),
+            _ => false,
+        })
     }
 
     /// Returns whether the event is about a payment whose refunds have emails of their own.
