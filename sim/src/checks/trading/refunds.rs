@@ -46,7 +46,9 @@ fn at_bank(evidence: &Evidence, model: &Model) -> Vec<String> {
                 wrong.push(format!("refund {id} of order {} was paid twice", line.order));
             }
             let owed = model.refunds.get(id.as_str()).map(|(_, refund)| (&refund.order, refund.amount_minor()));
-            if owed != Some((&line.order, amount_minor)) && !evidence.is_lost(&id) && line.dispute.is_none() {
+            // A mishap may take its money while its request is on its way. Then it counts as one of the provider's.
+            let is_overtaken = line.dispute.is_some() || (line.mishap_ns.is_some() && owed == Some((&line.order, 0)));
+            if owed != Some((&line.order, amount_minor)) && !evidence.is_lost(&id) && !is_overtaken {
                 wrong.push(format!("refund {id} paid {amount_minor} for order {}, and is {owed:?}", line.order));
             }
         }
