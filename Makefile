@@ -9,7 +9,7 @@ export CARGO_TARGET_DIR ?= $(HOME_DIR)/.cache/holdfast/target
 ifeq ($(filter /%,$(firstword $(CARGO_TARGET_DIR))),)
 override CARGO_TARGET_DIR := $(CURDIR)/$(CARGO_TARGET_DIR)
 endif
-# Each compiler takes up to 1.5 GB of memory, so a machine with little memory starts fewer of them.
+# Each compiler takes up to 2 GB of memory, so a machine with little memory starts fewer of them.
 export CARGO_BUILD_JOBS ?= $(shell deploy/setup/jobs.sh)
 # On Linux, setup.sh compiles RocksDB once for all profiles. On other systems, cargo compiles it.
 ifeq ($(shell uname -s),Linux)
