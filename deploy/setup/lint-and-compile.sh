@@ -7,4 +7,6 @@
 # The ledger's model tests are the exception, because they compute for minutes.
 unoptimised=()
 [[ " $* " != *" --test "* || ${CARGO_CRATE_NAME-} == ledger ]] || unoptimised=(-C opt-level=0)
+# So are the pages and the programs on top, which compute little and take three times as long to optimise.
+[[ ! ${CARGO_CRATE_NAME-} =~ ^(holdfast_(web|cli|bench|fuzz)|fuzz)$ ]] || unoptimised=(-C opt-level=0)
 exec clippy-driver "$@" "${unoptimised[@]}" -D warnings
