@@ -197,8 +197,8 @@ fn external_id(errors: &mut FieldErrors, raw: Raw) -> Option<String> {
 mod tests {
     use utoipa::PartialSchema;
 
-    use super::super::view::TicketView;
     use super::*;
+    use crate::model::tickets::TicketView;
 
     fn members<T: PartialSchema>() -> Vec<String> {
         let schema = serde_json::to_value(T::schema()).expect("a schema is JSON");
