@@ -16,7 +16,7 @@ use crate::signals::send;
 use crate::support::{PATIENCE, assert_verified, metric, plan};
 
 const MINUTE: Duration = Duration::from_secs(60);
-/// The smallest budget. The cache of rows then drops a generation about twice a minute.
+/// The smallest budget. The cache of rows then fills a generation about every 170 visits.
 const CACHE_MIB: &str = "8";
 const VISITORS: usize = 4;
 /// The time between two visits of one visitor. Each visit is five requests, and buys two tickets.
@@ -162,8 +162,9 @@ async fn resources_stay_flat_under_load_and_faults() {
     println!("{bought} tickets were paid, and {sold} are sold");
     assert_eq!(sold, bought);
 
-    // Latency is only reported, because it depends on the machine.
-    let warm = samples.iter().position(|it| it.generations >= 4).map_or(&[][..], |first| &samples[first..]);
+    // The first generation replaces an empty one, so the cache has dropped rows twice after the third. Latency is only
+    // reported, because it depends on the machine.
+    let warm = samples.iter().position(|it| it.generations >= 3).map_or(&[][..], |first| &samples[first..]);
     assert!(warm.len() >= 2, "the cache has not turned over twice before the last minute");
     let (middle, last) = warm.split_at(warm.len() / 2);
     let most = |samples: &[Sample], of: fn(&Sample) -> u64| samples.iter().map(of).max().expect("a sample");
