@@ -7,7 +7,6 @@ use crate::id::{
 };
 use crate::listing::TicketChange;
 use crate::money::Currency;
-pub use crate::refusal_codes::REFUSAL_CODES;
 pub use crate::room_refusal::RoomRefusal;
 pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
 

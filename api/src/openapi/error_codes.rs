@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::outcome::REFUSAL_CODES;
+use holdfast_ledger::refusal_codes::REFUSAL_CODES;
 use serde_json::{Value, json};
 
 /// Codes that any operation may return.

@@ -101,7 +101,8 @@ fn codes(list: &Value) -> impl Iterator<Item = &str> {
 #[tokio::test]
 async fn every_error_code_of_the_ledger_and_of_an_operation_has_a_meaning() {
     let (document, _) = document().await;
-    let mut used: BTreeSet<&str> = holdfast_ledger::outcome::REFUSAL_CODES.iter().map(|(code, _)| *code).collect();
+    let mut used: BTreeSet<&str> =
+        holdfast_ledger::refusal_codes::REFUSAL_CODES.iter().map(|(code, _)| *code).collect();
     used.extend(codes(&document["components"]["schemas"]["ErrorCode"]["x-general"]));
     used.extend(operations(&document).into_iter().flat_map(|(_, _, operation)| codes(&operation["x-error-codes"])));
     used.retain(|code| document["components"]["schemas"]["ErrorCode"]["x-meanings"][*code].is_null());

@@ -13,7 +13,7 @@ use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 use openraft::{RaftMetrics, ServerState};
 
-use super::Core;
+use super::core::Core;
 use crate::format;
 use crate::membership_plan::Weakness;
 use crate::network::message::{TransferMessage, method};

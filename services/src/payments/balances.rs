@@ -8,23 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_events::wire::refunds::{RefundReason, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::OrderId;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::provider::{Intent, PaymentProvider, ProviderError};
 use super::reconcile::{Difference, Kind};
-use super::row::{PaymentRow, RefundRow};
-
-/// Where the ledger has the money of a charge, or of many, in minor units.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Balance {
-    pub captured_minor: u64,
-    pub kept_minor: u64,
-    pub returned_minor: u64,
-    pub owed_minor: u64,
-    /// The part of `returned_minor` that was paid in another way.
-    pub manual_minor: u64,
-}
+use super::row::{Balance, PaymentRow, RefundRow};
 
 /// Money of one charge that its payer waits for.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -14,11 +14,10 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
-use super::balances::Balance;
 use super::outside_refunds::reported;
-use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
+use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut};
 use super::reconcile::{ROWS_MAX, ReconcileError};
-use super::step::cut;
+use super::row::Balance;
 use crate::client::{RequestError, Signed};
 
 const PATH: &str = "/api/services/lost-charges";

@@ -6,10 +6,9 @@ use holdfast_events::wire::refunds::{RefundChannel, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
 use serde_json::{Value, json};
 
-use super::provider::{MoneyBack, ProviderRefund, Refund};
+use super::provider::{MoneyBack, ProviderRefund, Refund, cut};
 use super::refunds::{Record, attempts, live, lost};
 use super::row::{PaymentRow, RefundRow};
-use super::step::cut;
 
 /// Returns refunds as the ledger takes them, oldest first. The provider lists the newest first.
 pub(super) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<Value> {

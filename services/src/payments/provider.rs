@@ -5,6 +5,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,12 @@ pub use super::refund_tag::RefundTag;
 
 /// The decline code of a token that the provider does not know.
 pub const UNKNOWN_TOKEN: &str = "resource_missing";
+
+/// Shortens a provider's code to the length that the ledger stores.
+pub(super) fn cut(code: &str) -> &str {
+    let end = (0..=PROVIDER_TEXT_BYTES_MAX).rev().find(|end| code.is_char_boundary(*end)).unwrap_or_default();
+    if code.is_empty() { "declined" } else { &code[..end.min(code.len())] }
+}
 
 /// The providers, ordered by how real their money is.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -92,7 +99,7 @@ impl Refund {
         match self {
             Refund::Arrived => ("done", None),
             Refund::Pending => ("pending", None),
-            Refund::Failed(why) => ("failed", Some(super::step::cut(why))),
+            Refund::Failed(why) => ("failed", Some(cut(why))),
         }
     }
 }

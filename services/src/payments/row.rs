@@ -4,11 +4,22 @@ use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
 use holdfast_ledger::version::{Feature, Version};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
-use super::balances::Balance;
 use super::provider::ProviderKind;
 use crate::client::{RequestError, Signed};
+
+/// Where the ledger has the money of a charge, or of many, in minor units.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Balance {
+    pub captured_minor: u64,
+    pub kept_minor: u64,
+    pub returned_minor: u64,
+    pub owed_minor: u64,
+    /// The part of `returned_minor` that was paid in another way.
+    pub manual_minor: u64,
+}
 
 /// One refund of a payment.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

@@ -13,14 +13,13 @@
 
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::id::PaymentId;
-use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::planted::{Bug, at_work};
 use serde::Serialize;
 use serde_json::{Value, json};
 use tracing::{error, warn};
 
 use super::provider::{
-    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN,
+    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
 };
 use super::refunds::Refunds;
 use super::row::PaymentRow;
@@ -382,10 +381,4 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
 /// publishable key of another account.
 pub fn unknown_tokens() -> metrics::Counter {
     metrics::counter!("holdfast_payments_unknown_tokens_total")
-}
-
-/// Shortens a provider's code to the length that the ledger stores.
-pub(super) fn cut(code: &str) -> &str {
-    let end = (0..=PROVIDER_TEXT_BYTES_MAX).rev().find(|end| code.is_char_boundary(*end)).unwrap_or_default();
-    if code.is_empty() { "declined" } else { &code[..end.min(code.len())] }
 }

@@ -189,7 +189,8 @@ async fn counters_with_labels_exist_before_their_first_event() {
     let cluster = cluster(dir.path(), 1).await;
     let url = format!("http://{}/metrics", cluster.members[0].operator);
     let shown = reqwest::get(url).await.expect("a response").text().await.expect("text");
-    let refusals: Vec<_> = holdfast_ledger::outcome::REFUSAL_CODES.iter().map(|(code, _)| code.to_string()).collect();
+    let refusals: Vec<_> =
+        holdfast_ledger::refusal_codes::REFUSAL_CODES.iter().map(|(code, _)| code.to_string()).collect();
     let failures = ["no_leader", "unknown", "overloaded", "too_large", "stopping", "version", "removed"];
     for (name, label, values) in [
         ("holdfast_refusals_total", "code", refusals),

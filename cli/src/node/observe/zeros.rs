@@ -3,7 +3,7 @@
 //! Alerts then see the first event of such a counter as an increase. The services initialise their own counters where
 //! they use them.
 
-use holdfast_ledger::outcome::REFUSAL_CODES;
+use holdfast_ledger::refusal_codes::REFUSAL_CODES;
 use holdfast_ledger::version::FIRST;
 use holdfast_raft::node::Unavailable;
 
