@@ -10,6 +10,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
 use serde_json::Value;
 
@@ -121,7 +122,13 @@ async fn another_node_drills_a_scheduled_backup() {
     let mut plan = plan(&dir.path().join("nodes"), 2);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "5"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
-    until("a drill is shown", async || leader_metric(&cluster, "holdfast_backup_drill_holds").await == 1.0).await;
+    let drilled = async {
+        while leader_metric(&cluster, "holdfast_backup_drill_holds").await != 1.0 {
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    };
+    // A drill has the lowest priority, so other tests can starve it for minutes.
+    tokio::time::timeout(WAIT * 4, drilled).await.expect("a drill is shown");
     let listed = said(&["backup", "list", "--from", str_of(&store)], 0);
     assert!(listed["backups"].as_array().is_some_and(|names| !names.is_empty()), "{listed}");
 }
