@@ -109,9 +109,12 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
     let (account, watching) = account.start();
     let webhooks = async {
+        if !env.has_mishaps {
+            return;
+        }
         // Like the provider's retries, the webhooks that a dead instance has missed come again.
         let mut delivered = 0;
-        while env.has_mishaps {
+        loop {
             sleep(RETRY_INTERVAL).await;
             delivered += env.bank.webhooks(delivered).into_iter().take_while(|id| account.enqueue(id.clone())).count();
         }
