@@ -12,7 +12,7 @@ kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/part-of: holdfast
-  name: nats-config-gh8842f76b
+  name: nats-config-28fd8hfh69
   namespace: holdfast
 ---
 apiVersion: v1
@@ -631,7 +631,7 @@ spec:
           type: RuntimeDefault
       volumes:
       - configMap:
-          name: nats-config-gh8842f76b
+          name: nats-config-28fd8hfh69
         name: config
   volumeClaimTemplates:
   - metadata:
