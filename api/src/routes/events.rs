@@ -158,7 +158,7 @@ impl Position {
 
     /// Returns whether a restore may have undone the event.
     fn is_undone(self, state: &Ledger) -> Result<bool, StoreError> {
-        let Some(lineage) = self.lineage.filter(|lineage| *lineage != state.meta().lineage && self.seq > 0) else {
+        let Some(lineage) = self.lineage.filter(|lineage| *lineage < state.meta().lineage && self.seq > 0) else {
             return Ok(false);
         };
         let stored = query::events(state, self.seq - 1, 1)?.events;
