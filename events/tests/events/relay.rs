@@ -316,7 +316,9 @@ async fn without_the_fence_the_check_reports_duplicates() {
     let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
     let unfenced: SharedBroker = Arc::new(Unfenced(broker.clone(), Arc::new(Barrier::new(2))));
     ledger.emit_tickets(200);
-    let relays = [relay(&ledger, &unfenced, quick()), relay(&ledger, &unfenced, quick())];
+    // A relay that timed out would wait at the barrier alone.
+    let settings = holdfast_relay::publisher::Settings { ack_timeout: std::time::Duration::from_secs(60), ..quick() };
+    let relays = [relay(&ledger, &unfenced, settings), relay(&ledger, &unfenced, settings)];
     for relay in &relays {
         relay.has_published(200).await;
     }
