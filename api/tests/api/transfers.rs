@@ -205,7 +205,7 @@ async fn an_organiser_forbids_resale_and_ends_transfers() {
     let listing = bought.buyer.post(&first, json!({"price": 20})).await.is(201).id();
     bought.show.send("PATCH", "", json!({"resaleAllowed": false})).await.is(200);
     rejected(&bought.buyer.post(&second, json!({"price": 20})).await, 409, "resale_forbidden", None);
-    rejected(&buyer.post("/api/orders", json!({"ticketId": listing})).await, 409, "resale_forbidden", None);
+    rejected(&buyer.post("/api/orders", json!({"ticketId": listing})).await, 410, "ticket_withdrawn", None);
     assert_eq!(nobody().get(&bought.show.path("/resale")).await.is(200).body, json!([]));
     let transfer = bought.offer(1).await;
     bought.show.send("PATCH", "", json!({"transfersEndAt": "2020-01-01T00:00:00Z"})).await.is(200);

@@ -260,7 +260,8 @@ mod tests {
         };
         let raised = preview("price", "+10 %");
         assert_eq!(raised.words(), "3 tickets will cost €55.00 and $22.00 to $33.00");
-        assert_eq!((raised.steps().as_str(), raised.stays.len()), ("t=22.00 t=33.00 t=55.00", 1));
+        let id = sample::id("t");
+        assert_eq!((raised.steps(), raised.stays.len()), (format!("{id}=22.00 {id}=33.00 {id}=55.00"), 1));
         assert!(raised.has_held);
         let set = preview("price", "30");
         assert_eq!(set.words(), "1 ticket will cost $30.00: thirty dollars");
