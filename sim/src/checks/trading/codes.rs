@@ -185,7 +185,9 @@ fn falsely_used(evidence: &Evidence) -> Vec<String> {
     let may_have_admitted = |call: &&Call| {
         // With a 404, a refund has taken the admission back.
         let was_admitted = call.answer.as_ref().is_some_and(|answer| is_admitted(answer) || answer.status == 404);
-        was_admitted || call.may_have_happened()
+        // An attempt whose response was lost may have admitted the holder before the code became void.
+        let is_void = call.answer.as_ref().is_some_and(|answer| is_rejected_as(answer, &VOID));
+        was_admitted || call.may_have_happened() || (is_void && call.attempts > call.undone + 1)
     };
     let calls = evidence.calls.iter().chain(&evidence.lost).filter(may_have_admitted);
     let perhaps: BTreeSet<Code> = calls.filter_map(|call| call.request.shown_code()).collect();
