@@ -88,12 +88,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("broker-loses-what-is-past-its-day", &["operator removes LEDGER"]),
     (
         "newcomer-of-an-older-build",
-        &["operator raises the version: Ok(Ok(7))", "operator of n3 hears that its build is too old"],
+        &["operator raises the version: Ok(Ok(8))", "operator of n3 hears that its build is too old"],
     ),
     (
         "newcomer-goes-back-to-an-older-build",
         &[
-            "n3 stops: the cluster is at version 7, and this build knows versions 1 to 6",
+            "n3 stops: the cluster is at version 8, and this build knows versions 1 to 7",
             "puts the newer build back on n3",
         ],
     ),
@@ -103,12 +103,12 @@ const TELL: &[(&str, &[&str])] = &[
     ),
     ("bits-flip-on-the-wire", &[" damaged"]),
     ("half-open-connections", &[" lost"]),
-    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(7))"]),
+    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(8))"]),
     (
         "downgrade-after-the-raise",
         &[
-            "operator raises the version: Ok(Ok(7))",
-            "is at version 7, and this build knows versions 1 to 6",
+            "operator raises the version: Ok(Ok(8))",
+            "is at version 8, and this build knows versions 1 to 7",
             "puts the newer build back",
         ],
     ),
