@@ -22,7 +22,8 @@ CARGO_FLAGS := --workspace --all-targets --locked
 # Tests are linted while they are compiled, which is quicker than both one after the other.
 LINTED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/deploy/setup/lint-and-compile.sh"
 # Line tables would only slow the build down: a panic names its place without them.
-SIM_TESTS := CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" $(LINTED) \
+MADSIM := CARGO_PROFILE_SIM_DEBUG=0 CARGO_PROFILE_SWARM_DEBUG=0 RUSTFLAGS="--cfg madsim"
+SIM_TESTS := $(MADSIM) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" $(LINTED) \
 	cargo test --profile sim --locked -p holdfast-sim -p holdfast-raft --lib --tests
 MUTATION := --quiet --locked --manifest-path mutation/Cargo.toml
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
@@ -40,7 +41,7 @@ NEXTEST := $(NEXTEST_OF) $(CARGO_FLAGS)
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build mutants doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
+.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build mutants doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost bench-provider
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -77,7 +78,7 @@ build: setup
 # Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.
 package: setup
 	cargo build --release --locked -p holdfast
-	CARGO_PROFILE_SWARM_DEBUG=0 RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile swarm --locked -p holdfast-sim
+	$(MADSIM) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile swarm --locked -p holdfast-sim
 	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/swarm/sim" "$(CARGO_TARGET_DIR)/packages"
 
 fmt: setup
@@ -125,7 +126,7 @@ sim-build: setup
 # The mutation score of the simulator's seeds, and the branches that they never take. OPTIONS='--sample 30 --seeds 30' is shorter.
 mutants: setup
 	cargo run $(MUTATION) -- copy "$(MUTANTS)"
-	cd "$(MUTANTS)/source" && CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim" CARGO_TARGET_DIR="$(MUTANTS)/target" \
+	cd "$(MUTANTS)/source" && $(MADSIM) CARGO_TARGET_DIR="$(MUTANTS)/target" \
 		cargo build --profile sim --locked -p holdfast-sim
 	cargo run $(MUTATION) -- score "$(MUTANTS)" "$(MUTANTS)/target/sim/sim" $(OPTIONS)
 
@@ -172,6 +173,10 @@ bench-orders: bench-build
 # Counts what a lock and a purchase cost. OF=FILE measures another build, and only prints its table.
 bench-cost: bench-build
 	"$(RELEASE)/holdfast" bench cost $(if $(OF),--holdfast "$(OF)",$(WRITE))
+
+# Prints the purchases per second that one and three payments services get from a test double with the limits of Stripe.
+bench-provider: tools-tests
+	$(NEXTEST_PATH); $(NEXTEST) --run-ignored only --no-capture -E 'test(measure_purchases_within_stripes_limits)'
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup

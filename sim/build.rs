@@ -13,7 +13,7 @@ fn main() {
     if env::var_os("CARGO_CFG_MADSIM").is_none() {
         return;
     }
-    let here = env::var_os("CARGO_MANIFEST_DIR").expect("cargo names the package's folder");
+    let here = env::var_os("CARGO_MANIFEST_DIR").expect("cargo names the package's directory");
     let root = Path::new(&here).parent().expect("the workspace's root");
     let mut sources = Vec::new();
     let manifests = code_hash::DIRECTORIES.map(|dir| dir.replace("/src", "/Cargo.toml"));

@@ -8,7 +8,7 @@ pub use crate::routes::shows::transcode::transcode;
 pub use crate::routes::signed_ticket::CalendarKey;
 pub use crate::routes::signed_ticket::check::Rejection;
 pub use crate::wire::colour::Colour;
-pub use crate::wire::error::obstacle_words;
+pub use crate::wire::error::obstacle_message;
 pub use crate::wire::headers::{IDEMPOTENCY_REPLAYED, NEXT_CURSOR, REQUEST_ID, Tag};
 
 /// Reading a bounded request body.

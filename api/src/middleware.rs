@@ -46,7 +46,7 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
         }
     }
     let Some(arrival) = Arrival::of(request.method(), request.uri().path()) else { return next.run(request).await };
-    match app.arrivals.admit(arrival) {
+    match app.arrivals.admit(arrival, app.priority.order_wait()) {
         Ok(in_flight) => {
             let request = match arrival {
                 Arrival::Begin => request.map(|body| app.arrivals.count_once_sent(body)),

@@ -79,11 +79,11 @@ impl ListenAddress {
             Host::Address(address) => return Ok((*address, self.port).into()),
             Host::Name(name) => name,
         };
-        let complain = |reason: &dyn fmt::Display| Failure::cannot_start(format!("{flag} {self}: {reason}"));
-        let found = (name.as_str(), self.port).to_socket_addrs().map_err(|error| complain(&error))?;
+        let to_failure = |reason: &dyn fmt::Display| Failure::cannot_start(format!("{flag} {self}: {reason}"));
+        let found = (name.as_str(), self.port).to_socket_addrs().map_err(|error| to_failure(&error))?;
         let found: Vec<SocketAddr> = found.collect();
         let best = found.iter().find(|address| address.is_ipv4()).or(found.first());
-        best.copied().ok_or_else(|| complain(&"this name has no address"))
+        best.copied().ok_or_else(|| to_failure(&"this name has no address"))
     }
 
     /// Returns the name and port that others can use, if a name was typed. It stays right when the address changes.

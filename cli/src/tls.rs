@@ -89,8 +89,8 @@ pub fn own_client(timeout: Duration) -> Result<OperatorClient, Failure> {
 /// Rejects a certificate that belongs to another node than the directory, because no peer would accept this node with
 /// it.
 pub fn check(tls: &Tls, data: &Path) -> Result<(), Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(data, &error);
-    let identity = Identity::open(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
+    let to_failure = |error: std::io::Error| offline::unreadable(data, &error);
+    let identity = Identity::open(&disk::FsDisk::open(data).map_err(to_failure)?).map_err(to_failure)?;
     let (principal, instance) = (tls.principal(), identity.instance);
     let found = match identity.member_id {
         Some(member_id) if member_id.cluster_id != principal.cluster_id => {

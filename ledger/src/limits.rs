@@ -4,11 +4,11 @@
 /// The length of a title, in bytes, in version 1 of the cluster.
 pub const TITLE_BYTES_MAX: usize = 300;
 /// The length of a title, in characters, since version 2.
-pub const TITLE_LETTERS_MAX: usize = 300;
+pub const TITLE_CHARS_MAX: usize = 300;
 /// The length of any other text of a ticket, in bytes, in version 1 of the cluster.
 pub const TEXT_BYTES_MAX: usize = 200;
 /// The length of any other text of a ticket, in characters, since version 2.
-pub const TEXT_LETTERS_MAX: usize = 200;
+pub const TEXT_CHARS_MAX: usize = 200;
 /// The length of a time zone's name, in bytes. The longest IANA name has 32.
 pub const ZONE_BYTES_MAX: usize = 64;
 /// The length of an email address, in bytes (RFC 5321, 4.5.3.1.3).
@@ -16,13 +16,13 @@ pub const EMAIL_BYTES_MAX: usize = 254;
 /// The number of addresses that one entry indexes after the raise to version 6. Each has about 20 rows.
 pub const EMAILS_INDEXED_PER_ENTRY_MAX: usize = 50;
 /// The length of the shop's name, in characters.
-pub const SHOP_NAME_LETTERS_MAX: usize = 60;
+pub const SHOP_NAME_CHARS_MAX: usize = 60;
 /// The length of an argon2id hash in PHC format, in bytes.
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The length of a seller's own id of a ticket, in bytes, before version 4 of the cluster.
 pub const EXTERNAL_ID_BYTES_MAX: usize = 100;
 /// The length of a seller's own id of a ticket, in characters, since version 4. Each has at most 4 bytes.
-pub const EXTERNAL_ID_LETTERS_MAX: usize = 100;
+pub const EXTERNAL_ID_CHARS_MAX: usize = 100;
 /// The length of an idempotency key, in bytes.
 pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
 /// The length of a provider's token, intent id or failure code, in bytes.
@@ -74,7 +74,7 @@ pub const INVITATION_TTL_MS: u64 = 7 * 86_400_000;
 /// The invitations and confirmations that one organiser has sent within a day.
 pub const ORGANISER_EMAILS_PER_DAY_MAX: u32 = 50;
 /// The length of an organiser's postal address, in characters.
-pub const POSTAL_ADDRESS_LETTERS_MAX: usize = 500;
+pub const POSTAL_ADDRESS_CHARS_MAX: usize = 500;
 
 /// The webhooks of one organiser.
 pub const WEBHOOKS_PER_ORGANISER_MAX: usize = 3;
@@ -87,9 +87,9 @@ pub const PREVIOUS_SECRET_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of API keys of one user.
 pub const API_KEYS_PER_USER_MAX: usize = 20;
 /// The length of an API key's name, in characters.
-pub const KEY_NAME_LETTERS_MAX: usize = 100;
+pub const KEY_NAME_CHARS_MAX: usize = 100;
 /// The length of the reason for a refund or its refusal, in characters.
-pub const REASON_LETTERS_MAX: usize = 500;
+pub const REASON_CHARS_MAX: usize = 500;
 /// The number of requests for a refund of one user. An erasure deletes their reasons in one entry.
 pub const REFUND_REQUESTS_PER_USER_MAX: usize = 1_000;
 /// The number of refunds that wait for the payments service at a time.
@@ -101,13 +101,13 @@ pub const REFUNDS_PER_CHARGE_MAX: usize = 500;
 /// The number of a seat's earlier tickets that follow it into another show.
 pub const RESOLD_FOLLOWED_MAX: usize = 100;
 /// The length of a buyer's name, in characters.
-pub const BUYER_NAME_LETTERS_MAX: usize = 100;
+pub const BUYER_NAME_CHARS_MAX: usize = 100;
 /// The number of orders in which one user has a name. An erasure removes the names in one entry.
 pub const NAMES_PER_USER_MAX: usize = 500;
 /// The time that one row of a till covers, in milliseconds. Every time zone's day begins with such a span.
 pub const TILL_SPAN_MS: u64 = 15 * 60 * 1_000;
 /// The length of a gate's name, in characters.
-pub const GATE_LETTERS_MAX: usize = 40;
+pub const GATE_CHARS_MAX: usize = 40;
 /// The number of gates of one door, revoked ones included.
 pub const GATES_PER_DOOR_MAX: u32 = 500;
 /// The number of offline scans in one upload.
@@ -155,7 +155,7 @@ pub const JOB_ROWS_PER_ENTRY_MAX: usize = 50;
 /// The number of tickets that a notice names.
 pub const NOTICE_TICKETS_MAX: usize = 20;
 /// The length of a message to a show's buyers, in characters.
-pub const MESSAGE_LETTERS_MAX: usize = 2_000;
+pub const MESSAGE_CHARS_MAX: usize = 2_000;
 /// The number of an organiser's messages to the buyers of one show.
 pub const MESSAGES_PER_SHOW_MAX: u32 = 10;
 /// The number of moves of one show. Each sends an email to every buyer.
@@ -173,9 +173,9 @@ pub const MOVE_REFUNDS_MIN_MS: u64 = 2 * 24 * 60 * 60 * 1_000;
 /// How long before a show its holders are reminded, in milliseconds.
 pub const REMINDER_LEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The length of a show's description, in characters.
-pub const DESCRIPTION_LETTERS_MAX: usize = 4_000;
+pub const DESCRIPTION_CHARS_MAX: usize = 4_000;
 /// The length of a show's refund rule, in characters.
-pub const REFUND_RULE_LETTERS_MAX: usize = 1_000;
+pub const REFUND_RULE_CHARS_MAX: usize = 1_000;
 /// The size of a show's large picture, in bytes.
 pub const PICTURE_LARGE_BYTES_MAX: usize = 256 << 10;
 /// The size of a show's small picture, in bytes.
@@ -183,13 +183,13 @@ pub const PICTURE_SMALL_BYTES_MAX: usize = 64 << 10;
 /// The number of categories of one show.
 pub const CATEGORIES_PER_SHOW_MAX: usize = 200;
 /// The length of a category's name, in characters.
-pub const CATEGORY_NAME_LETTERS_MAX: usize = 60;
+pub const CATEGORY_NAME_CHARS_MAX: usize = 60;
 /// The number of named prices of one category.
 pub const NAMED_PRICES_MAX: usize = 8;
 /// The length of a price's name, in characters.
-pub const PRICE_NAME_LETTERS_MAX: usize = 30;
+pub const PRICE_NAME_CHARS_MAX: usize = 30;
 /// The length of a price's code, in characters.
-pub const PRICE_CODE_LETTERS_MAX: usize = 40;
+pub const PRICE_CODE_CHARS_MAX: usize = 40;
 /// The number of categories that one order by quantity mixes.
 pub const PARTIES_PER_ORDER_MAX: usize = 10;
 /// The capacity of a standing category.
@@ -201,7 +201,7 @@ pub const SECTIONS_PER_SHOW_MAX: usize = 1_000;
 /// The number of seats of one segment, which are the bits of a `u128`.
 pub const SEGMENT_SEATS_MAX: usize = 128;
 /// The length of a section's, row's or seat's label in a seating plan, in characters.
-pub const LABEL_LETTERS_MAX: usize = 60;
+pub const LABEL_CHARS_MAX: usize = 60;
 /// The number of tickets that one request for the best available asks for.
 pub const PARTY_MAX: usize = 10;
 /// The number of length classes of free runs. A run of the last class leaves two seats or more next to any party.

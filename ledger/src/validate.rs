@@ -3,9 +3,9 @@
 use crate::entities::{ShowDetails, Ticket, TicketDetails, Timing};
 use crate::id::TicketId;
 use crate::limits::{
-    CAPACITY_MAX, DESCRIPTION_LETTERS_MAX, EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_LETTERS_MAX, PASSWORD_HASH_BYTES_MAX,
-    PROVIDER_TEXT_BYTES_MAX, REFUND_RULE_LETTERS_MAX, TEXT_BYTES_MAX, TEXT_LETTERS_MAX, TIME_MS_MAX, TITLE_BYTES_MAX,
-    TITLE_LETTERS_MAX, ZONE_BYTES_MAX,
+    CAPACITY_MAX, DESCRIPTION_CHARS_MAX, EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_CHARS_MAX, PASSWORD_HASH_BYTES_MAX,
+    PROVIDER_TEXT_BYTES_MAX, REFUND_RULE_CHARS_MAX, TEXT_BYTES_MAX, TEXT_CHARS_MAX, TIME_MS_MAX, TITLE_BYTES_MAX,
+    TITLE_CHARS_MAX, ZONE_BYTES_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Field, Refusal};
@@ -16,7 +16,7 @@ use crate::version::{Feature, Version};
 pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> {
     let fits = match !Feature::TextInCharacters.enabled(version) {
         true => title.len() <= TITLE_BYTES_MAX,
-        false => is_text(title, TITLE_LETTERS_MAX),
+        false => is_text(title, TITLE_CHARS_MAX),
     };
     (fits && !title.trim().is_empty()).then_some(()).ok_or(Refusal::Invalid { field: Field::Title })
 }
@@ -26,50 +26,48 @@ pub(crate) fn check_title(title: &str, version: Version) -> Result<(), Refusal> 
 pub(crate) fn check_external_id(id: &str, version: Version) -> Result<(), Refusal> {
     let fits = match !Feature::ExternalIdInCharacters.enabled(version) {
         true => id.len() <= EXTERNAL_ID_BYTES_MAX,
-        false => id.chars().count() <= EXTERNAL_ID_LETTERS_MAX,
+        false => id.chars().count() <= EXTERNAL_ID_CHARS_MAX,
     };
     (fits && !id.is_empty()).then_some(()).ok_or(Refusal::Invalid { field: Field::ExternalId })
 }
 
-/// Returns whether a text has at most `letters_max` characters, and nothing that hides or reverses text. Control
+/// Returns whether a text has at most `chars_max` characters, and nothing that hides or reverses text. Control
 /// characters do that, and marks that override the direction of writing.
-pub(crate) fn is_text(text: &str, letters_max: usize) -> bool {
+pub(crate) fn is_text(text: &str, chars_max: usize) -> bool {
     let hides = |c: char| c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    text.chars().count() <= letters_max && !text.chars().any(hides)
+    text.chars().count() <= chars_max && !text.chars().any(hides)
 }
 
 /// Returns whether a text is not blank, and passes [`is_text`].
-pub(crate) fn is_name(text: &str, letters_max: usize) -> bool {
-    !text.trim().is_empty() && is_text(text, letters_max)
+pub(crate) fn is_name(text: &str, chars_max: usize) -> bool {
+    !text.trim().is_empty() && is_text(text, chars_max)
 }
 
 /// Returns whether a text of several lines passes [`is_text`].
-pub(crate) fn is_prose(text: &str, letters_max: usize) -> bool {
-    text.chars().count() <= letters_max && text.lines().all(|line| is_text(line, letters_max))
+pub(crate) fn is_prose(text: &str, chars_max: usize) -> bool {
+    text.chars().count() <= chars_max && text.lines().all(|line| is_text(line, chars_max))
 }
 
 /// Checks a message to the buyers of a show. It may be empty.
 pub(crate) fn check_message(message: &str) -> Result<(), Refusal> {
-    is_prose(message, crate::limits::MESSAGE_LETTERS_MAX)
-        .then_some(())
-        .ok_or(Refusal::Invalid { field: Field::Message })
+    is_prose(message, crate::limits::MESSAGE_CHARS_MAX).then_some(()).ok_or(Refusal::Invalid { field: Field::Message })
 }
 
 /// Checks the texts of a show, and that its times are in order.
 pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
     let sale_ends_ms = show.sale_ends_ms.unwrap_or(show.starts_ms);
     let checks = [
-        (is_name(&show.name, TEXT_LETTERS_MAX), Field::Name),
-        (is_name(&show.venue, TEXT_LETTERS_MAX), Field::Venue),
-        (is_text(&show.city, TEXT_LETTERS_MAX), Field::Venue),
-        (is_text(&show.organiser_name, TEXT_LETTERS_MAX), Field::Details),
+        (is_name(&show.name, TEXT_CHARS_MAX), Field::Name),
+        (is_name(&show.venue, TEXT_CHARS_MAX), Field::Venue),
+        (is_text(&show.city, TEXT_CHARS_MAX), Field::Venue),
+        (is_text(&show.organiser_name, TEXT_CHARS_MAX), Field::Details),
         (show.starts_ms <= TIME_MS_MAX, Field::Starts),
         (show.refunds_end_ms.max(show.transfers_end_ms).is_none_or(|ms| ms <= TIME_MS_MAX), Field::Details),
         (show.doors_ms.is_none_or(|doors_ms| doors_ms <= show.starts_ms), Field::Doors),
         (sale_ends_ms <= TIME_MS_MAX, Field::SaleEnds),
         (show.sale_starts_ms.is_none_or(|starts_ms| starts_ms < sale_ends_ms), Field::SaleStarts),
-        (is_prose(&show.description, DESCRIPTION_LETTERS_MAX), Field::Description),
-        (is_prose(&show.refund_rule, REFUND_RULE_LETTERS_MAX), Field::RefundRule),
+        (is_prose(&show.description, DESCRIPTION_CHARS_MAX), Field::Description),
+        (is_prose(&show.refund_rule, REFUND_RULE_CHARS_MAX), Field::RefundRule),
         (show.tickets_per_buyer_max.is_none_or(|max| (1..=CAPACITY_MAX).contains(&max)), Field::TicketsPerBuyer),
     ];
     match checks.into_iter().find(|(holds, _)| !holds) {
@@ -81,7 +79,7 @@ pub(crate) fn check_show(show: &ShowDetails) -> Result<(), Refusal> {
 /// Checks the further details of a show that starts at `starts_ms`.
 pub(crate) fn check_extras(extras: &crate::entities::ShowExtras, starts_ms: u64) -> Result<(), Refusal> {
     match extras.ends_ms {
-        _ if !is_text(&extras.address, TEXT_LETTERS_MAX) => Err(Refusal::Invalid { field: Field::Street }),
+        _ if !is_text(&extras.address, TEXT_CHARS_MAX) => Err(Refusal::Invalid { field: Field::Street }),
         Some(ends_ms) if ends_ms <= starts_ms || ends_ms > TIME_MS_MAX => Err(Refusal::Invalid { field: Field::Ends }),
         _ => Ok(()),
     }
@@ -105,9 +103,9 @@ pub(crate) fn check_loose(id: TicketId, ticket: &Ticket) -> Result<(), Refusal> 
 }
 
 /// Returns a text that people type, such as a reason, in one line. It may be empty.
-pub(crate) fn in_one_line(text: &str, letters_max: usize) -> Result<String, Refusal> {
+pub(crate) fn in_one_line(text: &str, chars_max: usize) -> Result<String, Refusal> {
     let line = text.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
-    if is_text(&line, letters_max) { Ok(line) } else { Err(Refusal::Invalid { field: Field::Details }) }
+    if is_text(&line, chars_max) { Ok(line) } else { Err(Refusal::Invalid { field: Field::Details }) }
 }
 
 /// Checks that a time zone has the shape of an IANA name, such as `America/Argentina/Ushuaia`. The ledger has no list
@@ -132,7 +130,7 @@ pub(crate) fn check_details(details: &TicketDetails, version: Version) -> Result
     let TicketDetails { event_name, venue, section, row, seat, starts_ms, sale_ends_ms } = details;
     let fits = |text: &String| match !Feature::TextInCharacters.enabled(version) {
         true => text.len() <= TEXT_BYTES_MAX,
-        false => is_text(text, TEXT_LETTERS_MAX),
+        false => is_text(text, TEXT_CHARS_MAX),
     };
     let texts_fit = [event_name, venue, section, row, seat].into_iter().flatten().all(fits);
     if !texts_fit || starts_ms.is_some_and(|ms| ms > TIME_MS_MAX) {
@@ -163,7 +161,7 @@ mod tests {
     #[test]
     fn titles_are_counted_in_letters_since_version_2() {
         let ok = |title: &str, version| check_title(title, version).is_ok();
-        let long = "東".repeat(TITLE_LETTERS_MAX);
+        let long = "東".repeat(TITLE_CHARS_MAX);
         assert!(
             !ok(&long, 1)
                 && ok(&long, Feature::TextInCharacters.since())
@@ -179,7 +177,7 @@ mod tests {
     fn sellers_ids_are_counted_in_letters_since_version_4() {
         let ok = |id: &str, version| check_external_id(id, version).is_ok();
         for letter in ["x", "Ж", "東", "🎫"] {
-            let long = letter.repeat(EXTERNAL_ID_LETTERS_MAX);
+            let long = letter.repeat(EXTERNAL_ID_CHARS_MAX);
             assert_eq!(ok(&long, 3), letter.len() == 1, "{letter}");
             assert!(
                 ok(&long, Feature::ExternalIdInCharacters.since())

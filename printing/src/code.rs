@@ -10,6 +10,9 @@ use qrcode::{Color, EcLevel, bits, ec};
 const QUIET_ZONE: usize = 4;
 /// The side of a module in a PNG. At one bit a pixel, a module is one byte of a row.
 const MODULE_PIXELS: usize = 8;
+/// The filter types of PNG (ISO/IEC 15948, section 9.2).
+const FILTER_NONE: u8 = 0;
+const FILTER_UP: u8 = 2;
 
 /// The text does not fit into a QR code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -100,22 +103,24 @@ impl Code {
 
     /// Returns an opaque PNG, which stays readable in an email client's dark mode.
     pub fn png(&self) -> Vec<u8> {
-        let mut rows = vec![vec![u8::MAX; self.side]; self.side];
+        // Each row of pixels begins with its filter. Only the first of a module has values, and the others say that they
+        // do not differ from it. The encoder would compute those differences, which doubles its time.
+        let (row_bytes, mut file) = (1 + self.side, Vec::new());
+        let first = [&[FILTER_NONE], &*vec![u8::MAX; self.side]].concat();
+        let repeated = [&[FILTER_UP], &*vec![0; self.side]].concat();
+        let mut rows = [first, repeated.repeat(MODULE_PIXELS - 1)].concat().repeat(self.side);
         for bar in &self.bars {
-            rows[bar.y][bar.x..bar.x + bar.length].fill(0);
+            rows[bar.y * MODULE_PIXELS * row_bytes + 1 + bar.x..][..bar.length].fill(0);
         }
-        let pixels: Vec<u8> = rows.iter().map(|row| row.repeat(MODULE_PIXELS)).collect::<Vec<_>>().concat();
-        let (side, mut file) = ((self.side * MODULE_PIXELS) as u32, Vec::new());
+        let side = (self.side * MODULE_PIXELS) as u32;
         let mut encoder = png::Encoder::new(&mut file, side, side);
         encoder.set_color(png::ColorType::Grayscale);
         encoder.set_depth(png::BitDepth::One);
-        encoder.set_filter(png::Filter::Up);
-        encoder.set_compression(png::Compression::Fast);
         let written = encoder.write_header().and_then(|mut writer| {
-            writer.write_image_data(&pixels)?;
+            writer.write_chunk(png::chunk::IDAT, &fdeflate::compress_to_vec(&rows))?;
             writer.finish()
         });
-        written.expect("the pixels fill the image, and memory takes all bytes");
+        written.expect("memory takes all bytes");
         file
     }
 }

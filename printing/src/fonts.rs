@@ -10,9 +10,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex, OnceLock};
 
 use fontdb::{Database, FaceInfo, Source};
-use krilla::text::Font;
-use rustybuzz::ttf_parser::{self, Permissions};
+use rustybuzz::ttf_parser::{self, GlyphId, Permissions};
 use rustybuzz::{Direction, Face, ShapePlan, script};
+
+use crate::subset::Subsets;
+use crate::text::Paragraphs;
 
 const REGULAR_WEIGHT: u16 = 400;
 const BOLD_WEIGHT: u16 = 700;
@@ -23,20 +25,23 @@ static OF_PROCESS: OnceLock<Fonts> = OnceLock::new();
 
 /// A parsed font.
 pub(crate) struct Typeface {
-    pub font: Font,
+    pub file: &'static [u8],
+    /// The position in a collection of fonts.
+    pub index: u32,
     pub face: Face<'static>,
     /// Planning costs more than shaping a line, and most lines are Latin.
     pub latin: ShapePlan,
+    pub subsets: Subsets,
 }
 
 impl Typeface {
     fn new(file: &'static [u8], index: u32) -> Option<Typeface> {
         let face = Face::from_slice(file, index)?;
         let latin = ShapePlan::new(&face, Direction::LeftToRight, Some(script::LATIN), None, &[]);
-        Some(Typeface { font: Font::new(file.into(), index)?, face, latin })
+        Some(Typeface { file, index, subsets: Subsets::new(&face), face, latin })
     }
 
-    fn built_in(file: &'static [u8]) -> Typeface {
+    pub fn built_in(file: &'static [u8]) -> Typeface {
         Typeface::new(file, 0).expect("the built-in font is valid")
     }
 
@@ -117,9 +122,12 @@ fn characters(file: &[u8], index: u32) -> Option<Vec<RangeInclusive<u32>>> {
     if !has_outlines || face.permissions() == Some(Permissions::Restricted) || !face.is_subsetting_allowed() {
         return None;
     }
+    // Colours are not drawn, and a coloured glyph may have no outline of its own.
+    let is_drawn =
+        |glyph: &GlyphId| glyph.0 != 0 && (!face.is_color_glyph(*glyph) || face.glyph_bounding_box(*glyph).is_some());
     let mut codes = Vec::new();
     for table in tables.cmap?.subtables.into_iter().filter(ttf_parser::cmap::Subtable::is_unicode) {
-        table.codepoints(|code| codes.extend(table.glyph_index(code).filter(|glyph| glyph.0 != 0).map(|_| code)));
+        table.codepoints(|code| codes.extend(table.glyph_index(code).filter(is_drawn).map(|_| code)));
     }
     codes.sort();
     Some(codes.chunk_by(|a, b| b - a <= 1).map(|run| run[0]..=run[run.len() - 1]).collect())
@@ -143,6 +151,7 @@ pub struct Fonts {
     system: OnceLock<Vec<Candidate>>,
     /// The fonts of a collection share its file.
     files: Mutex<BTreeMap<PathBuf, &'static [u8]>>,
+    pub(crate) paragraphs: Paragraphs,
 }
 
 impl Fonts {
@@ -155,12 +164,17 @@ impl Fonts {
         for (precedence, path) in paths.iter().enumerate() {
             named.extend(named_at(path, precedence).map_err(|reason| FontError { path: path.clone(), reason })?);
         }
-        Ok(Fonts { named, system: OnceLock::new(), files: Mutex::default() })
+        Ok(Fonts { named, system: OnceLock::new(), files: Mutex::default(), paragraphs: Paragraphs::default() })
     }
 
     /// Returns the built-in font alone.
     pub(crate) fn built_in() -> Fonts {
-        Fonts { named: Vec::new(), system: OnceLock::from(Vec::new()), files: Mutex::default() }
+        Fonts {
+            named: Vec::new(),
+            system: OnceLock::from(Vec::new()),
+            files: Mutex::default(),
+            paragraphs: Paragraphs::default(),
+        }
     }
 
     /// Makes these the fonts of the process. It has no effect after the first call, or after the first PDF.
@@ -234,7 +248,7 @@ mod tests {
         std::fs::write(directory.path().join("serif.ttf"), dejavu::serif::regular()).unwrap();
         let fonts = Fonts::new(&[directory.path().into()]).unwrap();
         let found = fonts.with_all(&[rare], PLAIN).expect("the named font");
-        assert!(found.font == serif.font);
+        assert!(found.file == serif.file);
         drop(directory);
         assert!(std::ptr::eq(found, fonts.with_all(&[rare], PLAIN).expect("it is in memory")));
         assert!(std::ptr::eq(&*REGULAR, fonts.with_all(&['a'], PLAIN).unwrap()));

@@ -3,33 +3,16 @@
 //! All content is in the upper 792 points, so the page also prints on US Letter. Lines are centred, which suits both
 //! directions of writing.
 
-use std::collections::BTreeMap;
-
-use krilla::color::rgb;
-use krilla::geom::{PathBuilder, Rect, Transform};
-use krilla::metadata::Metadata;
-use krilla::page::PageSettings;
-use krilla::paint::{Fill, Stroke};
-use krilla::surface::Surface;
-use krilla::{Document, SerializeSettings};
-
 use crate::Code;
+use crate::document::{BLACK, Document, GREY, MARGIN, PAGE_WIDTH, PdfError, Rgb, WIDTH};
 use crate::fonts::Fonts;
 use crate::runs::MISSING;
-use crate::text::{Paragraph, Style};
+use crate::text::{Align, Paragraph, Style};
 
 pub const CONTENT_TYPE: &str = "application/pdf";
 
 /// Lengths are in points.
-pub(crate) const PAGE_WIDTH: f32 = 595.0;
-pub(crate) const PAGE_HEIGHT: f32 = 842.0;
-pub(crate) const MARGIN: f32 = 56.0;
-pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
 const CODE_SIDE: f32 = 220.0;
-
-pub(crate) type Rgb = [u8; 3];
-pub(crate) const BLACK: Rgb = [0, 0, 0];
-pub(crate) const GREY: Rgb = [0x55, 0x58, 0x4f];
 
 /// The shop that issues the tickets.
 #[derive(Debug, Clone, Copy)]
@@ -62,11 +45,6 @@ pub struct Ticket {
     pub code: Code,
 }
 
-/// The PDF library has failed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the PDF could not be written: {0}")]
-pub struct PdfError(pub(crate) String);
-
 /// Returns a PDF with a page for each ticket.
 pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> {
     write(shop, tickets, Fonts::of_process()).or_else(|error| {
@@ -77,31 +55,20 @@ pub fn tickets(shop: Shop<'_>, tickets: &[Ticket]) -> Result<Vec<u8>, PdfError> 
 }
 
 fn write(shop: Shop<'_>, tickets: &[Ticket], fonts: &Fonts) -> Result<Vec<u8>, PdfError> {
-    let mut paragraphs = Paragraphs::new();
-    let settings = SerializeSettings { xmp_metadata: false, enable_tagging: false, ..SerializeSettings::default() };
-    let mut document = Document::new_with(settings);
-    let title = tickets.first().map_or("Tickets".into(), |ticket| format!("Tickets: {}", ticket.show));
-    document.set_metadata(Metadata::new().title(title));
+    let mut document = Document::default();
     for (at, ticket) in tickets.iter().enumerate() {
-        let mut page = document.start_page_with(PageSettings::from_wh(PAGE_WIDTH, PAGE_HEIGHT).expect("A4 has a size"));
-        let mut sheet = PageWriter::new(page.surface(), fonts, &mut paragraphs);
+        let mut sheet = PageWriter::new(&mut document, fonts);
         sheet.head(shop);
         sheet.ticket(ticket);
         sheet.foot(ticket, (tickets.len() > 1).then(|| format!("Ticket {} of {}", at + 1, tickets.len())));
-        drop(sheet);
-        page.finish();
     }
-    document.finish().map_err(|error| PdfError(format!("{error:?}")))
+    document.finish(&tickets.first().map_or("Tickets".into(), |ticket| format!("Tickets: {}", ticket.show)))
 }
-
-/// The paragraphs of a document by text and style. Most are the same on all its pages.
-type Paragraphs = BTreeMap<(String, bool, [u32; 3]), Paragraph>;
 
 /// A page that is filled from the top.
 struct PageWriter<'a> {
-    surface: Surface<'a>,
+    document: &'a mut Document,
     fonts: &'a Fonts,
-    paragraphs: &'a mut Paragraphs,
     /// The top of the free space.
     y: f32,
     lacks_glyphs: bool,
@@ -116,8 +83,9 @@ const fn bold(size: f32, height_max: f32) -> Style {
 }
 
 impl<'a> PageWriter<'a> {
-    fn new(surface: Surface<'a>, fonts: &'a Fonts, paragraphs: &'a mut Paragraphs) -> PageWriter<'a> {
-        PageWriter { surface, fonts, paragraphs, y: 40.0, lacks_glyphs: false }
+    fn new(document: &'a mut Document, fonts: &'a Fonts) -> PageWriter<'a> {
+        document.add_page();
+        PageWriter { document, fonts, y: 40.0, lacks_glyphs: false }
     }
 
     fn head(&mut self, shop: Shop<'_>) {
@@ -133,7 +101,8 @@ impl<'a> PageWriter<'a> {
         self.line(&ticket.doors, regular(15.0, 20.0), BLACK, 2.0);
         self.line(&ticket.venue, regular(15.0, 40.0), BLACK, 2.0);
         self.y += 8.0;
-        self.code(&ticket.code);
+        self.document.code(&ticket.code, (PAGE_WIDTH - CODE_SIDE) / 2.0, self.y, CODE_SIDE);
+        self.y += CODE_SIDE + 8.0;
         self.place(&[("SECTION", &ticket.section), ("ROW", &ticket.row), ("SEAT", &ticket.seat)]);
         self.line(&ticket.kind, bold(16.0, 30.0), BLACK, 12.0);
     }
@@ -152,25 +121,6 @@ impl<'a> PageWriter<'a> {
             let note = format!("{MISSING} marks a character that the shop's fonts lack. The ticket is valid.");
             self.line(&note, regular(10.0, 14.0), GREY, 0.0);
         }
-    }
-
-    fn code(&mut self, code: &Code) {
-        let scale = CODE_SIDE / code.side() as f32;
-        let left = (PAGE_WIDTH - CODE_SIDE) / 2.0;
-        self.surface.push_transform(&Transform::from_row(scale, 0.0, 0.0, scale, left, self.y + scale / 2.0));
-        // A bar is a line, which takes half of a rectangle's bytes to write and to compress. In one path, adjacent bars
-        // have no seams.
-        let mut path = PathBuilder::new();
-        for bar in code.bars() {
-            path.move_to(bar.x as f32, bar.y as f32);
-            path.line_to((bar.x + bar.length) as f32, bar.y as f32);
-        }
-        self.surface.set_fill(None);
-        self.surface.set_stroke(Some(Stroke { paint: rgb::Color::black().into(), width: 1.0, ..Stroke::default() }));
-        self.surface.draw_path(&path.finish().expect("a code has bars"));
-        self.surface.set_stroke(None);
-        self.surface.pop();
-        self.y += CODE_SIDE + 8.0;
     }
 
     /// Draws the given parts of a place side by side, each under its label.
@@ -199,24 +149,17 @@ impl<'a> PageWriter<'a> {
 
     /// Draws a paragraph, and returns its height.
     fn text(&mut self, text: &str, style: Style, colour: Rgb, centre: f32, top: f32) -> f32 {
-        self.paint_with(colour);
-        let key = (text.into(), style.is_bold, [style.size, style.width_max, style.height_max].map(f32::to_bits));
-        let paragraph = self.paragraphs.entry(key).or_insert_with(|| Paragraph::new(text, style, self.fonts));
+        let paragraph = Paragraph::new(text, style, self.fonts);
         self.lacks_glyphs |= paragraph.lacks_glyphs;
-        paragraph.draw(&mut self.surface, centre, top);
+        self.document.paint_with(colour);
+        paragraph.draw(self.document, Align::Centre(centre), top);
         paragraph.height()
     }
 
     /// Draws a horizontal rule across the page.
     fn rule(&mut self, colour: Rgb, height: f32) {
-        let mut path = PathBuilder::new();
-        path.push_rect(Rect::from_xywh(MARGIN, self.y, WIDTH, height).expect("a rule has a size"));
-        self.paint_with(colour);
-        self.surface.draw_path(&path.finish().expect("a rule has an area"));
-    }
-
-    fn paint_with(&mut self, [red, green, blue]: Rgb) {
-        self.surface.set_fill(Some(Fill { paint: rgb::Color::new(red, green, blue).into(), ..Fill::default() }));
+        self.document.paint_with(colour);
+        self.document.rule(self.y, height);
     }
 }
 
@@ -262,10 +205,8 @@ mod tests {
 
     #[test]
     fn the_longest_texts_fit_on_a_letter_page() {
-        let (ticket, mut document) = (ticket(&"Wide 東 ".repeat(40)), Document::new());
-        let (fonts, mut paragraphs) = (Fonts::built_in(), Paragraphs::new());
-        let mut page = document.start_page();
-        let mut sheet = PageWriter::new(page.surface(), &fonts, &mut paragraphs);
+        let (ticket, fonts, mut document) = (ticket(&"Wide 東 ".repeat(40)), Fonts::built_in(), Document::default());
+        let mut sheet = PageWriter::new(&mut document, &fonts);
         sheet.head(Shop { name: &ticket.show, colour: "" });
         sheet.ticket(&ticket);
         sheet.foot(&ticket, Some("Ticket 100 of 100".into()));

@@ -2,16 +2,10 @@
 //!
 //! Each document begins an A4 page. All content is in the upper 792 points, so a page also prints on US Letter.
 
-use krilla::color::rgb;
-use krilla::geom::{PathBuilder, Rect};
-use krilla::metadata::Metadata;
-use krilla::page::PageSettings;
-use krilla::paint::Fill;
-use krilla::surface::Surface;
-use krilla::{Document, SerializeSettings};
+use std::sync::Arc;
 
+use crate::document::{BLACK, Document, GREY, MARGIN, PdfError, Rgb, WIDTH};
 use crate::fonts::Fonts;
-use crate::pdf::{BLACK, GREY, MARGIN, PAGE_HEIGHT, PAGE_WIDTH, PdfError, Rgb, WIDTH};
 use crate::runs::MISSING;
 use crate::text::{Align, Paragraph, Style};
 
@@ -112,22 +106,17 @@ pub fn pdf(receipts: &[Receipt]) -> Result<Vec<u8>, PdfError> {
 }
 
 fn write(receipts: &[Receipt], fonts: &Fonts) -> Result<Vec<u8>, PdfError> {
-    let settings = SerializeSettings { xmp_metadata: false, enable_tagging: false, ..SerializeSettings::default() };
-    let mut document = Document::new_with(settings);
-    document.set_metadata(Metadata::new().title(receipts.first().map_or("Receipts".into(), Receipt::title)));
+    let mut document = Document::default();
     for marks in receipts.iter().flat_map(|receipt| Layout::of(receipt, fonts).pages) {
-        let mut page = document.start_page_with(PageSettings::from_wh(PAGE_WIDTH, PAGE_HEIGHT).expect("A4 has a size"));
-        let mut surface = page.surface();
-        marks.iter().for_each(|mark| mark.draw(&mut surface));
-        drop(surface);
-        page.finish();
+        document.add_page();
+        marks.iter().for_each(|mark| mark.draw(&mut document));
     }
-    document.finish().map_err(|error| PdfError(format!("{error:?}")))
+    document.finish(&receipts.first().map_or("Receipts".into(), Receipt::title))
 }
 
 /// A paragraph in a row.
 struct Cell {
-    paragraph: Paragraph,
+    paragraph: Arc<Paragraph>,
     align: Align,
     colour: Rgb,
     /// The distance from the top of its row.
@@ -141,16 +130,11 @@ enum Mark {
 }
 
 impl Mark {
-    fn draw(&self, surface: &mut Surface<'_>) {
-        let [red, green, blue] = if let Mark::Text(cell, _) = self { cell.colour } else { GREY };
-        surface.set_fill(Some(Fill { paint: rgb::Color::new(red, green, blue).into(), ..Fill::default() }));
+    fn draw(&self, document: &mut Document) {
+        document.paint_with(if let Mark::Text(cell, _) = self { cell.colour } else { GREY });
         match self {
-            Mark::Text(cell, top) => cell.paragraph.draw_aligned(surface, cell.align, top + cell.below),
-            Mark::Rule(top) => {
-                let mut path = PathBuilder::new();
-                path.push_rect(Rect::from_xywh(MARGIN, *top, WIDTH, 0.5).expect("a rule has a size"));
-                surface.draw_path(&path.finish().expect("a rule has an area"));
-            }
+            Mark::Text(cell, top) => cell.paragraph.draw(document, cell.align, top + cell.below),
+            Mark::Rule(top) => document.rule(*top, 0.5),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Mutex;
 
-use krilla::text::{GlyphId, KrillaGlyph};
+use rustybuzz::ttf_parser::GlyphId;
 use rustybuzz::{Direction, UnicodeBuffer, script};
 use unicode_script::{Script, UnicodeScript};
 use unicode_segmentation::UnicodeSegmentation;
@@ -86,10 +86,22 @@ impl Runs {
     }
 }
 
-/// Glyphs of one font from left to right, with sizes in ems.
+/// A positioned glyph, with lengths in ems.
+pub(crate) struct Glyph {
+    pub id: u16,
+    /// Its advance in the font, without kerning.
+    pub width: f32,
+    pub x_advance: f32,
+    pub x_offset: f32,
+    pub y_offset: f32,
+    /// Its cluster in the text.
+    pub text: Range<usize>,
+}
+
+/// Glyphs of one font from left to right.
 pub(crate) struct Shaped {
     pub typeface: &'static Typeface,
-    pub glyphs: Vec<KrillaGlyph>,
+    pub glyphs: Vec<Glyph>,
 }
 
 impl Shaped {
@@ -106,12 +118,14 @@ impl Shaped {
         };
         let mut starts: Vec<usize> = shaped.glyph_infos().iter().map(|info| info.cluster as usize).collect();
         starts.sort_unstable();
-        let ems = |units: i32| units as f32 / typeface.font.units_per_em();
+        let ems = |units: i32| units as f32 / typeface.face.units_per_em() as f32;
         let glyphs = shaped.glyph_infos().iter().zip(shaped.glyph_positions()).map(|(info, at)| {
             let start = info.cluster as usize;
             let end = starts.get(starts.partition_point(|other| *other <= start)).copied().unwrap_or(run.len());
-            let (id, cluster) = (GlyphId::new(info.glyph_id), run.start + start..run.start + end);
-            KrillaGlyph::new(id, ems(at.x_advance), ems(at.x_offset), ems(at.y_offset), 0.0, cluster, None)
+            let id = info.glyph_id as u16;
+            let width = typeface.face.glyph_hor_advance(GlyphId(id)).unwrap_or(0).into();
+            let [width, x_advance, x_offset, y_offset] = [width, at.x_advance, at.x_offset, at.y_offset].map(ems);
+            Glyph { id, width, x_advance, x_offset, y_offset, text: run.start + start..run.start + end }
         });
         Shaped { typeface, glyphs: glyphs.collect() }
     }

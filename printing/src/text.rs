@@ -1,11 +1,13 @@
 //! Lays out users' text for a PDF: wraps it, and puts right-to-left runs in their order.
 
+use std::num::NonZero;
 use std::ops::Range;
+use std::sync::{Arc, Mutex};
 
-use krilla::geom::Point;
-use krilla::surface::Surface;
+use lru::LruCache;
 use unicode_bidi::ParagraphBidiInfo;
 
+use crate::document::Document;
 use crate::fonts::Fonts;
 use crate::runs::{Runs, Shaped};
 
@@ -13,6 +15,10 @@ use crate::runs::{Runs, Shaped};
 const LEADING: f32 = 1.25;
 /// The factor by which text that does not fit its box shrinks in each step.
 const SHRINK: f32 = 0.9;
+/// The number of paragraphs that are cached. A ticket and its receipt have about fifty.
+const CACHED_MAX: NonZero<usize> = NonZero::new(1_024).unwrap();
+/// The length limit of a cached text, in bytes. Each of its glyphs takes 40 bytes.
+const CACHED_BYTES_MAX: usize = 400;
 
 /// How a paragraph is set, in points.
 #[derive(Debug, Clone, Copy)]
@@ -42,9 +48,34 @@ pub(crate) struct Paragraph {
     pub lacks_glyphs: bool,
 }
 
+/// A text, whether it is bold, and the bits of the lengths of its style.
+type Key = (String, bool, [u32; 3]);
+
+/// The paragraphs that were used last. Most are the same on all tickets of a show.
+pub(crate) struct Paragraphs(Mutex<LruCache<Key, Arc<Paragraph>>>);
+
+impl Default for Paragraphs {
+    fn default() -> Paragraphs {
+        Paragraphs(Mutex::new(LruCache::new(CACHED_MAX)))
+    }
+}
+
 impl Paragraph {
     /// Wraps `text`, and shrinks it until it fits its box. Nothing is cut off.
-    pub fn new(text: &str, style: Style, fonts: &Fonts) -> Paragraph {
+    pub fn new(text: &str, style: Style, fonts: &Fonts) -> Arc<Paragraph> {
+        let key = (text.into(), style.is_bold, [style.size, style.width_max, style.height_max].map(f32::to_bits));
+        let cached = || fonts.paragraphs.0.lock().expect("nothing panics while it holds the paragraphs");
+        if let Some(paragraph) = cached().get(&key) {
+            return paragraph.clone();
+        }
+        let paragraph = Arc::new(Paragraph::set(text, style, fonts));
+        if text.len() <= CACHED_BYTES_MAX {
+            cached().put(key, paragraph.clone());
+        }
+        paragraph
+    }
+
+    fn set(text: &str, style: Style, fonts: &Fonts) -> Paragraph {
         let words = text.split(|character: char| character.is_control() || character == ' ');
         let text = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
         let runs = Runs::new(&text, fonts, style.is_bold);
@@ -72,12 +103,8 @@ impl Paragraph {
         self.lines.len() as f32 * self.size * LEADING
     }
 
-    /// Draws the lines below `top`, each centred on `centre`.
-    pub fn draw(&self, surface: &mut Surface<'_>, centre: f32, top: f32) {
-        self.draw_aligned(surface, Align::Centre(centre), top);
-    }
-
-    pub fn draw_aligned(&self, surface: &mut Surface<'_>, align: Align, top: f32) {
+    /// Draws the lines below `top`.
+    pub fn draw(&self, document: &mut Document, align: Align, top: f32) {
         for (number, line) in self.lines.iter().enumerate() {
             let baseline = top + self.size * (1.0 + number as f32 * LEADING);
             let mut left = match align {
@@ -86,8 +113,7 @@ impl Paragraph {
                 Align::Right(right) => right - width(line) * self.size,
             };
             for part in line.iter().filter(|part| !part.glyphs.is_empty()) {
-                let (start, font) = (Point::from_xy(left, baseline), part.typeface.font.clone());
-                surface.draw_glyphs(start, &part.glyphs, font, &self.text, self.size, false);
+                document.glyphs(part, &self.text, self.size, left, baseline);
                 left += part.width() * self.size;
             }
         }
@@ -101,7 +127,7 @@ fn width(line: &[Shaped]) -> f32 {
 /// Returns the start and the width of each cluster, in reading order.
 fn clusters(line: &[Shaped]) -> Vec<(usize, f32)> {
     let glyphs = line.iter().flat_map(|part| &part.glyphs);
-    let mut glyphs: Vec<(usize, f32)> = glyphs.map(|glyph| (glyph.text_range.start, glyph.x_advance)).collect();
+    let mut glyphs: Vec<(usize, f32)> = glyphs.map(|glyph| (glyph.text.start, glyph.x_advance)).collect();
     glyphs.sort_by_key(|(start, _)| *start);
     let clusters = glyphs.chunk_by(|a, b| a.0 == b.0);
     clusters.map(|cluster| (cluster[0].0, cluster.iter().map(|(_, advance)| advance).sum())).collect()
@@ -137,13 +163,13 @@ mod tests {
     const STYLE: Style = Style { size: 20.0, is_bold: true, width_max: 200.0, height_max: 100.0 };
 
     fn set(text: &str, style: Style) -> Paragraph {
-        Paragraph::new(text, style, &Fonts::built_in())
+        Paragraph::set(text, style, &Fonts::built_in())
     }
 
     /// Returns each line's characters as they stand from left to right.
     fn seen(paragraph: &Paragraph) -> Vec<String> {
         let line = |line: &Vec<Shaped>| {
-            line.iter().flat_map(|part| &part.glyphs).map(|at| &paragraph.text[at.text_range.clone()]).collect()
+            line.iter().flat_map(|part| &part.glyphs).map(|at| &paragraph.text[at.text.clone()]).collect()
         };
         paragraph.lines.iter().map(line).collect()
     }
@@ -157,7 +183,7 @@ mod tests {
 
     #[test]
     fn arabic_letters_are_joined() {
-        let glyph = |text: &str| set(text, STYLE).lines[0][0].glyphs[0].glyph_id;
+        let glyph = |text: &str| set(text, STYLE).lines[0][0].glyphs[0].id;
         assert_ne!(glyph("ب"), glyph("بب"));
         assert_eq!(glyph("אב بب"), glyph("بب"), "also after a Hebrew word");
     }

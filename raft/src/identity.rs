@@ -58,7 +58,7 @@ impl Identity {
 
     /// Stores the cluster and node id permanently. Blocks on the disk.
     pub(crate) fn settle(self, disk: &dyn Disk, member_id: MemberId) -> io::Result<Identity> {
-        assert!(self.member_id.is_none_or(|old| old == member_id), "a folder never changes its place");
+        assert!(self.member_id.is_none_or(|old| old == member_id), "a data directory never changes its member id");
         let identity = Identity { member_id: Some(member_id), ..self };
         if identity == self {
             return Ok(self);
@@ -69,12 +69,12 @@ impl Identity {
 
     /// Decodes an identity. The record comes first, so that a newer format is recognised by its version.
     fn decode(content: &[u8]) -> io::Result<Identity> {
-        let damaged = |reason: &str| Corruption::Unreadable { what: "the identity".into(), reason: reason.into() };
+        let corrupt = |reason: &str| Corruption::Unreadable { what: "the identity".into(), reason: reason.into() };
         let (record, checksum) =
-            content.split_last_chunk::<CHECKSUM_BYTES>().ok_or_else(|| damaged("it is too short"))?;
+            content.split_last_chunk::<CHECKSUM_BYTES>().ok_or_else(|| corrupt("it is too short"))?;
         let identity = format::decode(record)?;
         if *checksum != crc32c::crc32c(record).to_le_bytes() {
-            return Err(damaged("its checksum is wrong").into());
+            return Err(corrupt("its checksum is wrong").into());
         }
         Ok(identity)
     }

@@ -42,6 +42,7 @@ mod proposer;
 pub mod raise;
 mod reads;
 mod response;
+pub mod roster;
 pub mod runtime;
 pub mod session;
 pub mod settings;

@@ -71,10 +71,10 @@ fn disk_fault(error: std::io::Error) -> StorageFault {
 
 fn alone(node_id: NodeId, record: NodeRecord) -> Result<Membership<NodeId, NodeRecord>, StorageFault> {
     let nodes = BTreeMap::from([(node_id, record)]);
-    Membership::new(vec![BTreeSet::from([node_id])], nodes).map_err(|error| damaged(&error))
+    Membership::new(vec![BTreeSet::from([node_id])], nodes).map_err(|error| corrupt(&error))
 }
 
-fn damaged(reason: &dyn std::fmt::Display) -> StorageFault {
+fn corrupt(reason: &dyn std::fmt::Display) -> StorageFault {
     Corruption::Unreadable { what: "the state".to_string(), reason: reason.to_string() }.into()
 }
 
@@ -121,7 +121,7 @@ pub async fn from_state(
     let engine = runtime::blocking(move || opened.open_engine(STATE_DIRECTORY, Purpose::State)).await;
     let engine = engine.map_err(engine_fault("opening the state"))?;
     let (state, mark) = database::load(&engine, MEMORY_BYTES_MAX, readable())?;
-    let last = mark.last_applied.ok_or_else(|| damaged(&"it holds nothing"))?;
+    let last = mark.last_applied.ok_or_else(|| corrupt(&"it holds nothing"))?;
     let held = StateSummary::of(&state, last);
     // A drill keeps the lineage.
     let last = if lineage > held.lineage { start_of(lineage, last) } else { last };
@@ -151,14 +151,14 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
     let identity = Identity::read(&*disk).map_err(disk_fault)?;
     let member_id = identity.and_then(|identity| identity.member_id);
     let (Some(identity), Some(member_id)) = (identity, member_id) else {
-        return Err(damaged(&"the data directory belongs to no cluster"));
+        return Err(corrupt(&"the data directory belongs to no cluster"));
     };
     let mut log = open_log(&disk).await?;
     let (state, mark) = database::read(&disk, MEMORY_BYTES_MAX, readable())?;
     let known = mark.membership.membership().get_node(&member_id.node_id).cloned().unwrap_or_default();
     let record = NodeRecord { instance: identity.instance, intent: Intent::Voter, ..known };
     let last = log.get_log_state().await.map_err(disk_fault)?.last_log_id.max(mark.last_applied);
-    let last = last.ok_or_else(|| damaged(&"it holds nothing"))?;
+    let last = last.ok_or_else(|| corrupt(&"it holds nothing"))?;
     let held = StateSummary::of(&state, mark.last_applied.unwrap_or(last));
     drop(state);
 

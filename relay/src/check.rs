@@ -78,9 +78,9 @@ impl<O: Outbox> Rows for OutboxRows<'_, O> {
         let rows = self.0.rows(after, 100).await.map_err(|error| error.to_string())?;
         let cluster = self.0.cluster();
         Ok(RowPage {
-            lineage: rows.figures.lineage,
-            first: rows.figures.first,
-            last: rows.figures.last,
+            lineage: rows.stats.lineage,
+            first: rows.stats.first,
+            last: rows.stats.last,
             rows: rows.events.iter().map(|event| Row::of_event(event, &cluster)).collect(),
         })
     }
@@ -130,17 +130,17 @@ impl Report {
 
 /// Compares the stream of the current lineage with the outbox, as far as both are stored.
 pub async fn check(rows: &impl Rows, connection: &dyn Connection) -> Result<Report, CheckError> {
-    let figures = rows.page(u64::MAX - 1).await.map_err(CheckError::Outbox)?;
-    let stream = ledger_stream(figures.lineage);
+    let stats = rows.page(u64::MAX - 1).await.map_err(CheckError::Outbox)?;
+    let stream = ledger_stream(stats.lineage);
     let state = connection.state(&stream).await?.ok_or_else(|| BrokerError::NoStream(stream.clone()))?;
-    let mut outbox = RowReader { rows, page: Vec::new().into_iter(), after: state.first.max(figures.first) - 1 };
-    let mut upcoming = outbox.next_of(figures.lineage).await?;
+    let mut outbox = RowReader { rows, page: Vec::new().into_iter(), after: state.first.max(stats.first) - 1 };
+    let mut upcoming = outbox.next_of(stats.lineage).await?;
     let from = upcoming.as_ref().map_or(state.last + 1, |row| row.seq).max(state.first);
     let mut report = Report {
         stream: stream.clone(),
         from,
         upto: state.last,
-        waiting: figures.last.saturating_sub(state.last),
+        waiting: stats.last.saturating_sub(state.last),
         ..Report::default()
     };
     let mut messages = Messages::open(connection, &stream, from, state.last).await?;
@@ -149,12 +149,12 @@ pub async fn check(rows: &impl Rows, connection: &dyn Connection) -> Result<Repo
         while let Some(row) = upcoming.take_if(|row| row.seq < stored.seq) {
             report.missing += 1;
             report.name(format!("{}: {} is missing", row.seq, row.id));
-            upcoming = outbox.next_of(figures.lineage).await?;
+            upcoming = outbox.next_of(stats.lineage).await?;
         }
         let row = upcoming.take_if(|row| row.seq == stored.seq);
         compare(&mut report, &mut found, &stored, row.as_ref());
         if row.is_some() {
-            upcoming = outbox.next_of(figures.lineage).await?;
+            upcoming = outbox.next_of(stats.lineage).await?;
         }
     }
     Ok(report)

@@ -30,7 +30,7 @@ pub struct OutboxStats {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rows {
     pub events: Vec<Event>,
-    pub figures: OutboxStats,
+    pub stats: OutboxStats,
     pub index: u64,
 }
 
@@ -43,7 +43,7 @@ pub trait Outbox: Send + Sync + 'static {
     fn cluster(&self) -> String;
 
     /// Returns statistics that reflect every earlier acknowledgement, whichever node made it.
-    fn figures(&self) -> impl Future<Output = Result<OutboxStats, Unavailable>> + Send;
+    fn stats(&self) -> impl Future<Output = Result<OutboxStats, Unavailable>> + Send;
 
     /// Returns at most `limit` rows with a number above `after` that this node has applied. There may be fewer.
     fn rows(&self, after: u64, limit: usize) -> impl Future<Output = Result<Rows, Unavailable>> + Send;
@@ -93,7 +93,7 @@ impl NodeOutbox {
             if at_work(Bug::PublishBeforeCommit) && limit > 0 && after + events.len() as u64 == meta.event_seq {
                 events.extend((meta.event_seq + 1..).map_while(|seq| foreseen(self.0.status().node_id, seq)));
             }
-            let figures = OutboxStats {
+            let stats = OutboxStats {
                 lineage: meta.lineage,
                 first: meta.outbox_first,
                 last: meta.event_seq,
@@ -101,7 +101,7 @@ impl NodeOutbox {
                 losses: meta.outbox_losses,
                 waiting_soft_max: meta.policy.outbox_events_soft_max,
             };
-            Ok(Rows { events, figures, index: meta.index.max(applied) })
+            Ok(Rows { events, stats, index: meta.index.max(applied) })
         };
         self.0.read(consistency, read).await
     }
@@ -117,8 +117,8 @@ impl Outbox for NodeOutbox {
         format!("{:032x}", self.0.status().cluster_id)
     }
 
-    async fn figures(&self) -> Result<OutboxStats, Unavailable> {
-        Ok(self.read(Consistency::Linearizable, 0, 0).await?.figures)
+    async fn stats(&self) -> Result<OutboxStats, Unavailable> {
+        Ok(self.read(Consistency::Linearizable, 0, 0).await?.stats)
     }
 
     async fn rows(&self, after: u64, limit: usize) -> Result<Rows, Unavailable> {

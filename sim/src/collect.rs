@@ -37,7 +37,7 @@ pub fn is_settled(world: &World) -> bool {
 
 /// Describes events that are still in flight.
 fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String> {
-    let (published, open) = world.env.broker.figures(lineage, &DURABLES);
+    let (published, open) = world.env.broker.stats(lineage, &DURABLES);
     if published < emitted {
         let live = world.env.live();
         let relays = world.env.relays();
@@ -46,7 +46,7 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
         return Some(format!("of {emitted} events {published} are published{trouble}"));
     }
     // The listener reads the streams of earlier lineages to their ends.
-    let earlier = |lineage| world.env.broker.figures(lineage, &[LISTENER]).1;
+    let earlier = |lineage| world.env.broker.stats(lineage, &[LISTENER]).1;
     let open = open + (0..lineage).map(earlier).sum::<u64>();
     (open > 0).then(|| format!("{open} messages are not acknowledged"))
 }

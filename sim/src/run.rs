@@ -203,7 +203,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
         }
     };
     if timeout(LAST_RESPONSES_MAX, responses).await.is_err() {
-        progress.find(Class::Liveness, format!("a client has no answer {LAST_RESPONSES_MAX:?} after healing"));
+        progress.find(Class::Liveness, format!("a client has no response {LAST_RESPONSES_MAX:?} after healing"));
     }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();
     if world.wait_until(settling_max, collect::is_settled).await.is_none() {

@@ -7,8 +7,11 @@
 //! A node is overloaded once that latency has exceeded one second for a whole second. It then rejects a share of the
 //! new requests. The share grows with the number in flight, so purchase throughput is sustained.
 //!
-//! A small number of requests in flight is never overload, however slow the machine is. Neither is waiting for a
+//! A small number of requests in flight is no overload by itself, however slow the machine is. Neither is waiting for a
 //! leader: no request completes then, so the node takes no throughput sample.
+//!
+//! Quick pages hide slow orders in that mean: while payments wait, orders [queue](super::priority) for a few slots. So
+//! a node is also overloaded while a new order would wait there for more than three seconds.
 //!
 //! Requests that start no new work are not an [`Arrival`] and always pass. These are payments, releases, everything
 //! about an existing order, checks at the door, and the routes of operators, services and the payment provider.
@@ -27,7 +30,9 @@ use tokio::time::Instant;
 
 /// The latency target for a new request.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-/// A node with at most this many new requests in flight is never overloaded.
+/// The target for the time that an order waits for its slot.
+const ORDER_WAIT_MAX: Duration = Duration::from_secs(3);
+/// The least capacity of a node, in new requests in flight.
 const IN_FLIGHT_MIN: f64 = 400.0;
 /// The latency must exceed the target for this long before any request is shed.
 const SLOW_MIN: Duration = Duration::from_secs(1);
@@ -96,6 +101,11 @@ impl Arrival {
             Arrival::Begin => 3.0,
         }
     }
+
+    /// Returns the share of this kind that is shed at a load, from 0 to 1.
+    fn shed_share(self, load: f64) -> f64 {
+        ((load - self.shed_from()) / GROWTH).clamp(0.0, 1.0)
+    }
 }
 
 /// Returns whether a POST to this path starts new work.
@@ -151,7 +161,7 @@ impl Pace {
         if self.slow_for < SLOW_MIN {
             return 0.0;
         }
-        ((in_flight as f64 / self.capacity() - arrival.shed_from()) / GROWTH).clamp(0.0, 1.0)
+        arrival.shed_share(in_flight as f64 / self.capacity())
     }
 }
 
@@ -192,10 +202,12 @@ impl Drop for Sending {
 }
 
 impl Arrivals {
-    /// Admits a new request, or returns the seconds after which the client may retry.
-    pub fn admit(&self, arrival: Arrival) -> Result<InFlightRequest<'_>, u64> {
+    /// Admits a new request, or returns the seconds after which the client may retry. `order_wait` is how long a
+    /// new order would wait for its slot.
+    pub fn admit(&self, arrival: Arrival, order_wait: Duration) -> Result<InFlightRequest<'_>, u64> {
         let pace = self.measured().pace;
-        let shed_share = pace.shed_share(arrival, self.waiting());
+        let for_orders = arrival.shed_share(order_wait.div_duration_f64(ORDER_WAIT_MAX));
+        let shed_share = pace.shed_share(arrival, self.waiting()).max(for_orders);
         if shed_share > 0.0 && rand::random::<f64>() < shed_share {
             return Err(retry_after_s(shed_share, rand::random()));
         }
@@ -283,6 +295,16 @@ mod tests {
     }
 
     #[test]
+    fn a_queue_of_orders_sheds_pages_before_orders() {
+        let arrivals = Arrivals::default();
+        let admitted = |wait_s| {
+            let wait = Duration::from_secs(wait_s);
+            [Arrival::Stream, Arrival::Look, Arrival::Begin].map(|arrival| arrivals.admit(arrival, wait).is_ok())
+        };
+        assert_eq!([1, 3, 5, 11].map(admitted), [[true; 3], [false, true, true], [false, false, true], [false; 3]]);
+    }
+
+    #[test]
     fn a_moment_is_no_overload() {
         assert_eq!(after(3, 5_000).shed_share(Arrival::Look, 5_000), 0.0);
         assert_eq!(after(4, 5_000).shed_share(Arrival::Look, 5_000), 1.0);
@@ -307,7 +329,8 @@ mod tests {
     #[test]
     fn slow_senders_do_not_wait_for_the_node() {
         let arrivals = Arrivals::default();
-        let in_flight = [Arrival::Begin; 2].map(|arrival| arrivals.admit(arrival).expect("the node is calm"));
+        let in_flight =
+            [Arrival::Begin; 2].map(|arrival| arrivals.admit(arrival, Duration::ZERO).expect("the node is calm"));
         let [read, unread] = ["{}", "{}"].map(|body| arrivals.count_once_sent(Body::from(body)));
         assert_eq!(arrivals.waiting(), 0);
         assert_eq!(read.collect().now_or_never().unwrap().unwrap().to_bytes(), "{}");

@@ -3,7 +3,7 @@
 //! The runtime runs its tasks in order. A payment needs a dozen turns on several nodes, and each turn waits behind all
 //! requests that are running. So while a payment waits on this node, only a few [arrivals](Arrival) run at a time. The
 //! others wait here, where they cost no CPU and delay nobody else. Nothing is rejected here: they count as in flight,
-//! so [load shedding](super::arrivals) bounds their number.
+//! so [load shedding](super::arrivals) bounds their number. It also bounds how long orders wait.
 //!
 //! The more payments wait, the fewer new orders run. Otherwise buyers would get locks faster than their payments
 //! complete, and the queue would form behind the payment form instead of in front of it.
@@ -11,7 +11,7 @@
 //! If the CPU is not the bottleneck, requests are short and the limits are rarely reached.
 
 use std::pin::pin;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
@@ -33,6 +33,8 @@ const READS_UNLIMITED_MAX: usize = 128;
 /// A waiting payment is polled after this fraction of its wait, up to the maximum.
 const POLL_DIVISOR: u32 = 8;
 const POLL_INTERVAL_MAX: Duration = Duration::from_millis(250);
+/// The mean duration of a turn follows about this many of the last ones.
+const TURNS_AVERAGED: u64 = 16;
 
 /// The payments that wait on one node, and the slots of its arrivals.
 pub struct Priority {
@@ -49,6 +51,10 @@ struct Lane {
     lease: Duration,
     /// Requests that run or wait for a slot.
     in_flight: AtomicUsize,
+    /// Requests that wait for a slot.
+    queued: AtomicUsize,
+    /// How long the first request in the queue waits for its slots, as a moving average. Only that request writes it.
+    turn_us: AtomicU64,
 }
 
 /// Counts something until it is dropped.
@@ -68,6 +74,8 @@ impl Default for Priority {
             slots: Semaphore::new(cores * per_core),
             lease,
             in_flight: 0.into(),
+            queued: 0.into(),
+            turn_us: 0.into(),
         };
         Priority {
             cores,
@@ -100,16 +108,29 @@ impl Priority {
         self.lane(arrival).in_flight.load(Ordering::Relaxed)
     }
 
+    /// Returns how long a new order is expected to wait for its slot.
+    pub fn order_wait(&self) -> Duration {
+        let queued = self.writes.queued.load(Ordering::Relaxed) as u64;
+        Duration::from_micros(queued * self.writes.turn_us.load(Ordering::Relaxed))
+    }
+
     /// Waits for a slot, in the order of arrival. A write takes one more for every waiting payment per core, so that
     /// in the end only one write per core runs.
     pub async fn slot(&self, arrival: Arrival) -> SemaphorePermit<'_> {
         let lane = self.lane(arrival);
+        let _queued = Counted::new(&lane.queued);
         let _turn = lane.turn.lock().await;
+        let began = Instant::now();
         let slots = match arrival {
             Arrival::Stream | Arrival::Look => 1,
             Arrival::Begin => (1 + self.payments.load(Ordering::Relaxed) / self.cores).min(WRITES_PER_CORE),
         };
-        lane.slots.acquire_many(slots as u32).await.expect("the slots are never closed")
+        let permit = lane.slots.acquire_many(slots as u32).await.expect("the slots are never closed");
+        // No turn takes longer than a lease, unless the process was halted.
+        let turn_us = began.elapsed().min(lane.lease).as_micros() as u64;
+        let earlier_us = lane.turn_us.load(Ordering::Relaxed) * (TURNS_AVERAGED - 1);
+        lane.turn_us.store((earlier_us + turn_us) / TURNS_AVERAGED, Ordering::Relaxed);
+        permit
     }
 
     /// Runs the request of an arrival, after waiting for a slot if it `needs_slot`.

@@ -25,7 +25,7 @@ const SEAL_BYTES: usize = 3 + 64;
 /// The length of the two ids, in bytes.
 const IDS_BYTES: usize = 2 * ID_BYTES;
 /// The length of the longest code, in characters.
-const LETTERS_MAX: usize = ((SEAL_BYTES + 3 + IDS_BYTES + size_of::<u32>()) * 8).div_ceil(5);
+const CHARS_MAX: usize = ((SEAL_BYTES + 3 + IDS_BYTES + size_of::<u32>()) * 8).div_ceil(5);
 
 /// A code that was read. Its signature is not checked yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,8 +40,7 @@ pub struct TicketCode {
 /// Returns the code of a ticket that an order has bought. The same key gives the same code each time.
 pub fn sign(key: &SigningKey, issuer: &str, code: Code) -> String {
     let mut bytes = base64url_decode(&key.key_id()[..KEY_LETTERS]).expect("a thumbprint is base64url");
-    bytes.extend(key.sign(&signed_text(issuer, code)).as_ref());
-    assert_eq!(bytes.len(), SEAL_BYTES, "an Ed25519 signature has 64 bytes");
+    bytes.extend(key.sign(&signed_text(issuer, code)));
     bytes.extend(packed(&ids(code.order, code.ticket)));
     bytes.extend(issue_bytes(code.issue));
     BASE32.encode(&bytes)
@@ -50,7 +49,7 @@ pub fn sign(key: &SigningKey, issuer: &str, code: Code) -> String {
 impl TicketCode {
     /// Parses a code, ignoring case; `None` if the string is not one.
     pub fn read(text: &str) -> Option<TicketCode> {
-        if text.len() > LETTERS_MAX {
+        if text.len() > CHARS_MAX {
             return None;
         }
         let bytes = BASE32.decode(text.as_bytes()).ok()?;
@@ -164,7 +163,7 @@ mod tests {
     fn other_texts_are_no_codes() {
         let (order, ticket) = bought();
         let text = sign(&SigningKey::from_seed(&[1; 32]), "holdfast", Code { ticket, order, issue: 0 });
-        let long = "A".repeat(LETTERS_MAX + 1);
+        let long = "A".repeat(CHARS_MAX + 1);
         for other in ["", "x", "a.b.c", "Row 4, seat 7", "NOTICKET", &text[..text.len() - 8], long.as_str()] {
             assert_eq!(TicketCode::read(other), None, "{other}");
         }
@@ -177,6 +176,6 @@ mod tests {
         for whole in [[0; IDS_BYTES], full, ids(order, ticket)] {
             assert_eq!(unpacked(&packed(&whole)), Some((whole, &[][..])));
         }
-        assert_eq!(BASE32.encode(&[0; SEAL_BYTES + 3 + IDS_BYTES + 4]).len(), LETTERS_MAX);
+        assert_eq!(BASE32.encode(&[0; SEAL_BYTES + 3 + IDS_BYTES + 4]).len(), CHARS_MAX);
     }
 }

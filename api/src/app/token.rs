@@ -204,8 +204,13 @@ impl Tokens {
         if token.len() > TOKEN_BYTES_MAX {
             return None;
         }
+        let (own, audience) = (self.key(), purpose.audience(&self.issuer));
+        if let Some(claims) = own.remembered_claims(token).filter(|_| own.public_key == public_key) {
+            let signed: Signed<T> = serde_json::from_slice(&claims).ok()?;
+            return (signed.iss == self.issuer && signed.aud == audience).then_some(signed);
+        }
         let mut validation = Validation::new(Algorithm::EdDSA);
-        validation.set_audience(&[purpose.audience(&self.issuer)]);
+        validation.set_audience(&[audience]);
         validation.set_issuer(&[&self.issuer]);
         validation.set_required_spec_claims(&["aud", "iss"]);
         validation.validate_exp = false;
@@ -252,7 +257,7 @@ mod tests {
     fn a_token_is_valid_for_one_purpose_only() {
         let ours = Tokens::new(SigningKey::from_seed(&[1; 32]), "holdfast");
         let public_key = &ours.key().public_key;
-        let said = json!({"sub": "000000000000000100000000", "sid": "000000000000000100000001", "epoch": 0});
+        let claims = json!({"sub": "000000000000000100000000", "sid": "000000000000000100000001", "epoch": 0});
         let purposes = [
             Purpose::Session,
             Purpose::Form,
@@ -263,7 +268,7 @@ mod tests {
             Purpose::Guest,
         ];
         for signed_for in purposes {
-            let token = ours.sign(signed_for, &said, 1_000, Some(2_000));
+            let token = ours.sign(signed_for, &claims, 1_000, Some(2_000));
             for read_for in purposes {
                 let read: Option<Value> = ours.read(read_for, &token, public_key, 1_500);
                 assert_eq!(read.is_some(), signed_for == read_for, "{signed_for:?} read as {read_for:?}");
@@ -271,9 +276,9 @@ mod tests {
             assert_eq!(ours.verify(&token, "k1", public_key).is_some(), signed_for == Purpose::Session);
             assert_eq!(ours.read::<Value>(signed_for, &token, public_key, 2_006), None, "it has expired");
         }
-        let lasting = ours.sign(Purpose::Ticket, &said, 1_000, None);
+        let lasting = ours.sign(Purpose::Ticket, &claims, 1_000, None);
         assert!(ours.read::<Value>(Purpose::Ticket, &lasting, public_key, u64::MAX).is_some());
-        let unending = ours.sign(Purpose::Session, &said, 1_000, None);
+        let unending = ours.sign(Purpose::Session, &claims, 1_000, None);
         assert_eq!(ours.verify(&unending, "k1", public_key), None, "a session token expires");
     }
 

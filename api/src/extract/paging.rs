@@ -1,6 +1,6 @@
 //! Pagination: `limit` and `cursor` in the query, the next page in `Link` and `X-Next-Cursor`. Bodies stay bare arrays.
 //!
-//! Each handler of a list takes a [`Listing`] from the request and reads a page with it. It responds with the rows and
+//! Each handler of a list takes a [`Paging`] from the request and reads a page with it. It responds with the rows and
 //! the URL of the next page.
 
 use axum::extract::{FromRequestParts, OriginalUri};
@@ -30,7 +30,7 @@ const WHOLE_ROWS_MAX: usize = 1_000;
 const PAGES_MAX: usize = 25;
 
 /// The requested page of a list.
-pub struct Listing {
+pub struct Paging {
     /// The number of rows, at least 1.
     pub limit: usize,
     /// The last row of the previous page.
@@ -41,31 +41,31 @@ pub struct Listing {
     uri: Uri,
 }
 
-impl FromRequestParts<App> for Listing {
+impl FromRequestParts<App> for Paging {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Listing, ApiError> {
-        Listing::of_request(parts, app, PAGE_ROWS_MAX).await
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Paging, ApiError> {
+        Paging::of_request(parts, app, PAGE_ROWS_MAX).await
     }
 }
 
 /// The requested page of a list whose pages may have [`LONG_PAGE_ROWS_MAX`] rows.
-pub struct LongListing(pub Listing);
+pub struct LongListing(pub Paging);
 
 impl FromRequestParts<App> for LongListing {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<LongListing, ApiError> {
-        Listing::of_request(parts, app, LONG_PAGE_ROWS_MAX).await.map(LongListing)
+        Paging::of_request(parts, app, LONG_PAGE_ROWS_MAX).await.map(LongListing)
     }
 }
 
-impl Listing {
-    async fn of_request(parts: &mut Parts, app: &App, rows_max: usize) -> Result<Listing, ApiError> {
+impl Paging {
+    async fn of_request(parts: &mut Parts, app: &App, rows_max: usize) -> Result<Paging, ApiError> {
         let QueryOf(query) = QueryOf::<PageQuery>::from_request_parts(parts, app).await?;
         let OriginalUri(uri) = OriginalUri::from_request_parts(parts, app).await.unwrap_or_else(|never| match never {});
         let after = query.cursor.as_deref().map(str::parse).transpose();
-        Ok(Listing {
+        Ok(Paging {
             freshness: freshness(&parts.headers, query.consistency.as_deref(), query.min_index.as_deref())?,
             limit: limit_up_to(query.limit.as_deref(), rows_max)?,
             is_whole: query.limit.is_none() && query.cursor.is_none(),
@@ -94,7 +94,7 @@ impl Listing {
         app.read(std::mem::replace(&mut self.freshness, Consistency::Stale), find).await
     }
 
-    /// Reads like [`Listing::read_long`]. Without `limit` and `cursor` the rows are in the order of creation, as
+    /// Reads like [`Paging::read_long`]. Without `limit` and `cursor` the rows are in the order of creation, as
     /// clients of the original application expect.
     pub async fn read_whole<I: Ord + Send, T: Send>(
         &self,
@@ -138,7 +138,7 @@ impl Listing {
         self.respond_with_page(&seen.value, seen.index, view)
     }
 
-    /// Returns the response of [`Listing::respond`] for a page that was read together with other values.
+    /// Returns the response of [`Paging::respond`] for a page that was read together with other values.
     pub fn respond_with_page<'r, R: 'r, V: Serialize>(
         &self,
         page: &'r Page<R>,

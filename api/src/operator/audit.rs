@@ -11,7 +11,7 @@ use holdfast_ledger::storage::store::StoreError;
 
 use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
 use crate::model::operator::audit::AuditView;
 use crate::wire::error::ApiError;
@@ -64,7 +64,7 @@ impl AuditView {
     get, path = "/api/operator/audit", tag = "operators", security(("session" = ["operator-read"])), params(PageQuery),
     responses((status = 200, description = "A page of the audit log", body = Vec<AuditView>))
 )]
-pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         let Page { rows, next } = query::audit(state, after, limit)?;
         let rows = rows.iter().map(|(seq, row)| AuditView::read(state, *seq, row));

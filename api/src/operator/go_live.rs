@@ -11,7 +11,7 @@ use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::{App, Ledger};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, ReadQuery, idempotency};
 use crate::model::operator::go_live::{BackupsView, GoLiveView, SellerAccountView, TestEmailView};
@@ -84,7 +84,7 @@ pub async fn send_test_email(
     get, path = "/api/operator/organisers", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of accounts", body = Vec<SellerAccountView>))
 )]
-pub async fn organisers(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
+pub async fn organisers(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         // A cursor is the id of the last account.
         let page = query::organisers(state, after.and_then(|after| after.to_string().parse::<UserId>().ok()), limit)?;

@@ -8,7 +8,7 @@ use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::payments::LostChargeView;
@@ -28,7 +28,7 @@ pub async fn list(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(filter): QueryOf<LostChargeQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     page(&app, filter, listing).await
 }

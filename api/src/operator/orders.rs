@@ -20,7 +20,7 @@ use utoipa::IntoParams;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::no_body::OptionalBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::orders::OrderView;
@@ -95,7 +95,7 @@ pub async fn locks(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     list(&app, &listing, &query, |state, wanted, after, limit| {
         let mut page = query::locks_live(state, after, limit)?;
@@ -118,7 +118,7 @@ pub async fn search(
     _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
     QueryOf(PartQuery { part }): QueryOf<PartQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     if let Some(part) = part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
         return with_part(&app, &listing, part, Wanted { status: query.status()?, id: None }).await;
@@ -140,7 +140,7 @@ pub async fn search(
 }
 
 /// Responds with the orders of the accounts and guests whose email address contains `part`.
-async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> Result<Response, ApiError> {
+async fn with_part(app: &App, listing: &Paging, part: &str, wanted: Wanted) -> Result<Response, ApiError> {
     let part = holdfast_intake::text::nfc(part);
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
@@ -155,7 +155,7 @@ async fn with_part(app: &App, listing: &Listing, part: &str, wanted: Wanted) -> 
 /// Responds with the page of orders that `find` returns.
 async fn list(
     app: &App,
-    listing: &Listing,
+    listing: &Paging,
     query: &OrdersQuery,
     find: impl Fn(&Ledger, Wanted, Option<&Cursor>, usize) -> Result<Found, StoreError> + Send + Sync,
 ) -> Result<Response, ApiError> {
@@ -185,11 +185,7 @@ async fn list(
     params(PageQuery),
     responses((status = 200, description = "A page of orders", body = Vec<OrderView>))
 )]
-pub async fn refund_requests(
-    State(app): State<App>,
-    _: OperatorReader,
-    listing: Listing,
-) -> Result<Response, ApiError> {
+pub async fn refund_requests(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let seen = listing.read(&app, requested).await?;
     Ok(respond_page(&app, &listing, &seen).await)
 }

@@ -17,7 +17,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::payments::OpenPaymentView;
@@ -93,7 +93,7 @@ pub async fn stuck(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(query): QueryOf<StuckQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let open_s = match query.open_for_seconds.as_deref() {
         None | Some("") => STUCK_S,

@@ -7,7 +7,7 @@ use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, idempotency};
 use crate::model::orders::OrderView;
@@ -23,7 +23,7 @@ use crate::wire::shapes::{IdempotencyParam, Problem};
     get, path = "/api/operator/refunds-owed", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of refunds", body = Vec<OwedRefund>))
 )]
-pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
+pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::refunds_owed).await?;
     Ok(listing.respond(&seen, |(order_id, id, refund)| OwedRefund {
         order_id: *order_id,
@@ -59,11 +59,7 @@ pub async fn record_manual_refund(
     get, path = "/api/operator/suspended-shows", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of shows", body = Vec<SuspendedShow>))
 )]
-pub async fn suspended_shows(
-    State(app): State<App>,
-    _: OperatorReader,
-    listing: Listing,
-) -> Result<Response, ApiError> {
+pub async fn suspended_shows(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::shows_suspended).await?;
     Ok(listing.respond(&seen, |(id, show)| SuspendedShow {
         id: *id,

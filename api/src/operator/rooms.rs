@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 
 use crate::app::{App, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, idempotency};
@@ -28,7 +28,7 @@ use crate::wire::shapes::IdempotencyParam;
     get, path = "/api/operator/rooms", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of them", body = Vec<RoomView>))
 )]
-pub async fn list(State(app): State<App>, _: OperatorReader, listing: Listing) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let seen = listing.read(&app, |state, after, limit| {
         let Page { rows, next } = query::rooms_active(state, after, limit)?;
         let rows = rows.iter().filter_map(|(id, _)| RoomReading::read(&app, state, *id).transpose());

@@ -15,7 +15,7 @@ use utoipa::ToSchema;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, idempotency};
 use crate::model::organisers::SellersName;
@@ -42,11 +42,7 @@ struct DuplicateSeat<'a> {
     get, path = "/api/operator/duplicate-seats", tag = "operators", security(("session" = ["operator-read"])),
     params(PageQuery), responses((status = 200, description = "A page of seats", body = Vec<DuplicateSeat>))
 )]
-pub async fn duplicate_seats(
-    State(app): State<App>,
-    _: OperatorReader,
-    listing: Listing,
-) -> Result<Response, ApiError> {
+pub async fn duplicate_seats(State(app): State<App>, _: OperatorReader, listing: Paging) -> Result<Response, ApiError> {
     let seen = listing.read(&app, query::duplicate_seats).await?;
     let views = Views::new(seen.version, seen.now_ms);
     Ok(listing.respond(&seen, |seat| DuplicateSeat {

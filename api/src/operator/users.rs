@@ -19,7 +19,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::operator::accounts::AccountView;
@@ -73,7 +73,7 @@ pub async fn search(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(query): QueryOf<UsersQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     if let Some(part) = query.part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
         return with_part(&app, &listing, part).await;
@@ -96,7 +96,7 @@ pub async fn search(
 }
 
 /// Responds with the accounts and guests whose email address contains `part`.
-async fn with_part(app: &App, listing: &Listing, part: &str) -> Result<Response, ApiError> {
+async fn with_part(app: &App, listing: &Paging, part: &str) -> Result<Response, ApiError> {
     let part = nfc(part);
     let search = query::EmailPart { part: &part, shown: email::shown };
     let find = |state: &Ledger, after: Option<&Cursor>, limit| query::users_by_email_part(state, search, after, limit);

@@ -8,7 +8,7 @@ use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, Scanner};
 use holdfast_ledger::entities::Admission;
 use holdfast_ledger::id::{OrderId, TicketId};
-use holdfast_ledger::limits::GATE_LETTERS_MAX;
+use holdfast_ledger::limits::GATE_CHARS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::validity::Code;
@@ -61,8 +61,8 @@ impl AdmitBody<'_> {
         let order = errors.require(fields::id(self.order_id), "orderId", "Send the order of the ticket");
         let gate = errors.optional(self.gate, fields::text, "gate", "Must be a string");
         let gate = gate.map(|gate| tidy(&gate)).unwrap_or_default();
-        if gate.chars().count() > GATE_LETTERS_MAX {
-            errors.add("gate", "too_long", format!("Use at most {GATE_LETTERS_MAX} characters"));
+        if gate.chars().count() > GATE_CHARS_MAX {
+            errors.add("gate", "too_long", format!("Use at most {GATE_CHARS_MAX} characters"));
         }
         let issue = self.issue.and_then(|_| errors.number(self.issue, "issue", 0..=u32::MAX));
         errors.settle(order.map(|order| (order, issue.unwrap_or(0), gate)))

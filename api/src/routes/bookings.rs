@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery};
 use crate::model::bookings::{BookingKindView, BookingLineView, BookingTotalView, BookingView};
@@ -106,7 +106,7 @@ async fn bookings(
     State(app): State<App>,
     caller: Caller,
     QueryOf(period): QueryOf<PeriodQuery>,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let period = period.read()?;
     let seller = required(listing.read_first(&app, |state| seller_of(state, caller.signed_in.user)).await?)?;

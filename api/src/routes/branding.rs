@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Branding, BrandingChange};
-use holdfast_ledger::limits::SHOP_NAME_LETTERS_MAX;
+use holdfast_ledger::limits::SHOP_NAME_CHARS_MAX;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
@@ -170,7 +170,7 @@ async fn set(
 ) -> Result<Response, ApiError> {
     let new = {
         let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
-        let name = filled(given.name).and_then(|name| errors.line(Some(name), "name", SHOP_NAME_LETTERS_MAX));
+        let name = filled(given.name).and_then(|name| errors.line(Some(name), "name", SHOP_NAME_CHARS_MAX));
         let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
         let colour = errors.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
         errors.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?

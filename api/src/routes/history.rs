@@ -10,7 +10,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText};
 use crate::model::tickets::ChangeView;
@@ -32,7 +32,7 @@ async fn of_ticket(
     State(app): State<App>,
     identity: Identity,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: TicketId = path_id(&id, "id")?;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
@@ -54,7 +54,7 @@ async fn of_order(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {

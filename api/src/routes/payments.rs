@@ -198,16 +198,16 @@ pub async fn pay(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (body, mut complaints) = (body.parse_known::<PayBody>()?, FieldErrors::default());
+    let (body, mut field_errors) = (body.parse_known::<PayBody>()?, FieldErrors::default());
     let order = fields::id::<OrderId>(body.order_id);
     let free = match order {
         Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
         None => None,
     };
-    let token = if free.is_some() { None } else { token(body.token, &mut complaints) };
-    let order = complaints.require(order, "orderId", BAD_VALUE);
-    let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut complaints));
-    let order = complaints.settle(order)?;
+    let token = if free.is_some() { None } else { token(body.token, &mut field_errors) };
+    let order = field_errors.require(order, "orderId", BAD_VALUE);
+    let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut field_errors));
+    let order = field_errors.settle(order)?;
     if let Some(email) = email {
         let is_payable = |state: &Ledger| {
             let own = query::order(state, order)?.filter(|order| order.user == caller.signed_in.user);
@@ -258,16 +258,16 @@ async fn free_order(
 }
 
 /// Parses a provider's token. A card number is rejected before anything can store it.
-fn token(raw: Raw, complaints: &mut FieldErrors) -> Option<String> {
+fn token(raw: Raw, field_errors: &mut FieldErrors) -> Option<String> {
     let token = fields::text(raw).filter(|token| !token.trim().is_empty() && token.len() <= PROVIDER_TEXT_BYTES_MAX);
-    let token = complaints.require(token, "token", BAD_VALUE)?;
+    let token = field_errors.require(token, "token", BAD_VALUE)?;
     if cards::has_number(&token) {
         let message = "Send a provider's token, never a card number";
-        complaints.add("token", "raw_card_number", message);
+        field_errors.add("token", "raw_card_number", message);
         return None;
     }
     let is_token = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-'));
-    complaints.require(is_token(&token).then(|| token.into_owned()), "token", BAD_VALUE)
+    field_errors.require(is_token(&token).then(|| token.into_owned()), "token", BAD_VALUE)
 }
 
 /// Waits until the ledger has the result of a payment, for at most the configured `payment_wait`.

@@ -7,7 +7,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Category, CategoryPrice, PriceAccess, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
-use holdfast_ledger::limits::PRICE_CODE_LETTERS_MAX;
+use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -22,7 +22,7 @@ use crate::model::shows::CategoryView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw};
 
-#[derive(Deserialize, IntoParams)]
+#[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct CodeQuery {
     /// Also returns the prices and categories that have this code. Wrong codes are limited by address.
@@ -34,14 +34,14 @@ impl CodeQuery {
     pub async fn checked(&self, app: &App, limited: Limited, show: ShowId) -> Result<Option<&str>, ApiError> {
         let Some(code) = self.code.as_deref().map(str::trim).filter(|code| !code.is_empty()) else { return Ok(None) };
         count_guess(app, limited, code, |_| Ok(vec![show])).await?;
-        Ok(Some(code).filter(|code| code.chars().count() <= PRICE_CODE_LETTERS_MAX))
+        Ok(Some(code).filter(|code| code.chars().count() <= PRICE_CODE_CHARS_MAX))
     }
 }
 
 /// Reads the member `code` of a body. A blank code is none.
 pub fn read_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     let code = errors.optional(raw, fields::text, "code", "Must be a string")?;
-    errors.check_length(code.trim(), "code", PRICE_CODE_LETTERS_MAX);
+    errors.check_length(code.trim(), "code", PRICE_CODE_CHARS_MAX);
     Some(code.trim().to_string()).filter(|code| !code.is_empty())
 }
 
@@ -65,7 +65,7 @@ async fn count_guess(
 ) -> Result<(), ApiError> {
     let Some(peer) = peer else { return Ok(()) };
     let is_wrong = |state: &Ledger| {
-        if code.chars().count() > PRICE_CODE_LETTERS_MAX {
+        if code.chars().count() > PRICE_CODE_CHARS_MAX {
             return Ok(true);
         }
         for id in shows(state)? {

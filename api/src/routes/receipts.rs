@@ -166,7 +166,7 @@ async fn receipts(
     get, path = "/api/services/orders/{id}/receipts", tag = "services", security(("service" = [])), params(ReadQuery),
     responses((status = 200, description = "The receipts and credit notes", body = Vec<ReceiptView>))
 )]
-async fn receipts_to_send(
+pub async fn receipts_to_send(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,

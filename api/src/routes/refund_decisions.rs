@@ -19,7 +19,7 @@ use utoipa_axum::routes;
 use crate::app::{App, Ledger};
 use crate::extract::acting;
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, idempotency};
 use crate::model::refunds::{RequestView, RequestedView};
@@ -100,7 +100,7 @@ impl OpenRequest {
     get, path = "/api/refund-requests", tag = "orders", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "A page of requests", body = Vec<RequestView>))
 )]
-async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Refunds).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit| -> Result<Page<OpenRequest>, StoreError> {
         let Page { rows, next } = query::refund_requests_of_seller(state, seller, after, limit)?;

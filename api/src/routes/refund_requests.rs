@@ -8,7 +8,7 @@ use axum::response::Response;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
-use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_LETTERS_MAX};
+use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::query;
 use holdfast_ledger::version::Feature;
 use http::{HeaderMap, StatusCode};
@@ -53,8 +53,8 @@ impl ReasonBody<'_> {
         let mut errors = FieldErrors::default();
         let reason = errors.optional(self.reason, fields::text, "reason", "Must be a string");
         let reason = reason.map(|reason| tidy(&reason)).unwrap_or_default();
-        if reason.chars().count() > REASON_LETTERS_MAX {
-            errors.add("reason", "too_long", format!("Use at most {REASON_LETTERS_MAX} characters"));
+        if reason.chars().count() > REASON_CHARS_MAX {
+            errors.add("reason", "too_long", format!("Use at most {REASON_CHARS_MAX} characters"));
         }
         // The reason is stored as it is.
         if cards::has_number(&reason) {

@@ -22,7 +22,7 @@ use utoipa_axum::routes;
 use crate::app::{App, Ledger};
 use crate::extract::PageQuery;
 use crate::extract::acting;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::model::sales::{CauseView, RefundView, SaleView};
 use crate::model::seat::SeatView;
@@ -92,7 +92,7 @@ impl StatementLine {
     get, path = "/api/sales", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "A page of sales", body = Vec<SaleView>))
 )]
-async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
     let seen = listing.read(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
     Ok(listing.respond(&seen, StatementLine::view))

@@ -24,7 +24,7 @@ use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::acting;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
@@ -127,7 +127,7 @@ async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh)
         (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
     )
 )]
-async fn by_show(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+async fn by_show(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         recorded(state, || {
@@ -160,7 +160,7 @@ fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_>
         (status = 409, description = "Earlier sales are not recorded yet", body = Problem),
     )
 )]
-async fn by_day(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+async fn by_day(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         recorded(state, || query::takings_by_day(state, seller, after, limit))
@@ -210,7 +210,7 @@ async fn by_hour(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let seller = acting::seller_in(&app, &caller, id, Permission::Sales).await?;

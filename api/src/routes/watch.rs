@@ -10,7 +10,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, idempotency};
 use crate::model::tickets::{TicketView, Watching};
@@ -91,7 +91,7 @@ async fn act(app: &App, caller: &Caller, headers: &HeaderMap, command: Command) 
     get, path = "/api/watches", tag = "tickets", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "The tickets", body = Vec<TicketView>))
 )]
-async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
     let seen = listing.read(&app, |state, after, limit| query::watches_of_user(state, user, after, limit)).await?;
     let views = Views::new(seen.version, seen.now_ms);

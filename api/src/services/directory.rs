@@ -12,7 +12,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, precondition};
 use crate::model::orders::OrderView;
@@ -152,7 +152,7 @@ pub async fn watchers(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let id: TicketId = path_id(&id, "id")?;

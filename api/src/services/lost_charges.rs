@@ -17,7 +17,7 @@ use super::payments::parse_dispute;
 use super::payments_refunds::ReportedBody;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PageQuery, PathText, QueryOf, precondition};
 use crate::model::payments::{LostChargeView, StatusName};
@@ -63,7 +63,7 @@ pub struct LostChargeQuery {
 }
 
 /// Responds with a page of lost charges.
-pub async fn page(app: &App, filter: LostChargeQuery, listing: Listing) -> Result<Response, ApiError> {
+pub async fn page(app: &App, filter: LostChargeQuery, listing: Paging) -> Result<Response, ApiError> {
     let wants_all = match filter.state.as_deref() {
         None | Some("") => false,
         Some("all") => true,
@@ -87,7 +87,7 @@ pub async fn list(
     State(app): State<App>,
     caller: ServiceCaller,
     QueryOf(filter): QueryOf<LostChargeQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     page(&app, filter, listing).await

@@ -3,8 +3,10 @@
 //! The endpoints return data that only services may see, such as a card token or an email address, and turn the
 //! services' results into commands. Each handler checks which service may call it.
 
+mod confirmation;
 pub mod deployment;
 mod directory;
+mod instances;
 pub mod lost_charges;
 mod notices;
 mod organisers;
@@ -31,10 +33,12 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(payments::record))
         .routes(routes!(payments::of_order))
         .routes(routes!(deployment::show, deployment::record))
+        .routes(routes!(instances::attend))
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(lost_charges::report_lost_charge))
         .routes(routes!(directory::order))
+        .routes(routes!(confirmation::confirmation))
         .routes(routes!(notices::show))
         .routes(routes!(directory::contact))
         .routes(routes!(directory::link))

@@ -6,7 +6,7 @@ use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::{StaffMember, StaffStatus, TestEmailResult};
 use holdfast_ledger::id::{RequestId, UserId};
-use holdfast_ledger::limits::TEXT_LETTERS_MAX;
+use holdfast_ledger::limits::TEXT_CHARS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
@@ -113,7 +113,7 @@ pub async fn record_test_email(
     let result = match failure {
         Some(why) => {
             let shown = why.chars().map(|c| if c.is_ascii_graphic() || c.is_alphanumeric() { c } else { ' ' });
-            TestEmailResult::Failed(shown.take(TEXT_LETTERS_MAX).collect())
+            TestEmailResult::Failed(shown.take(TEXT_CHARS_MAX).collect())
         }
         None if stored == Some(true) => TestEmailResult::Stored,
         None => TestEmailResult::Accepted,

@@ -26,7 +26,7 @@ use super::deployment::ProviderName;
 use super::payments_refunds::{self, RefundRow};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::model::payments::ChargeBalance;
@@ -225,7 +225,7 @@ pub async fn list(
     State(app): State<App>,
     caller: ServiceCaller,
     QueryOf(query): QueryOf<ListQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let list: List = match query.state.as_deref() {

@@ -17,7 +17,7 @@ use tokio::net::TcpListener;
 use crate::client::Client;
 use crate::server::{SEED, settings};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 async fn start(network: &MemoryNetwork, disk: &SimDisk, number: usize, start: Start) -> Node {
     let options = Options {
@@ -61,7 +61,7 @@ async fn eventually(what: &str, holds: impl Fn() -> bool) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    assert!(tokio::time::timeout(PATIENCE, waiting).await.is_ok(), "waited in vain: {what}");
+    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "waited in vain: {what}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

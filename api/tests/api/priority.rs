@@ -1,8 +1,10 @@
 //! While a payment waits on a node, new arrivals run a few at a time, and buyers who hold tickets pass them.
 
 use std::future::pending;
+use std::time::Duration;
 
 use futures_util::FutureExt;
+use futures_util::future::join_all;
 use holdfast_api::app::arrivals::Arrival;
 use holdfast_api::app::priority::Priority;
 
@@ -60,4 +62,25 @@ async fn the_more_payments_wait_the_fewer_orders_run() {
         [Arrival::Look, Arrival::Begin].map(|arrival| all_slots(&priority, arrival).len() / cores)
     };
     assert_eq!([0, 1, 7, 1_000].map(running), [[4, 32], [4, 16], [4, 4], [4, 1]]);
+}
+
+#[tokio::test]
+async fn pages_are_shed_while_orders_queue_for_too_long() {
+    let world = World::shared();
+    let app = world.app();
+    let mut visitor = Client::anonymous(&world.serve(app.clone()));
+    let mut slots = all_slots(&app.priority, Arrival::Begin);
+    slots.pop();
+    // Each order keeps the only free slot for its whole lease.
+    let orders = join_all((0..600).map(|_| app.priority.run(Arrival::Begin, true, pending::<()>())));
+    let page = async {
+        until(|| app.priority.order_wait() > Duration::from_secs(10)).await;
+        visitor.get("/api/tickets").await
+    };
+    tokio::select! {
+        _ = orders => unreachable!("they never end"),
+        page = page => assert_eq!(page.is(503).code(), "overloaded"),
+    }
+    assert_eq!(app.priority.order_wait(), Duration::ZERO);
+    visitor.get("/api/tickets").await.is(200);
 }

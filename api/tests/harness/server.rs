@@ -32,7 +32,7 @@ pub const SEED: [u8; 32] = [7; 32];
 
 /// Creates a directory for a node. Statics are never dropped, so this also removes the directories of test binaries
 /// that have ended. Those directories are not new, and nobody holds their lock.
-fn folder() -> tempfile::TempDir {
+fn directory() -> tempfile::TempDir {
     const JUST_NOW: Duration = Duration::from_secs(5);
     static OWN: OnceLock<(PathBuf, File)> = OnceLock::new();
     let (own, _) = OWN.get_or_init(|| {
@@ -62,7 +62,7 @@ pub struct World {
     pub sandbox: Arc<Sandbox>,
     /// A server with the default settings and cheap password hashes.
     pub url: String,
-    _folder: tempfile::TempDir,
+    _directory: tempfile::TempDir,
 }
 
 impl World {
@@ -94,9 +94,9 @@ impl World {
 
     pub fn new(policy: Policy) -> World {
         let start = async move {
-            let folder = folder();
+            let directory = directory();
             let options = Options {
-                disk: Arc::new(FsDisk::open(folder.path().join("data")).unwrap()),
+                disk: Arc::new(FsDisk::open(directory.path().join("data")).unwrap()),
                 transport: Arc::new(Grpc::default()),
                 clock: Arc::new(SystemClock),
                 peer_listen: "127.0.0.1:0".into(),
@@ -116,7 +116,7 @@ impl World {
             tokio::spawn(carry_payments(app.clone(), sandbox.clone()));
             tokio::spawn(app.clone().run_rooms());
             let url = serve(app).await;
-            World { node, sandbox, url, _folder: folder }
+            World { node, sandbox, url, _directory: directory }
         };
         on_runtime(start)
     }

@@ -29,8 +29,8 @@ const TURN_MAX: Duration = Duration::from_secs(30);
 /// How long a node is left alone before its memory at rest is read.
 const REST: Duration = Duration::from_secs(3);
 /// How long the nodes may take for deferred work, such as compactions: after the filling, and before a turn.
-const FILLED_PATIENCE: Duration = Duration::from_secs(180);
-const TURN_PATIENCE: Duration = Duration::from_secs(20);
+const FILLED_TIMEOUT: Duration = Duration::from_secs(180);
+const TURN_TIMEOUT: Duration = Duration::from_secs(20);
 /// CPU time a second that all nodes together use at rest, in microseconds.
 const IDLE_US: u64 = 200_000;
 
@@ -48,7 +48,7 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
     let (filled, chosen) = fill(&mut large, wanted - small, small * rounds).await?;
     let rate = filled as f64 / began.elapsed().as_secs_f64();
     rows.add("tickets created per second, in bulk".into(), grouped(rate));
-    wait_until_idle(&large, FILLED_PATIENCE).await?;
+    wait_until_idle(&large, FILLED_TIMEOUT).await?;
 
     let sizes = [small, small + filled];
     let turn = Turn { work: Work::Lock, clients: CLIENTS, pieces: small, duration: TURN_MAX, rate: None };
@@ -57,7 +57,7 @@ pub async fn measure(args: &AimsArgs, dir: &Path, rows: &mut Rows) -> Outcome<()
         eprintln!("round {} of {rounds} …", round + 1);
         // The small and the large ledger begin a round by turns.
         for at in [round % 2, (round + 1) % 2] {
-            wait_until_idle(&large, TURN_PATIENCE).await?;
+            wait_until_idle(&large, TURN_TIMEOUT).await?;
             let measured = if at == 0 {
                 let dir = dir.join(format!("small-{round}"));
                 HoldfastCluster::start(&args.holdfast, &dir, args.nodes as usize).await?.turn(&turn).await?

@@ -31,10 +31,10 @@ pub async fn drill(store: &Store, plan: &Plan, scratch: PathBuf) -> Result<Unpac
     super::lineages::check_left(store, manifest.lineage).await?;
     let scratch = Scratch(scratch.join(format!("holdfast-drill-{:016x}", rand::random::<u64>())));
     let data = &scratch.0;
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
-    make_private(data).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
+    make_private(data).map_err(to_failure)?;
     let unpacked = unpack(store, plan, manifest.lineage, data).await?;
-    let disk = disk::FsDisk::open(data).map_err(complain)?;
+    let disk = disk::FsDisk::open(data).map_err(to_failure)?;
     let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| not_restored(manifest, &fault))?;
     let checked =
         tokio::task::spawn_blocking(move || check_invariants(inspection.state()).map_err(|found| found.len()));

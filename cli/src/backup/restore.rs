@@ -37,11 +37,11 @@ pub const REVOCATIONS: &str = "Later revocations are undone: repeat those of key
 /// Rejects a directory that holds more than a new volume, the machine's keys, and the random id of a node that only
 /// waited.
 pub fn check_empty(data: &Path) -> Result<(), Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?);
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(to_failure)?);
     let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.member_id.is_none()));
-    for entry in std::fs::read_dir(data).map_err(complain)? {
-        let name = entry.map_err(complain)?.file_name();
+    for entry in std::fs::read_dir(data).map_err(to_failure)? {
+        let name = entry.map_err(to_failure)?.file_name();
         let found = name.to_string_lossy();
         let is_new = found == LOST_AND_FOUND || (found == IDENTITY && has_waited);
         if !is_new && !KEPT.iter().any(|kept| found.starts_with(kept)) {
@@ -68,15 +68,15 @@ pub async fn unpack(store: &Store, plan: &Plan, lineage: u16, data: &Path) -> Re
     // The operator hears of a gap before a large backup is downloaded.
     plan.check_reach(store).await?;
     let manifest = &plan.manifest;
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let disk = disk::FsDisk::open(data).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    let disk = disk::FsDisk::open(data).map_err(to_failure)?;
     for file in &manifest.files {
         let path = format!("{STATE_DIRECTORY}/{}", file.name);
         // An empty file is made too.
-        disk.append(&path, &[]).map_err(complain)?;
-        store.read_file(file, |piece| disk.append(&path, &piece).map_err(complain)).await?;
+        disk.append(&path, &[]).map_err(to_failure)?;
+        store.read_file(file, |piece| disk.append(&path, &piece).map_err(to_failure)).await?;
     }
-    disk.sync_dir(STATE_DIRECTORY).map_err(complain)?;
+    disk.sync_dir(STATE_DIRECTORY).map_err(to_failure)?;
     let (disk, began): (SharedDisk, _) = (Arc::new(disk), Instant::now());
     let replayed = match plan.until {
         Some(until) => Some(replay(store, plan, until, disk.clone()).await?),
@@ -125,8 +125,9 @@ pub fn not_restored(manifest: &Manifest, fault: &StorageFault) -> Failure {
 
 /// Runs the new cluster's only node for a moment, without clients. Its first entry raises the ledger's lineage.
 pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> Result<(), Failure> {
-    let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let disk = disk::FsDisk::open(data).map_err(|error| complain(&error))?;
+    let to_failure =
+        |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    let disk = disk::FsDisk::open(data).map_err(|error| to_failure(&error))?;
     let options = Options {
         disk: Arc::new(disk),
         transport: Arc::new(Grpc::default()),
@@ -138,5 +139,5 @@ pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> R
         storage: versions::storage(),
         start: Start::Continue,
     };
-    new_cluster::raise_lineage(options, lineage).await.map_err(|error| complain(&error))
+    new_cluster::raise_lineage(options, lineage).await.map_err(|error| to_failure(&error))
 }

@@ -81,8 +81,8 @@ impl Chain {
             // The row was written after the first page was read.
             return Ok(());
         }
-        let said = (seq, row.index, row.time_ms, row.actor, row.action, &row.subject, row.previous_hash);
-        let digest: [u8; 32] = Sha256::digest(codec::encode(&said)).into();
+        let fields = (seq, row.index, row.time_ms, row.actor, row.action, &row.subject, row.previous_hash);
+        let digest: [u8; 32] = Sha256::digest(codec::encode(&fields)).into();
         if seq != self.seq || digest != self.hash || row.hash != self.hash {
             return Err(format!("row {} of the audit was changed or removed", self.seq));
         }
@@ -103,8 +103,8 @@ mod tests {
         let row = |seq: u64| {
             let (actor, action, subject) = (AuditActor::Cluster, AuditAction::SetPolicy, AuditSubject::Cluster);
             let row = AuditRow { index: seq, time_ms: 7, actor, action, subject, previous_hash, hash: [0; 32] };
-            let said = (seq, row.index, row.time_ms, row.actor, row.action, &row.subject, row.previous_hash);
-            previous_hash = Sha256::digest(codec::encode(&said)).into();
+            let fields = (seq, row.index, row.time_ms, row.actor, row.action, &row.subject, row.previous_hash);
+            previous_hash = Sha256::digest(codec::encode(&fields)).into();
             (seq, AuditRow { hash: previous_hash, ..row })
         };
         (1..=count).map(row).collect()

@@ -147,8 +147,8 @@ fn init(args: &InitArgs) -> Result<(), Failure> {
 }
 
 fn make_authority(dir: &Path, cluster_id: u128, days: u32) -> Result<(), Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--authority {}: {error}", dir.display()));
-    std::fs::create_dir_all(dir).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--authority {}: {error}", dir.display()));
+    std::fs::create_dir_all(dir).map_err(to_failure)?;
     if dir.join(CA_KEY).exists() {
         return Err(Failure::usage(format!("--authority {}: a CA already exists there", dir.display())));
     }
@@ -199,11 +199,11 @@ fn prepare(args: &PrepareArgs) -> Result<(), Failure> {
         make_authority(dir, existing.unwrap_or_else(rand::random), AUTHORITY_DAYS)?;
     }
     let authority = Authority::open(dir)?;
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", args.out.display()));
-    std::fs::create_dir_all(&args.out).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", args.out.display()));
+    std::fs::create_dir_all(&args.out).map_err(to_failure)?;
     let trusted = args.out.join(CA);
     if !trusted.exists() {
-        put(&trusted, &std::fs::read_to_string(dir.join(CA)).map_err(complain)?)?;
+        put(&trusted, &std::fs::read_to_string(dir.join(CA)).map_err(to_failure)?)?;
     }
     for (name, who) in [("node.pem", PrincipalKind::AnyNode), ("operator.pem", PrincipalKind::Operator)] {
         let out = args.out.join(name);
@@ -224,21 +224,21 @@ pub fn for_new_cluster(cluster_id: &str) -> String {
 
 /// Returns the cluster that a node's directory belongs to, if there is one yet.
 fn cluster_of(data: &Path) -> Result<Option<u128>, Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(data, &error);
+    let to_failure = |error: std::io::Error| offline::unreadable(data, &error);
     if !data.is_dir() {
         return Err(Failure::cannot_start(format!("--data {}: no such directory", data.display())));
     }
-    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(to_failure)?).map_err(to_failure)?;
     Ok(identity.and_then(|identity| identity.member_id).map(|member_id| member_id.cluster_id))
 }
 
 /// Returns the random id of a directory, which is made with the directory.
 fn instance(data: &Path) -> Result<u128, Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(data, &error);
-    make_private(data).map_err(complain)?;
+    let to_failure = |error: std::io::Error| offline::unreadable(data, &error);
+    make_private(data).map_err(to_failure)?;
     ownership::note(data);
-    let disk = disk::FsDisk::open(data).map_err(complain)?;
-    Ok(Identity::open(&disk).map_err(complain)?.instance)
+    let disk = disk::FsDisk::open(data).map_err(to_failure)?;
+    Ok(Identity::open(&disk).map_err(to_failure)?.instance)
 }
 
 /// A certificate authority.

@@ -29,7 +29,7 @@ pub fn complete(args: &CompletionsArgs, mut program: Command) {
 }
 
 pub fn write_pages(args: &ManArgs, program: Command) -> Result<(), Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", args.out.display()));
-    std::fs::create_dir_all(&args.out).map_err(complain)?;
-    clap_mangen::generate_to(program, &args.out).map_err(complain)
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", args.out.display()));
+    std::fs::create_dir_all(&args.out).map_err(to_failure)?;
+    clap_mangen::generate_to(program, &args.out).map_err(to_failure)
 }

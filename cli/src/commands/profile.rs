@@ -47,8 +47,8 @@ pub async fn run(args: ProfileArgs) -> Result<(), Failure> {
         .map_err(|error| Failure::unreachable(format!("--operator: not a profile: {error}")))?;
     say!("{}", table(&profile));
     if let Some(out) = &args.out {
-        let complain = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", out.display()));
-        std::fs::write(out, &response).map_err(complain)?;
+        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--out {}: {error}", out.display()));
+        std::fs::write(out, &response).map_err(to_failure)?;
         say!("The whole profile is in {}.", out.display());
     }
     Ok(())

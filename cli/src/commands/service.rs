@@ -91,9 +91,9 @@ pub async fn listen(
     routes: Router,
     stopping: watch::Receiver<bool>,
 ) -> Result<JoinHandle<std::io::Result<()>>, Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--listen {address}: {error}"));
-    let listener = TcpListener::bind(address).await.map_err(complain)?;
-    let bound = listener.local_addr().map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--listen {address}: {error}"));
+    let listener = TcpListener::bind(address).await.map_err(to_failure)?;
+    let bound = listener.local_addr().map_err(to_failure)?;
     say!("ready: http://{bound}");
     Ok(tokio::spawn(server::serve(listener, routes, stop::raised(stopping))))
 }

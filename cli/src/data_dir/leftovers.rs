@@ -29,8 +29,8 @@ impl Leftovers {
     pub fn take(data: &Path) -> Result<(DataDir, Leftovers), Failure> {
         let is_new = !data.exists();
         let dir = DataDir::take(data)?;
-        let complain = |error: io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-        let mut before = names(data).map_err(complain)?;
+        let to_failure = |error: io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+        let mut before = names(data).map_err(to_failure)?;
         if is_new {
             before.remove(OsStr::new(LOCK));
         }

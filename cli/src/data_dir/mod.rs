@@ -47,9 +47,9 @@ pub struct DataDir {
 impl DataDir {
     /// Locks the directory for this process, and creates it if it does not exist.
     pub fn take(path: &Path) -> Result<DataDir, Failure> {
-        let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
-        make_private(path).map_err(complain)?;
-        DataDir::hold(path, complain)
+        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
+        make_private(path).map_err(to_failure)?;
+        DataDir::hold(path, to_failure)
     }
 
     /// Locks the existing directory of a stopped node.
@@ -62,15 +62,15 @@ impl DataDir {
     /// process holds it.
     pub fn take_for_reading(path: &Path) -> Result<DataDir, Failure> {
         check_exists(path)?;
-        let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
+        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
         match File::open(path.join(LOCK)) {
-            Ok(lock) => DataDir::lock(path, lock, FlockOperation::NonBlockingLockShared, complain),
+            Ok(lock) => DataDir::lock(path, lock, FlockOperation::NonBlockingLockShared, to_failure),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(DataDir { path: path.to_path_buf(), _lock: None }),
-            Err(error) => Err(complain(error)),
+            Err(error) => Err(to_failure(error)),
         }
     }
 
-    fn hold(path: &Path, complain: impl Fn(std::io::Error) -> Failure) -> Result<DataDir, Failure> {
+    fn hold(path: &Path, to_failure: impl Fn(std::io::Error) -> Failure) -> Result<DataDir, Failure> {
         ownership::note(path);
         let lock = OpenOptions::new()
             .create(true)
@@ -78,15 +78,15 @@ impl DataDir {
             .write(true)
             .mode(0o600)
             .open(path.join(LOCK))
-            .map_err(&complain)?;
-        DataDir::lock(path, lock, FlockOperation::NonBlockingLockExclusive, complain)
+            .map_err(&to_failure)?;
+        DataDir::lock(path, lock, FlockOperation::NonBlockingLockExclusive, to_failure)
     }
 
     fn lock(
         path: &Path,
         lock: File,
         kind: FlockOperation,
-        complain: impl Fn(std::io::Error) -> Failure,
+        to_failure: impl Fn(std::io::Error) -> Failure,
     ) -> Result<DataDir, Failure> {
         match flock(&lock, kind) {
             Ok(()) => Ok(DataDir { path: path.to_path_buf(), _lock: Some(lock) }),
@@ -94,7 +94,7 @@ impl DataDir {
                 "--data {}: another process is using this directory",
                 path.display()
             ))),
-            Err(error) => Err(complain(error.into())),
+            Err(error) => Err(to_failure(error.into())),
         }
     }
 
@@ -131,7 +131,7 @@ impl DataDir {
     /// Replaces the seed that signs by the next one. The old seed is deleted.
     pub fn take_next_seed(&self) -> Result<(), Failure> {
         let moved = fs::rename(self.path.join(KEY_NEXT), self.path.join(KEY));
-        moved.and_then(|()| File::open(&self.path)?.sync_all()).map_err(|error| self.complain(KEY_NEXT, &error))
+        moved.and_then(|()| File::open(&self.path)?.sync_all()).map_err(|error| self.to_failure(KEY_NEXT, &error))
     }
 
     /// Returns the keys that signed before and are not retired yet, oldest first.
@@ -142,7 +142,7 @@ impl DataDir {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
             Err(error) => Err(error),
         }
-        .map_err(|error| self.complain(KEYS_OLD, &error))?;
+        .map_err(|error| self.to_failure(KEYS_OLD, &error))?;
         let line = |line: &str| {
             let (key_id, replaced_ms) = line.split_once(' ')?;
             Some(Replaced { key_id: key_id.into(), replaced_ms: replaced_ms.parse().ok()? })
@@ -153,7 +153,7 @@ impl DataDir {
 
     pub fn put_replaced(&self, replaced: &[Replaced]) -> Result<(), Failure> {
         let text: String = replaced.iter().map(|old| format!("{} {}\n", old.key_id, old.replaced_ms)).collect();
-        write_once(&self.path.join(KEYS_OLD), text.as_bytes()).map_err(|error| self.complain(KEYS_OLD, &error))
+        write_once(&self.path.join(KEYS_OLD), text.as_bytes()).map_err(|error| self.to_failure(KEYS_OLD, &error))
     }
 
     fn seed(&self, name: &str) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
@@ -164,7 +164,7 @@ impl DataDir {
         seed_in(&self.path.join(name))
     }
 
-    fn complain(&self, name: &str, error: &std::io::Error) -> Failure {
+    fn to_failure(&self, name: &str, error: &std::io::Error) -> Failure {
         Failure::cannot_start(format!("{}: {error}", self.path.join(name).display()))
     }
 
@@ -206,16 +206,16 @@ pub fn seed_in(path: &Path) -> Result<[u8; SEED_BYTES], Failure> {
 
 /// Returns the seed in a file, if there is one.
 pub fn existing_seed(path: &Path) -> Result<Option<[u8; SEED_BYTES]>, Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", path.display()));
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", path.display()));
     match File::open(path) {
         Ok(file) => {
             let mut seed = Vec::new();
-            file.take(SEED_BYTES as u64 + 1).read_to_end(&mut seed).map_err(complain)?;
+            file.take(SEED_BYTES as u64 + 1).read_to_end(&mut seed).map_err(to_failure)?;
             let damaged = |_| Failure::new(Exit::Damaged, format!("{}: not a key", path.display()));
             seed.try_into().map(Some).map_err(damaged)
         }
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(complain(error)),
+        Err(error) => Err(to_failure(error)),
     }
 }
 

@@ -176,8 +176,8 @@ pub fn reachable(bound: SocketAddr) -> SocketAddr {
 
 /// Returns a listener and its actual address.
 async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAddr), Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("{flag} {address}: {error}"));
-    let listener = TcpListener::bind(address).await.map_err(complain)?;
-    let bound = listener.local_addr().map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{flag} {address}: {error}"));
+    let listener = TcpListener::bind(address).await.map_err(to_failure)?;
+    let bound = listener.local_addr().map_err(to_failure)?;
     Ok((listener, bound))
 }

@@ -263,17 +263,18 @@ const CONFIG_BYTES_MAX: u64 = 1 << 20;
 impl Settings {
     /// Reads a TOML file whose keys are the flags' names.
     pub fn read(path: &Path) -> Result<Settings, Failure> {
-        let complain = |error: &dyn std::fmt::Display| Failure::usage(format!("--config {}: {error}", path.display()));
-        let length = std::fs::metadata(path).map_err(|error| complain(&error))?.len();
+        let to_failure =
+            |error: &dyn std::fmt::Display| Failure::usage(format!("--config {}: {error}", path.display()));
+        let length = std::fs::metadata(path).map_err(|error| to_failure(&error))?.len();
         if length > CONFIG_BYTES_MAX {
-            return Err(complain(&format!("longer than {CONFIG_BYTES_MAX} bytes")));
+            return Err(to_failure(&format!("longer than {CONFIG_BYTES_MAX} bytes")));
         }
-        let text = std::fs::read_to_string(path).map_err(|error| complain(&error))?;
+        let text = std::fs::read_to_string(path).map_err(|error| to_failure(&error))?;
         toml::from_str::<Settings>(&text).map_err(|error| {
             let line = error.span().map(|span| text[..span.start.min(text.len())].matches('\n').count() + 1);
             match line {
-                Some(line) => complain(&format!("line {line}: {}", error.message())),
-                None => complain(&error.message()),
+                Some(line) => to_failure(&format!("line {line}: {}", error.message())),
+                None => to_failure(&error.message()),
             }
         })
     }

@@ -53,8 +53,8 @@ pub async fn told(
 }
 
 fn identity(dir: &DataDir) -> Result<Identity, Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(dir.path(), &error);
-    Identity::open(&disk::FsDisk::open(dir.path()).map_err(complain)?).map_err(complain)
+    let to_failure = |error: std::io::Error| offline::unreadable(dir.path(), &error);
+    Identity::open(&disk::FsDisk::open(dir.path()).map_err(to_failure)?).map_err(to_failure)
 }
 
 /// Starts replication: continues, bootstraps, or joins first.
@@ -65,8 +65,8 @@ pub async fn start(
     tls: Option<Tls>,
     files: OpenFiles,
 ) -> Result<Node, Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", dir.path().display()));
-    let disk = disk::FsDisk::open(dir.path()).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", dir.path().display()));
+    let disk = disk::FsDisk::open(dir.path()).map_err(to_failure)?;
     let disk = disk.with_limits(EngineLimits { files_max: Some(files.storage), caches: settings.caches });
     let identity = identity(dir)?;
     let peer_addr = settings.peer_advertise.clone().unwrap_or(settings.peer.to_string());

@@ -106,10 +106,10 @@ impl Cluster {
     /// Returns its index.
     pub fn grow(&mut self, start: Vec<String>) -> Result<usize, Failure> {
         let index = self.members.len();
-        let complain = |error: io::Error| Failure::cannot_start(format!("{}: {error}", self.plan.dir.display()));
-        let mut member = Member::plan(&self.plan.dir, index + 1, start).map_err(complain)?;
+        let to_failure = |error: io::Error| Failure::cannot_start(format!("{}: {error}", self.plan.dir.display()));
+        let mut member = Member::plan(&self.plan.dir, index + 1, start).map_err(to_failure)?;
         if let Some(net) = &mut self.net {
-            let door = net.door(index, member.peer).map_err(complain)?;
+            let door = net.door(index, member.peer).map_err(to_failure)?;
             member.start.extend(["--peer-advertise".into(), door.to_string()]);
         }
         self.members.push(member);
@@ -200,9 +200,9 @@ impl Cluster {
         let mut all = Vec::new();
         for member in self.members.iter().filter(|member| member.is_running()) {
             let url = format!("{}://{}/sandbox/charges", self.operators.scheme, member.operator);
-            let complain = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
-            let response = self.operators.http.get(&url).timeout(BOOK_TIMEOUT).send().await.map_err(complain)?;
-            all.extend(response.json::<Vec<ChargeView>>().await.map_err(complain)?);
+            let to_failure = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
+            let response = self.operators.http.get(&url).timeout(BOOK_TIMEOUT).send().await.map_err(to_failure)?;
+            all.extend(response.json::<Vec<ChargeView>>().await.map_err(to_failure)?);
         }
         Ok(all)
     }
@@ -212,8 +212,8 @@ impl Cluster {
         let log = &self.members[0].log;
         let started = Instant::now();
         loop {
-            let said = std::fs::read_to_string(log).unwrap_or_default();
-            let line = said.lines().rev().find(|line| line.starts_with("first operator: "));
+            let output = std::fs::read_to_string(log).unwrap_or_default();
+            let line = output.lines().rev().find(|line| line.starts_with("first operator: "));
             if let Some(token) = line.and_then(|line| line.split(" enter ").nth(1)?.split(' ').next()) {
                 return Ok(token.to_string());
             }

@@ -35,15 +35,15 @@ pub struct GuardArgs {
 /// Runs the program; returns when it has ended.
 pub async fn run(args: GuardArgs) -> Result<(), Failure> {
     let name = args.command[0].display().to_string();
-    let complain = |error: io::Error| Failure::cannot_start(format!("{name}: {error}"));
+    let to_failure = |error: io::Error| Failure::cannot_start(format!("{name}: {error}"));
     let stderr = io::stderr();
-    let stderr = std::os::fd::AsFd::as_fd(&stderr).try_clone_to_owned().map_err(complain)?;
+    let stderr = std::os::fd::AsFd::as_fd(&stderr).try_clone_to_owned().map_err(to_failure)?;
     let mut child = tokio::process::Command::new(&args.command[0])
         .args(&args.command[1..])
         .stdin(Stdio::null())
         .stdout(stderr)
         .spawn()
-        .map_err(complain)?;
+        .map_err(to_failure)?;
     let pid = child.id().and_then(|id| Pid::from_raw(id as i32)).expect("a child that was not waited for has an id");
     say!("{}", pid.as_raw_nonzero());
     let mut closed = std::pin::pin!(stop::stdin_closed());
@@ -60,12 +60,12 @@ pub async fn run(args: GuardArgs) -> Result<(), Failure> {
                 if let Ok(status) = tokio::time::timeout(STOP_TIMEOUT, child.wait()).await {
                     break status;
                 }
-                child.start_kill().map_err(complain)?;
+                child.start_kill().map_err(to_failure)?;
                 break child.wait().await;
             }
         }
     };
-    match status.map_err(complain)? {
+    match status.map_err(to_failure)? {
         status if status.success() => Ok(()),
         status => Err(Failure::failed(format!("{name}: {status}"))),
     }
@@ -91,9 +91,10 @@ impl Guarded {
         variables: &[(&str, &str)],
         log: &Path,
     ) -> Result<Guarded, Failure> {
-        let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("{}: {error}", program.display()));
-        let file = File::options().create(true).append(true).open(log).map_err(|error| complain(&error))?;
-        let log_start = file.metadata().map_err(|error| complain(&error))?.len();
+        let to_failure =
+            |error: &dyn std::fmt::Display| Failure::cannot_start(format!("{}: {error}", program.display()));
+        let file = File::options().create(true).append(true).open(log).map_err(|error| to_failure(&error))?;
+        let log_start = file.metadata().map_err(|error| to_failure(&error))?.len();
         let mut command = Command::new(holdfast);
         for (name, _) in std::env::vars_os() {
             if name.to_string_lossy().starts_with("HOLDFAST_") && name != "HOLDFAST_LOG" {
@@ -106,16 +107,16 @@ impl Guarded {
             .stdout(Stdio::piped())
             .stderr(file)
             .spawn()
-            .map_err(|error| complain(&error))?;
+            .map_err(|error| to_failure(&error))?;
         let mut line = String::new();
         let stdout = guard.stdout.take().expect("it is piped");
-        BufReader::new(stdout).read_line(&mut line).map_err(|error| complain(&error))?;
+        BufReader::new(stdout).read_line(&mut line).map_err(|error| to_failure(&error))?;
         match line.trim().parse().ok().and_then(Pid::from_raw) {
             Some(pid) => Ok(Guarded { guard, pid, log: log.to_path_buf(), log_start }),
             None => {
                 let _ = guard.wait();
-                let said = std::fs::read_to_string(log).unwrap_or_default();
-                Err(complain(&said.lines().last().unwrap_or("it did not start")))
+                let output = std::fs::read_to_string(log).unwrap_or_default();
+                Err(to_failure(&output.lines().last().unwrap_or("it did not start")))
             }
         }
     }
@@ -138,8 +139,8 @@ impl Guarded {
     pub async fn wait_for_line(&mut self, words: &str, time_limit: Duration) -> Result<String, Failure> {
         let started = Instant::now();
         loop {
-            let said = std::fs::read(&self.log).unwrap_or_default();
-            let own = String::from_utf8_lossy(said.get(self.log_start as usize..).unwrap_or_default()).into_owned();
+            let output = std::fs::read(&self.log).unwrap_or_default();
+            let own = String::from_utf8_lossy(output.get(self.log_start as usize..).unwrap_or_default()).into_owned();
             // A line without its end may still grow.
             let complete = own.rsplit_once('\n').map(|(lines, _)| lines).unwrap_or_default();
             if let Some(line) = complete.lines().find(|line| line.contains(words)) {

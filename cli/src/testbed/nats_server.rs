@@ -34,10 +34,10 @@ pub struct NatsServer {
 impl NatsServer {
     /// Starts `program` with its store and its log below `dir`, on a free port.
     pub async fn start(holdfast: &Path, program: &Path, dir: &Path) -> Result<NatsServer, Failure> {
-        let complain = |error: io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
-        std::fs::create_dir_all(dir).map_err(complain)?;
+        let to_failure = |error: io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
+        std::fs::create_dir_all(dir).map_err(to_failure)?;
         // The port is free now. If another program takes it first, the broker reports that.
-        let address = free_port().and_then(|listener| listener.local_addr()).map_err(complain)?;
+        let address = free_port().and_then(|listener| listener.local_addr()).map_err(to_failure)?;
         let mut broker = NatsServer {
             holdfast: holdfast.to_path_buf(),
             program: program.to_path_buf(),

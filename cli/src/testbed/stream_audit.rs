@@ -52,11 +52,11 @@ pub fn broker(url: &str) -> Result<SharedBroker, Failure> {
 /// # Errors
 /// Fails if the broker does not respond.
 pub async fn last(url: &str) -> Result<Option<u64>, Failure> {
-    let complain = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
-    let connection = broker(url)?.connect().await.map_err(complain)?;
-    match newest_lineage(&*connection).await.map_err(complain)? {
+    let to_failure = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
+    let connection = broker(url)?.connect().await.map_err(to_failure)?;
+    match newest_lineage(&*connection).await.map_err(to_failure)? {
         Some(lineage) => {
-            let state = connection.state(&ledger_stream(lineage)).await.map_err(complain)?;
+            let state = connection.state(&ledger_stream(lineage)).await.map_err(to_failure)?;
             Ok(state.map(|state| state.last))
         }
         None => Ok(None),
@@ -68,12 +68,12 @@ pub async fn last(url: &str) -> Result<Option<u64>, Failure> {
 /// # Errors
 /// Fails if the broker does not respond, has no such stream, or ends it before its own last number.
 pub async fn read(url: &str) -> Result<BTreeMap<u64, Message>, Failure> {
-    let complain = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
-    let connection = broker(url)?.connect().await.map_err(complain)?;
+    let to_failure = |error: BrokerError| Failure::unreachable(format!("{url}: {error}"));
+    let connection = broker(url)?.connect().await.map_err(to_failure)?;
     let missing = || Failure::failed(format!("{url}: no stream of the ledger"));
-    let lineage = newest_lineage(&*connection).await.map_err(complain)?.ok_or_else(missing)?;
+    let lineage = newest_lineage(&*connection).await.map_err(to_failure)?.ok_or_else(missing)?;
     let stream = ledger_stream(lineage);
-    let state = connection.state(&stream).await.map_err(complain)?.ok_or_else(missing)?;
+    let state = connection.state(&stream).await.map_err(to_failure)?.ok_or_else(missing)?;
     let settings = PullSettings {
         durable: None,
         filter: None,
@@ -81,16 +81,16 @@ pub async fn read(url: &str) -> Result<BTreeMap<u64, Message>, Failure> {
         ack_wait: ACK_WAIT,
         ack_pending_max: BATCH * 2,
     };
-    let pull = connection.pull(&stream, settings).await.map_err(complain)?;
+    let pull = connection.pull(&stream, settings).await.map_err(to_failure)?;
     let mut messages = BTreeMap::new();
     while (messages.len() as u64) < state.last + 1 - state.first {
-        let deliveries = pull.fetch(BATCH, FETCH_WAIT).await.map_err(complain)?;
+        let deliveries = pull.fetch(BATCH, FETCH_WAIT).await.map_err(to_failure)?;
         if deliveries.is_empty() {
             let end = messages.last_key_value().map(|(seq, _)| *seq);
             return Err(Failure::failed(format!("{stream} ends at {end:?} instead of {}", state.last)));
         }
         for delivery in deliveries {
-            delivery.ack().await.map_err(complain)?;
+            delivery.ack().await.map_err(to_failure)?;
             messages.insert(delivery.seq, delivery.message);
         }
     }
@@ -116,13 +116,13 @@ pub async fn scan(url: &str) -> Result<Scan, Failure> {
 pub async fn differences(url: &str, data: &Path) -> Result<(u64, Vec<String>), Failure> {
     let mut messages = read(url).await?;
     let (_data_dir, inspection) = offline::open(data).await?;
-    let complain =
+    let to_failure =
         |error: &dyn std::fmt::Display| Failure::failed(format!("the outbox of {}: {error}", data.display()));
     let state = inspection.state();
     let (mut compared, mut differences) = (0, Vec::new());
     let mut after = state.meta().outbox_first - 1;
     loop {
-        let page = query::events(state, after, ROWS_PAGE).map_err(|error| complain(&error))?;
+        let page = query::events(state, after, ROWS_PAGE).map_err(|error| to_failure(&error))?;
         let Some(last) = page.events.last() else { break };
         after = last.seq;
         for event in &page.events {

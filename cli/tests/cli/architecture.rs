@@ -12,7 +12,7 @@ use crate::imports::Imports;
 /// `except`.
 struct Absence {
     name: &'static str,
-    folders: &'static [&'static str],
+    directories: &'static [&'static str],
     words: &'static [&'static str],
     except: &'static [&'static str],
 }
@@ -20,7 +20,7 @@ struct Absence {
 const ABSENCES: &[Absence] = &[
     Absence {
         name: "the ledger reads no clock, draws no randomness, does no I/O and has no async",
-        folders: &["ledger/src"],
+        directories: &["ledger/src"],
         words: &[
             "std::time",
             "SystemTime",
@@ -38,20 +38,20 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "the ledger iterates nothing unordered and computes nothing in floats",
-        folders: &["ledger/src"],
+        directories: &["ledger/src"],
         words: &["HashMap", "HashSet", "f32", "f64"],
         // The bugs that the simulator plants iterate one on purpose.
         except: &["ledger/src/planted.rs"],
     },
     Absence {
         name: "the parsers of user input have no clock, no network and no files",
-        folders: &["intake/src"],
+        directories: &["intake/src"],
         words: &["std::time", "SystemTime", "Instant", "now", "std::fs", "std::net", "async", "tokio"],
         except: &[],
     },
     Absence {
         name: "openraft is named in raft/ alone",
-        folders: &[
+        directories: &[
             "ledger/src",
             "intake/src",
             "events/src",
@@ -66,7 +66,7 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "RocksDB is named in raft/ alone",
-        folders: &[
+        directories: &[
             "ledger/src",
             "intake/src",
             "events/src",
@@ -81,30 +81,48 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "bincode is named in one file",
-        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "web/src", "cli/src", "sim/src"],
+        directories: &[
+            "ledger/src",
+            "raft/src",
+            "events/src",
+            "services/src",
+            "api/src",
+            "web/src",
+            "cli/src",
+            "sim/src",
+        ],
         words: &["bincode"],
         except: &["ledger/src/storage/codec.rs"],
     },
     Absence {
         name: "replication knows no HTTP of clients and no broker",
-        folders: &["ledger/src", "raft/src"],
+        directories: &["ledger/src", "raft/src"],
         words: &["axum", "async_nats", "reqwest"],
         except: &[],
     },
     Absence {
         name: "pages use the ledger only through the interface",
-        folders: &["web/src"],
+        directories: &["web/src"],
         words: &["propose", "app.node", "app.read", "holdfast_raft", "holdfast_ledger::query"],
         except: &[],
     },
     Absence {
         name: "the NATS client is named in one directory",
-        folders: &["ledger/src", "raft/src", "events/src", "services/src", "api/src", "web/src", "cli/src", "sim/src"],
+        directories: &[
+            "ledger/src",
+            "raft/src",
+            "events/src",
+            "services/src",
+            "api/src",
+            "web/src",
+            "cli/src",
+            "sim/src",
+        ],
         words: &["async_nats"],
         except: &[
             // The names of its log lines.
             "cli/src/lib.rs",
-            "events/src/nats/figures.rs",
+            "events/src/nats/stats.rs",
             "events/src/nats/login.rs",
             "events/src/nats/mod.rs",
             "events/src/nats/pull.rs",
@@ -113,7 +131,7 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "simulated code spawns no thread and uses no real socket",
-        folders: &["ledger/src", "sim/src"],
+        directories: &["ledger/src", "sim/src"],
         words: &["std::thread::spawn", "std::net::Tcp", "TcpListener"],
         except: &["sim/src/main.rs"],
     },
@@ -155,7 +173,7 @@ fn root() -> PathBuf {
 fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
     let Ok(entries) = fs::read_dir(dir) else { return };
     for entry in entries {
-        let path = entry.expect("a readable folder").path();
+        let path = entry.expect("a readable directory").path();
         if path.is_dir() {
             sources(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
@@ -186,7 +204,7 @@ fn forbidden_words_are_absent() {
     let mut violations = Vec::new();
     for rule in ABSENCES {
         let mut files = Vec::new();
-        rule.folders.iter().for_each(|dir| sources(&root().join(dir), &mut files));
+        rule.directories.iter().for_each(|dir| sources(&root().join(dir), &mut files));
         assert!(!files.is_empty(), "{}: no sources found", rule.name);
         for file in files.iter().filter(|file| !rule.except.iter().any(|except| file.ends_with(except))) {
             let text = fs::read_to_string(file).expect("readable source");

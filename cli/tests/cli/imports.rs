@@ -53,8 +53,8 @@ impl Imports {
 
 /// Adds the text of each file below `dir`, which is the module `module`.
 fn read(dir: &Path, module: &str, sources: &mut BTreeMap<String, String>) {
-    for entry in fs::read_dir(dir).expect("a readable folder") {
-        let path = entry.expect("a readable folder").path();
+    for entry in fs::read_dir(dir).expect("a readable directory") {
+        let path = entry.expect("a readable directory").path();
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name in ASCII");
         let child = if module.is_empty() { name.to_string() } else { format!("{module}::{name}") };
         if path.is_dir() {

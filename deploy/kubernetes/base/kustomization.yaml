@@ -20,4 +20,4 @@ configMapGenerator:
       - nats.conf
 images:
   - name: holdfast
-    newTag: 0.2.0
+    newTag: 0.3.0

@@ -181,7 +181,7 @@ spec:
             secretKeyRef:
               key: from
               name: holdfast-mail
-        image: registry.example.org/holdfast:0.2.0
+        image: registry.example.org/holdfast:0.3.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -271,7 +271,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.2.0
+        image: registry.example.org/holdfast:0.3.0
         name: operator
         resources:
           limits:
@@ -350,7 +350,7 @@ spec:
         envFrom:
         - secretRef:
             name: holdfast-bank
-        image: registry.example.org/holdfast:0.2.0
+        image: registry.example.org/holdfast:0.3.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -462,7 +462,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.2.0
+        image: registry.example.org/holdfast:0.3.0
         lifecycle:
           preStop:
             sleep:

@@ -183,7 +183,7 @@ spec:
               key: from
               name: holdfast-mail
               optional: true
-        image: holdfast:0.2.0
+        image: holdfast:0.3.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -273,7 +273,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: holdfast:0.2.0
+        image: holdfast:0.3.0
         name: operator
         resources:
           limits:
@@ -353,7 +353,7 @@ spec:
         - secretRef:
             name: holdfast-bank
             optional: true
-        image: holdfast:0.2.0
+        image: holdfast:0.3.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -452,7 +452,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: holdfast:0.2.0
+        image: holdfast:0.3.0
         lifecycle:
           preStop:
             sleep:

@@ -5,7 +5,7 @@ use std::sync::MutexGuard;
 use std::time::Duration;
 
 use futures_util::future::join;
-use futures_util::stream::{self, StreamExt};
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use holdfast_ledger::planted::{Bug, at_work};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
@@ -24,8 +24,6 @@ use crate::{dead, wire};
 const FETCH_WAIT: Duration = Duration::from_secs(2);
 /// The backoff before a worker retries after a missing stream or an unreachable broker.
 const RECONNECT: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
-/// The maximum number of entities that are handled concurrently.
-const ENTITIES_MAX: usize = 16;
 /// Maximum number of messages whose failures are counted. Beyond it, counting starts again for the oldest.
 const FAILING_MAX: usize = 10_000;
 
@@ -178,7 +176,7 @@ impl Work<'_> {
             }
             Ok(())
         });
-        let mut entities = stream::iter(entities).buffer_unordered(ENTITIES_MAX);
+        let mut entities = entities.collect::<FuturesUnordered<_>>();
         while let Some(done) = entities.next().await {
             done?;
         }

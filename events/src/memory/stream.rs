@@ -172,10 +172,10 @@ impl Stream {
     /// Returns the durable consumers, by name.
     pub fn consumers(&self) -> Vec<ConsumerState> {
         let durable = self.consumers.iter().filter(|(_, consumer)| consumer.settings.durable.is_some());
-        durable.map(|(name, consumer)| self.figures(name, consumer)).collect()
+        durable.map(|(name, consumer)| self.stats(name, consumer)).collect()
     }
 
-    fn figures(&self, name: &str, consumer: &Consumer) -> ConsumerState {
+    fn stats(&self, name: &str, consumer: &Consumer) -> ConsumerState {
         let start = self.place(consumer.next).unwrap_or_else(|at| at);
         let pending = self.kept.range(start..).filter(|kept| consumer.wants(&kept.stored.message.subject));
         ConsumerState {
@@ -241,8 +241,8 @@ impl Stream {
     /// Returns the number of messages of its filter that a consumer has not acknowledged. If the consumer does not
     /// exist, these are all messages.
     pub fn unacknowledged(&self, consumer: &str) -> u64 {
-        let figures = self.consumers.get(consumer).map(|found| self.figures(consumer, found));
-        figures.map_or(self.kept.len() as u64, |figures| figures.pending + figures.ack_pending)
+        let stats = self.consumers.get(consumer).map(|found| self.stats(consumer, found));
+        stats.map_or(self.kept.len() as u64, |stats| stats.pending + stats.ack_pending)
     }
 
     /// Applies an acknowledgement, and returns whether waiting readers should be woken.

@@ -8,9 +8,9 @@
 //! flight continues unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by
 //! then.
 
-mod figures;
 mod login;
 mod pull;
+mod stats;
 mod stream;
 
 use std::collections::BTreeMap;

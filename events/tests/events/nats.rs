@@ -7,7 +7,7 @@ use holdfast_events::broker::{Message, SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
 use holdfast_relay::publisher::{Phase, Settings};
 
-use super::servers::{Server, VERSIONS, copy_folder};
+use super::servers::{Server, VERSIONS, copy_directory};
 use super::support::{Ledger, eventually, is_complete, quick, relay};
 
 fn patient() -> Settings {
@@ -50,13 +50,13 @@ async fn a_wiped_or_restored_broker_is_filled_again() {
 
         server.kill();
         let copy = server.store().with_extension("copy");
-        copy_folder(&server.store(), &copy);
+        copy_directory(&server.store(), &copy);
         server.start_again().await;
         ledger.emit_tickets(500);
         relay.has_published(1_000).await;
 
         server.kill();
-        copy_folder(&copy, &server.store());
+        copy_directory(&copy, &server.store());
         server.start_again().await;
         ledger.emit_tickets(10);
         relay.has_published(1_010).await;

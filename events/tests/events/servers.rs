@@ -15,7 +15,7 @@ pub const VERSIONS: [&str; 2] = ["nats-server", "nats-server-2.9.10"];
 /// One server with its own directory. Ended and removed when dropped.
 pub struct Server {
     program: PathBuf,
-    folder: tempfile::TempDir,
+    directory: tempfile::TempDir,
     child: Option<Child>,
     port: u16,
     /// The flags of a member of a cluster.
@@ -84,8 +84,8 @@ impl Server {
     }
 
     fn launched(program: PathBuf, flags: Vec<String>) -> Server {
-        let folder = tempfile::tempdir().expect("a directory");
-        let mut server = Server { program, folder, child: None, port: 0, flags };
+        let directory = tempfile::tempdir().expect("a directory");
+        let mut server = Server { program, directory, child: None, port: 0, flags };
         server.launch();
         server
     }
@@ -93,17 +93,17 @@ impl Server {
     /// Starts the process, and does not wait for it.
     pub fn launch(&mut self) {
         let port = if self.port == 0 { "-1".to_string() } else { self.port.to_string() };
-        let folder = self.folder.path();
+        let directory = self.directory.path();
         let mut command = Command::new(&self.program);
         command.args(["-a", "127.0.0.1", "-p", &port, "-js"]);
-        command.arg("-sd").arg(folder.join("store")).arg("--ports_file_dir").arg(folder).args(&self.flags);
+        command.arg("-sd").arg(directory.join("store")).arg("--ports_file_dir").arg(directory).args(&self.flags);
         self.child = Some(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the server starts"));
     }
 
     /// Returns the port that the server has written to a file named after its process.
     async fn chosen_port(&self) -> u16 {
         for _ in 0..600 {
-            let files = std::fs::read_dir(self.folder.path()).expect("a directory").flatten();
+            let files = std::fs::read_dir(self.directory.path()).expect("a directory").flatten();
             let ports = files.map(|file| file.path()).find(|path| path.extension().is_some_and(|end| end == "ports"));
             let text = ports.and_then(|path| std::fs::read_to_string(path).ok()).unwrap_or_default();
             let url = text.split('"').find(|part| part.starts_with("nats://")).unwrap_or_default();
@@ -124,7 +124,7 @@ impl Server {
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        panic!("the server does not answer");
+        panic!("the server does not respond");
     }
 
     pub fn url(&self) -> String {
@@ -159,7 +159,7 @@ impl Server {
     }
 
     pub fn store(&self) -> PathBuf {
-        self.folder.path().join("store")
+        self.directory.path().join("store")
     }
 }
 
@@ -170,13 +170,13 @@ impl Drop for Server {
 }
 
 /// Copies all files from `from` to `to`, which is created again.
-pub fn copy_folder(from: &Path, to: &Path) {
+pub fn copy_directory(from: &Path, to: &Path) {
     let _ = std::fs::remove_dir_all(to);
     std::fs::create_dir_all(to).expect("a directory");
     for entry in std::fs::read_dir(from).expect("a directory").flatten() {
         let target = to.join(entry.file_name());
         match entry.path().is_dir() {
-            true => copy_folder(&entry.path(), &target),
+            true => copy_directory(&entry.path(), &target),
             false => drop(std::fs::copy(entry.path(), target).expect("a copy")),
         }
     }

@@ -17,7 +17,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 
 /// The longest wait for a condition. A passing test takes a fraction of it.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Waits until `condition` holds.
 pub async fn eventually<F: Future<Output = bool>>(what: &str, condition: impl Fn() -> F) {
@@ -26,7 +26,7 @@ pub async fn eventually<F: Future<Output = bool>>(what: &str, condition: impl Fn
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    assert!(tokio::time::timeout(PATIENCE, waiting).await.is_ok(), "this did not happen: {what}");
+    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "this did not happen: {what}");
 }
 
 pub fn memory(seed: u64) -> (Memory, SharedBroker) {
@@ -162,8 +162,8 @@ impl Outbox for Ledger {
         format!("{:032x}", self.0.cluster)
     }
 
-    async fn figures(&self) -> Result<OutboxStats, Unavailable> {
-        Ok(self.rows(0, 0).await?.figures)
+    async fn stats(&self) -> Result<OutboxStats, Unavailable> {
+        Ok(self.rows(0, 0).await?.stats)
     }
 
     async fn rows(&self, after: u64, limit: usize) -> Result<Rows, Unavailable> {
@@ -175,7 +175,7 @@ impl Outbox for Ledger {
                 .take(limit)
                 .cloned()
                 .collect(),
-            figures: OutboxStats {
+            stats: OutboxStats {
                 lineage: inner.lineage,
                 first: inner.first,
                 last: inner.events.len() as u64,

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use holdfast_ledger::entities::Point;
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{CATEGORY_NAME_LETTERS_MAX, LABEL_LETTERS_MAX, SEGMENT_SEATS_MAX};
+use holdfast_ledger::limits::{CATEGORY_NAME_CHARS_MAX, LABEL_CHARS_MAX, SEGMENT_SEATS_MAX};
 use serde::Deserialize;
 
 use super::segment::{Offer, Plan, Segment, place};
@@ -128,7 +128,7 @@ impl Builder {
 
 /// Checks the length of a section's, row's, seat's or category's name.
 pub(super) fn check_name(column: Column, name: &str) -> Result<(), Fault> {
-    let limit = if column == Column::Category { CATEGORY_NAME_LETTERS_MAX } else { LABEL_LETTERS_MAX };
+    let limit = if column == Column::Category { CATEGORY_NAME_CHARS_MAX } else { LABEL_CHARS_MAX };
     if name.is_empty() && column == Column::Seat {
         return Err(Fault { column: Some(column), code: "required", message: "A seat has no label".into() });
     }

@@ -1,6 +1,6 @@
 //! Lists and ranges of labels.
 
-use holdfast_ledger::limits::TEXT_LETTERS_MAX;
+use holdfast_ledger::limits::TEXT_CHARS_MAX;
 
 use super::label::{self, Counted};
 use super::numbering::Numbering;
@@ -104,7 +104,7 @@ pub(crate) fn span(first: &str, last: &str) -> Result<Option<Vec<String>>, Parse
     let numbers = Counted::by_number(first).zip(Counted::by_number(last));
     let letters = Counted::by_letter(first).zip(Counted::by_letter(last));
     let ends = [numbers, letters].into_iter().flatten().find(|(from, to)| from.series == to.series);
-    let Some((from, to)) = ends.filter(|_| first.len() <= TEXT_LETTERS_MAX) else { return Ok(None) };
+    let Some((from, to)) = ends.filter(|_| first.len() <= TEXT_CHARS_MAX) else { return Ok(None) };
     check_count(&format!("{first}–{last}"), from.number.abs_diff(to.number) as usize + 1)?;
     Ok(Some(from.through(to).collect()))
 }
@@ -174,7 +174,7 @@ fn expand(item: &str) -> Result<Vec<String>, ParseError> {
 
 /// Returns the labels of a range, or `None` if the string is not a range: `A-12`.
 fn range(item: &str) -> Result<Option<Vec<String>>, ParseError> {
-    if item.len() > 2 * TEXT_LETTERS_MAX {
+    if item.len() > 2 * TEXT_CHARS_MAX {
         return Ok(None);
     }
     let marks = THROUGH.iter().flat_map(|mark| item.match_indices(mark)).take(MARKS_MAX);

@@ -13,8 +13,8 @@ use crate::book::{BOOK, row, sheet, workbook};
 use crate::outcome::{Outcome, compare, options, read_with};
 
 fn files(dir: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(dir).expect("a readable folder");
-    let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("a readable folder").path()).collect();
+    let entries = fs::read_dir(dir).expect("a readable directory");
+    let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("a readable directory").path()).collect();
     files.sort();
     files
 }

@@ -17,7 +17,7 @@ use crate::outcome::{Field, Outcome, Refusal, Reply, Settled};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::{Feature, Version};
@@ -119,7 +119,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.remove(Table::Idempotency, row_key)?;
         self.state.unmark(Table::IdempotencyByAge, &keys::aged(recorded_ms, row_key))?;
         self.meta().idempotency_records -= 1;
-        let user = keys::id_at(row_key, 0).ok_or_else(|| damaged(Table::Idempotency, row_key, "short key"))?;
+        let user = keys::id_at(row_key, 0).ok_or_else(|| corrupt(Table::Idempotency, row_key, "short key"))?;
         let mut account = self.user_required(UserId(user))?;
         account.idempotency_records -= 1;
         self.put_user(UserId(user), &account);
@@ -139,7 +139,7 @@ impl<S: Write> Entry<'_, S> {
             let due = self.state.store.range(Table::IdempotencyByAge, &[], Some(&to), Order::Ascending, chunk)?;
             for (key, _) in &due {
                 let recorded_ms = keys::time_ms(key);
-                let recorded_ms = recorded_ms.ok_or_else(|| damaged(Table::IdempotencyByAge, key, "short key"))?;
+                let recorded_ms = recorded_ms.ok_or_else(|| corrupt(Table::IdempotencyByAge, key, "short key"))?;
                 self.forget(&key[8..], recorded_ms)?;
             }
             left -= due.len();

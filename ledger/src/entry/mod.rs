@@ -30,7 +30,7 @@ use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
 use crate::storage::event_row::EventRow;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::show_rows::ShowRows;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -203,7 +203,7 @@ impl<'a, S: Write> Entry<'a, S> {
 
     /// Returns a user that another row refers to.
     pub fn user_required(&mut self, id: UserId) -> Result<User, StoreError> {
-        self.user(id)?.ok_or_else(|| damaged(Table::Users, id.as_bytes(), "missing"))
+        self.user(id)?.ok_or_else(|| corrupt(Table::Users, id.as_bytes(), "missing"))
     }
 
     /// Writes a user's counters, or fields for which `update_user` has already raised the version.

@@ -9,7 +9,7 @@ use crate::entities::{
 use crate::id::{OrderId, UserId};
 use crate::query;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 use crate::takings::{Scope, TakingsKey};
@@ -89,7 +89,7 @@ impl<S: Read> Scan<'_, S> {
 
     fn check_number(&mut self, key: &[u8], _: &()) -> Result<(), StoreError> {
         let (order, row_key) =
-            keys::booking_at_end(key).ok_or_else(|| damaged(Table::BookingsByTime, key, "short key"))?;
+            keys::booking_at_end(key).ok_or_else(|| corrupt(Table::BookingsByTime, key, "short key"))?;
         let booking: Booking = self.state.row_required(Table::Bookings, row_key)?;
         self.holds(keys::booking_by_time(&booking, row_key) == key, || format!("a booking of {order} is misfiled"));
         let Some(number) = booking.receipt else { return Ok(()) };

@@ -12,7 +12,7 @@ use crate::entry::box_office::buyer_names::name_keys;
 use crate::entry::box_office::tills::till_parts;
 use crate::id::{ID_BYTES, OrderId, ShowId, UserId};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -73,7 +73,7 @@ impl<S: Read> Scan<'_, S> {
     }
 
     fn count_till(&mut self, key: &[u8], till: &Till) -> Result<(), StoreError> {
-        let (_, method) = till_parts(key).ok_or_else(|| damaged(Table::Tills, key, "malformed key"))?;
+        let (_, method) = till_parts(key).ok_or_else(|| corrupt(Table::Tills, key, "malformed key"))?;
         let show = ShowId(self.id(Table::Tills, key, 0)?);
         self.tills.stored.entry((show, method)).or_default().add(till);
         Ok(())

@@ -23,7 +23,7 @@ use crate::limits::{
 use crate::state::{Meta, State};
 use crate::storage::forms::Versioned;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode, row_hash};
+use crate::storage::rows::{corrupt, decode, row_hash};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -243,8 +243,8 @@ impl<S: Read> Scan<'_, S> {
         self.check_box_offices()?;
         self.check_rooms()?;
         self.check_shows()?;
-        let (counted, said) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
-        self.holds(counted == said, || format!("counters: the meta row has {said:?}, a scan {counted:?}"));
+        let (counted, recorded) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
+        self.holds(counted == recorded, || format!("counters: the meta row has {recorded:?}, a scan {counted:?}"));
         for &table in INDEXES {
             let (called_for, there) = (self.indexed.get(&table).copied().unwrap_or(0), self.count(table, &[])?);
             self.holds(called_for == there, || {
@@ -305,12 +305,12 @@ impl<S: Read> Scan<'_, S> {
     fn index<T: Versioned + PartialEq>(&mut self, table: Table, key: &[u8], value: &T) -> Result<(), StoreError> {
         *self.indexed.entry(table).or_default() += 1;
         let row: Option<T> = self.state.row(table, key)?;
-        self.holds(row.as_ref() == Some(value), || damaged(table, key, "missing or different").to_string());
+        self.holds(row.as_ref() == Some(value), || corrupt(table, key, "missing or different").to_string());
         Ok(())
     }
 
     fn id(&self, table: Table, key: &[u8], at: usize) -> Result<Id, StoreError> {
-        keys::id_at(key, at).ok_or_else(|| damaged(table, key, "short key"))
+        keys::id_at(key, at).ok_or_else(|| corrupt(table, key, "short key"))
     }
 
     fn check_meta_and_hash(&mut self) -> Result<(), StoreError> {
@@ -376,7 +376,7 @@ impl<S: Read> Scan<'_, S> {
         let requests = self.count(Table::Requests, id.as_bytes())?;
         let watches = self.count(Table::WatchesByUser, id.as_bytes())?;
         let places = self.count(Table::PlacesByUser, id.as_bytes())?;
-        for (what, said, counted) in [
+        for (what, recorded, counted) in [
             ("live locks", user.locks_live, locks),
             ("sessions", user.sessions, sessions),
             ("idempotency records", user.idempotency_records, records),
@@ -384,7 +384,7 @@ impl<S: Read> Scan<'_, S> {
             ("watches", user.watches, watches),
             ("places", user.places, places),
         ] {
-            self.holds(u64::from(said) == counted, || format!("user {id} has {said} {what}, a scan {counted}"));
+            self.holds(u64::from(recorded) == counted, || format!("user {id} has {recorded} {what}, a scan {counted}"));
         }
         let in_good_standing = user.in_good_standing();
         self.holds(in_good_standing || sessions + locks + places == 0, || {
@@ -461,7 +461,7 @@ impl<S: Read> Scan<'_, S> {
         self.state.row_required::<User>(Table::Users, user.as_bytes())?;
         let meta = self.state.meta();
         let in_the_past = record.index <= meta.index && record.recorded_ms <= meta.now_ms;
-        self.holds(in_the_past, || damaged(Table::Idempotency, key, "from the future").to_string());
+        self.holds(in_the_past, || corrupt(Table::Idempotency, key, "from the future").to_string());
         self.index(Table::IdempotencyByAge, &keys::aged(record.recorded_ms, key), &())
     }
 
@@ -469,14 +469,14 @@ impl<S: Read> Scan<'_, S> {
         let user = self.id(Table::Requests, key, 0)?;
         self.state.row_required::<User>(Table::Users, user.as_bytes())?;
         let in_the_past = request.created_ms <= self.state.meta().now_ms;
-        self.holds(in_the_past, || damaged(Table::Requests, key, "from the future").to_string());
+        self.holds(in_the_past, || corrupt(Table::Requests, key, "from the future").to_string());
         self.index(Table::RequestsByEnd, &keys::aged(request.expires_ms, key), &())
     }
 
     /// Checks that the first operator is a user, and that there is at most one token for that role.
     fn check_bootstrap(&mut self, key: &[u8], bootstrap: &Bootstrap) -> Result<(), StoreError> {
         let well_formed = key.is_empty() && bootstrap.token_hash.len() == TOKEN_HASH_BYTES;
-        self.holds(well_formed, || damaged(Table::Bootstrap, key, "not the bootstrap token").to_string());
+        self.holds(well_formed, || corrupt(Table::Bootstrap, key, "not the bootstrap token").to_string());
         match bootstrap.claimed_by {
             Some(user) => self.state.row_required::<User>(Table::Users, user.as_bytes()).map(drop),
             None => Ok(()),
@@ -485,7 +485,7 @@ impl<S: Read> Scan<'_, S> {
 
     fn check_service_key(&mut self, key: &[u8], service_key: &ServiceKey) -> Result<(), StoreError> {
         let well_formed = service_key.public_key.len() == PUBLIC_KEY_BYTES && std::str::from_utf8(key).is_ok();
-        self.holds(well_formed, || damaged(Table::ServiceKeys, key, "not a public key").to_string());
+        self.holds(well_formed, || corrupt(Table::ServiceKeys, key, "not a public key").to_string());
         let count = self.count(Table::ServiceKeys, &[])?;
         self.holds(count <= SERVICE_KEYS_MAX as u64, || format!("{count} keys of services"));
         Ok(())
@@ -511,7 +511,7 @@ impl<S: Read> Scan<'_, S> {
 
     fn check_node_key(&mut self, key: &[u8], node_key: &NodeKey) -> Result<(), StoreError> {
         let well_formed = node_key.public_key.len() == PUBLIC_KEY_BYTES && std::str::from_utf8(key).is_ok();
-        self.holds(well_formed, || damaged(Table::NodeKeys, key, "not a public key").to_string());
+        self.holds(well_formed, || corrupt(Table::NodeKeys, key, "not a public key").to_string());
         let count = self.count(Table::NodeKeys, &[])?;
         self.holds(count <= NODE_KEYS_MAX as u64, || format!("{count} signing keys"));
         Ok(())

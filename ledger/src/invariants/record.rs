@@ -7,7 +7,7 @@ use crate::event::{Event, EventType};
 use crate::id::{ID_BYTES, Id};
 use crate::lineage::follows;
 use crate::storage::event_row::EventRow;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -28,7 +28,7 @@ impl<S: Read> Scan<'_, S> {
     /// with their count, this shows that there is no gap.
     fn check_event_row(&mut self, key: &[u8], row: &EventRow) -> Result<(), StoreError> {
         let numbered = key == row.last_seq().to_be_bytes() && row.first_seq >= self.state.meta().outbox_first;
-        self.holds(numbered, || damaged(Table::Outbox, key, "not the event of this number").to_string());
+        self.holds(numbered, || corrupt(Table::Outbox, key, "not the event of this number").to_string());
         self.events += row.events.len() as u64;
         row.clone().into_events().try_for_each(|event| self.check_event(&event))
     }
@@ -101,7 +101,7 @@ impl<S: Read> Scan<'_, S> {
         for (key, row) in &rows {
             let change: Change = crate::storage::rows::decode(Table::History, key, row)?;
             self.holds(change.index <= now && key.len() == ID_BYTES + 8, || {
-                damaged(Table::History, key, "from the future").to_string()
+                corrupt(Table::History, key, "from the future").to_string()
             });
         }
         let in_the_past = last_changes.iter().all(|change| change.index <= now);

@@ -7,7 +7,7 @@ use crate::entry::rooms::draws::DrawRows;
 use crate::id::{ID_BYTES, ShowId, UserId};
 use crate::limits::{ROOM_PASS_TTL_MS, ROOM_SPANS_MAX};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -58,11 +58,11 @@ impl<S: Read> Scan<'_, S> {
     /// Returns the draw and the rank in a key. The keys of a room's first draw have no number.
     fn ranked(&self, table: Table, key: &[u8]) -> Result<(DrawRows, Draw, Rank), StoreError> {
         let show = ShowId(self.id(table, key, 0)?);
-        let rank = keys::rank_at_end(key).ok_or_else(|| damaged(table, key, "short key"))?;
+        let rank = keys::rank_at_end(key).ok_or_else(|| corrupt(table, key, "short key"))?;
         let number = key.get(ID_BYTES..key.len() - rank.to_bytes().len()).and_then(|bytes| bytes.first_chunk());
         let rows = DrawRows { show, number: number.map_or(0, |bytes| u32::from_be_bytes(*bytes)) };
         let room: Room = self.state.row_required(Table::Rooms, show.as_bytes())?;
-        Ok((rows, self.state.draw(rows, &room)?.ok_or_else(|| damaged(table, key, "no such draw"))?, rank))
+        Ok((rows, self.state.draw(rows, &room)?.ok_or_else(|| corrupt(table, key, "no such draw"))?, rank))
     }
 
     fn check_advance(&mut self, key: &[u8], advance: &Advance) -> Result<(), StoreError> {

@@ -155,14 +155,14 @@ impl<S: Read> Scan<'_, S> {
         }
         duplicates.iter().try_for_each(|key| self.index(Table::DuplicateSeats, key, &()))?;
         let meta = &self.state.meta().shows;
-        for (table, said) in [
+        for (table, recorded) in [
             (Table::Shows, meta.count),
             (Table::DuplicateSeats, meta.duplicate_seats),
             (Table::ShowJobsDue, meta.jobs_due),
             (Table::WaitingDue, meta.waiting_due),
         ] {
             let rows = self.count(table, &[])?;
-            self.holds(rows == said, || format!("{table:?} has {rows} rows, the meta row counts {said}"));
+            self.holds(rows == recorded, || format!("{table:?} has {rows} rows, the meta row counts {recorded}"));
         }
         Ok(())
     }

@@ -36,12 +36,12 @@ impl Market {
 }
 
 /// Damages a market, and checks that the scan reports a violation that contains `said`.
-fn finds(said: &str, damage: impl FnOnce(&mut Market)) {
+fn finds(expected: &str, damage: impl FnOnce(&mut Market)) {
     let mut market = Market::open();
-    assert_eq!(check_invariants(&market.state), Ok(()), "sound before: {said}");
+    assert_eq!(check_invariants(&market.state), Ok(()), "sound before: {expected}");
     damage(&mut market);
-    let found = check_invariants(&market.state).expect_err(said);
-    assert!(found.iter().any(|sentence| sentence.contains(said)), "{said}: {found:#?}");
+    let found = check_invariants(&market.state).expect_err(expected);
+    assert!(found.iter().any(|sentence| sentence.contains(expected)), "{expected}: {found:#?}");
 }
 
 #[test]
@@ -183,8 +183,8 @@ fn finds_locks_and_changes_that_are_missing_in_rows() {
         let (buyer, ticket) = (m.buyer.clone(), m.free);
         m.lock(&buyer, ticket)
     };
-    for said in ["live locks", "LocksByUser"] {
-        finds(said, |m| {
+    for expected in ["live locks", "LocksByUser"] {
+        finds(expected, |m| {
             lock(m);
             m.change(Table::Users, *m.bob.as_bytes(), |user: &mut User| user.locks.clear());
         });

@@ -14,7 +14,7 @@ use crate::money::Currency;
 use crate::outcome::Closed;
 use crate::state::State;
 use crate::storage::keys::{self, ShowTicketKey};
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -53,7 +53,7 @@ pub fn availability<S: Read>(
     let mut sellers = Sellers::new(state, now_ms);
     let mut stock = show.stock;
     for (key, lot) in lots(state, id.as_bytes())? {
-        let (seller, ends_ms) = keys::lot_parts(&key).ok_or_else(|| damaged(Table::Lots, &key, "short key"))?;
+        let (seller, ends_ms) = keys::lot_parts(&key).ok_or_else(|| corrupt(Table::Lots, &key, "short key"))?;
         if lot.free > 0 && !sellers.sells(seller, ends_ms)? {
             stock.free -= lot.free;
             stock.withdrawn += lot.free;
@@ -126,7 +126,7 @@ impl<'a, S: Read> Sellers<'a, S> {
                 if rows.len() == limit {
                     return Ok(Page { rows, next: last.as_deref().map(Cursor::at) });
                 }
-                let parts = ShowTicketKey::parse(&key).ok_or_else(|| damaged(table, &key, "malformed key"))?;
+                let parts = ShowTicketKey::parse(&key).ok_or_else(|| corrupt(table, &key, "malformed key"))?;
                 if !self.sells(parts.seller, parts.sale_ends_ms)? {
                     (last, is_end) = (Some(parts.last_of_lot()), false);
                     break;
@@ -201,7 +201,7 @@ pub fn duplicate_seats<S: Read>(
     let list = List { table: Table::DuplicateSeats, prefix: &[], order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
         let parts = keys::id_at(key, 0).zip(key.last_chunk());
-        let (show, seat) = parts.ok_or_else(|| damaged(list.table, key, "short key"))?;
+        let (show, seat) = parts.ok_or_else(|| corrupt(list.table, key, "short key"))?;
         let ids = state.tickets_at_seat(ShowId(show), seat, 10)?.into_iter();
         let tickets = ids.map(|id| Ok((id, ticket_required(state, id)?))).collect::<Result<_, StoreError>>()?;
         Ok(Some(DuplicateSeat { show: ShowId(show), tickets }))

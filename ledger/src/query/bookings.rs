@@ -5,7 +5,7 @@ use crate::entities::{Booking, Category, Issuer, LineTerms, Order, Payment, Sale
 use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -51,7 +51,7 @@ pub fn bookings_of_seller<S: Read>(
     let [from, to] = [from_ms, until_ms.max(from_ms)].map(|time_ms| keys::change(seller.0, time_ms));
     let list = List { table: Table::BookingsByTime, prefix: seller.as_bytes(), order: Direction::Ascending };
     page_between(state, &list, (&from[..], Some(&to[..])), after, limit, |key| {
-        let (order, row_key) = keys::booking_at_end(key).ok_or_else(|| damaged(list.table, key, "short key"))?;
+        let (order, row_key) = keys::booking_at_end(key).ok_or_else(|| corrupt(list.table, key, "short key"))?;
         Ok(Some((order, state.row_required(Table::Bookings, row_key)?)))
     })
 }

@@ -5,7 +5,7 @@ use crate::entities::{IssueMethod, Order, Till};
 use crate::entry::box_office::tills::{till_parts, till_prefix};
 use crate::id::{OrderId, ShowId, UserId};
 use crate::state::State;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -21,7 +21,7 @@ pub fn tills<S: Read>(
     let list = List { table: Table::Tills, prefix: show.as_bytes(), order: Direction::Ascending };
     let (from, to) = (till_prefix(show, from_ms), prefix_end(list.prefix));
     page_between(state, &list, (&from, to.as_deref()), after, limit, |key| {
-        let (staff, method) = till_parts(key).ok_or_else(|| damaged(list.table, key, "malformed key"))?;
+        let (staff, method) = till_parts(key).ok_or_else(|| corrupt(list.table, key, "malformed key"))?;
         Ok(Some((staff, method, state.row_required(list.table, key)?)))
     })
 }

@@ -11,7 +11,7 @@ use crate::id::{GateId, ID_BYTES, OrderId, TicketId, UserId};
 use crate::outcome::Refusal;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 use crate::validity::{Code, Void};
@@ -109,7 +109,7 @@ pub fn guests<S: Read>(
     let fits = |address: &str, name: &str| words.iter().all(|word| address.contains(word) || name.contains(word));
     let (mut last, mut address, mut may_match) = (None, String::new(), true);
     page(state, &list, after, limit, |key| {
-        let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| damaged(list.table, key, "short key"))?);
+        let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         if !words.is_empty() && last.replace(holder) != Some(holder) {
             address =
                 accounts::personal(state, holder)?.map(|personal| comparable(&personal.email)).unwrap_or_default();

@@ -5,7 +5,7 @@ use crate::entities::{LostCharge, Payment};
 use crate::id::PaymentId;
 use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -39,7 +39,7 @@ fn listed<S: Read>(
     limit: usize,
 ) -> Result<Page<(String, LostCharge)>, StoreError> {
     page(state, &List { table, prefix: &[], order: Direction::Ascending }, after, limit, |key| {
-        let intent_id = String::from_utf8(key.to_vec()).map_err(|error| damaged(table, key, error))?;
+        let intent_id = String::from_utf8(key.to_vec()).map_err(|error| corrupt(table, key, error))?;
         Ok(Some((intent_id, state.row_required(Table::LostCharges, key)?)))
     })
 }

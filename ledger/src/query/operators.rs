@@ -6,7 +6,7 @@ use crate::email;
 use crate::entities::{AuditRow, Holding, Order, Payment, Personal, Ticket, User};
 use crate::id::{OrderId, PaymentId, TicketId, UserId};
 use crate::state::State;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -121,7 +121,7 @@ pub fn audit<S: Read>(
     let list = List { table: Table::Audit, prefix: &[], order: Direction::Descending };
     page(state, &list, after, limit, |key| {
         let seq = key.first_chunk().map(|bytes| u64::from_be_bytes(*bytes));
-        let seq = seq.ok_or_else(|| damaged(list.table, key, "short key"))?;
+        let seq = seq.ok_or_else(|| corrupt(list.table, key, "short key"))?;
         Ok(Some((seq, state.row_required(list.table, key)?)))
     })
 }

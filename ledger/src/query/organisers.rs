@@ -6,7 +6,7 @@ use crate::limits::PAGE_SCAN_MAX;
 use crate::outcome::Refusal;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -77,7 +77,7 @@ pub fn organisers<S: Read>(state: &State<S>, after: Option<UserId>, limit: usize
     let stored = state.store().range(table, &from, None, Order::Ascending, limit + 1)?;
     let mut page = Organisers { rows: Vec::new(), next: None };
     for (key, row) in stored.iter().take(limit) {
-        let id = UserId(keys::id_at(key, 0).ok_or_else(|| damaged(table, key, "short key"))?);
+        let id = UserId(keys::id_at(key, 0).ok_or_else(|| corrupt(table, key, "short key"))?);
         let organiser: Organiser = decode(table, key, row)?;
         if organiser != Organiser::default() && super::accounts::user(state, id)?.is_some_and(|user| !user.erased) {
             page.rows.push((id, organiser));

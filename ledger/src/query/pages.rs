@@ -8,7 +8,7 @@ use bytes::Bytes;
 use crate::id::Id;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::state::State;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 
@@ -146,5 +146,5 @@ fn keys_beyond<S: Read>(
 
 /// Returns the id at the end of an index key.
 pub(super) fn id_at_end(table: Table, key: &[u8]) -> Result<Id, StoreError> {
-    key.last_chunk().map(|bytes| Id::from_bytes(*bytes)).ok_or_else(|| damaged(table, key, "short key"))
+    key.last_chunk().map(|bytes| Id::from_bytes(*bytes)).ok_or_else(|| corrupt(table, key, "short key"))
 }

@@ -8,7 +8,7 @@ use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
 use crate::storage::event_row::{EventRow, ROW_EVENTS_MAX};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -61,7 +61,7 @@ pub fn history<S: Read>(
     let list = List { table: Table::History, prefix: entity.as_bytes(), order: Direction::Ascending };
     let mut older = page(state, &list, after, limit, |key| {
         let version = key.last_chunk().map(|bytes| u64::from_be_bytes(*bytes));
-        let version = version.ok_or_else(|| damaged(list.table, key, "short key"))?;
+        let version = version.ok_or_else(|| corrupt(list.table, key, "short key"))?;
         Ok(Some((version, state.row_required(Table::History, key)?)))
     })?;
     if older.next.is_some() {

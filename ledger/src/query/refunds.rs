@@ -8,7 +8,7 @@ use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -52,7 +52,7 @@ pub fn refunds_owed<S: Read>(
 ) -> Result<Page<(OrderId, RefundId, OrderRefund)>, StoreError> {
     let list = List { table: Table::RefundsOwed, prefix: &[], order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
-        let order = OrderId(keys::id_at(key, 0).ok_or_else(|| damaged(list.table, key, "short key"))?);
+        let order = OrderId(keys::id_at(key, 0).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         Ok(Some((order, RefundId(id_at_end(list.table, key)?), state.row_required(Table::Refunds, key)?)))
     })
 }
@@ -88,7 +88,7 @@ pub fn is_being_refunded<S: Read>(state: &State<S>, order: &Order, ticket: Ticke
 pub fn refund_sums<S: Read>(state: &State<S>, show: ShowId) -> Result<Vec<(Currency, RefundSums)>, StoreError> {
     let row = |key: &[u8]| {
         let currency = key.get(ID_BYTES..).and_then(|code| std::str::from_utf8(code).ok()?.parse().ok());
-        let currency = currency.ok_or_else(|| damaged(Table::RefundSums, key, "malformed key"))?;
+        let currency = currency.ok_or_else(|| corrupt(Table::RefundSums, key, "malformed key"))?;
         Ok((currency, state.row_required(Table::RefundSums, key)?))
     };
     state.keys(Table::RefundSums, show.as_bytes(), usize::MAX)?.iter().map(|key| row(key)).collect()

@@ -18,7 +18,7 @@ use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::forms::Versioned;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -166,7 +166,7 @@ fn by_rank<S: Read, T: Versioned>(
     limit: usize,
 ) -> Result<Page<(Rank, T)>, StoreError> {
     page(state, &List { table, prefix, order: Direction::Ascending }, after, limit, |key| {
-        let rank = keys::rank_at_end(key).ok_or_else(|| damaged(table, key, "short key"))?;
+        let rank = keys::rank_at_end(key).ok_or_else(|| corrupt(table, key, "short key"))?;
         Ok(Some((rank, state.row_required(table, key)?)))
     })
 }

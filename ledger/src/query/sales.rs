@@ -7,7 +7,7 @@ use crate::limits::PAGE_ROWS_MAX;
 use crate::meta::Migration;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -35,7 +35,7 @@ pub fn sale_records<S: Read>(
 ) -> Result<Page<SaleRecord>, StoreError> {
     let list = List { table: Table::Sales, prefix: seller.as_bytes(), order: Direction::Ascending };
     page(state, &list, after, limit, |key| {
-        let order = OrderId(keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(list.table, key, "short key"))?);
+        let order = OrderId(keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         let sale: Sale = state.row_required(list.table, key)?;
         let numbers = sale.refunds.saturating_sub(PAGE_ROWS_MAX as u32)..sale.refunds;
         let refunds = numbers.map(|number| state.row_required(Table::SaleRefunds, &keys::sale_refund(key, number)));

@@ -7,7 +7,7 @@ use crate::entities::{Category, CategoryKind, Segment, SegmentSeats, Show, Venue
 use crate::id::{CategoryId, ShowId, UserId};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -56,7 +56,7 @@ pub fn best_seats<S: Read>(
         return Ok(None);
     }
     let (quantity, missing) =
-        (quantity as usize, || damaged(Table::FreeRuns, id.as_bytes(), "the counted run is missing"));
+        (quantity as usize, || corrupt(Table::FreeRuns, id.as_bytes(), "the counted run is missing"));
     let ((_, number), start) =
         choose_run(quantity, |class| state.first_run(id, class, runs[class]))?.ok_or_else(missing)?;
     let seats = party_seats(
@@ -90,7 +90,7 @@ pub fn segments<S: Read>(
         if category.is_some_and(|category| category != segment.category) {
             return Ok(None);
         }
-        let number = u32::from_be_bytes(*key.last_chunk().ok_or_else(|| damaged(list.table, key, "short key"))?);
+        let number = u32::from_be_bytes(*key.last_chunk().ok_or_else(|| corrupt(list.table, key, "short key"))?);
         Ok(Some(SegmentView { number, segment, seats: state.row_required(Table::Seats, key)? }))
     })
 }

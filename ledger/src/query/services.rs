@@ -6,7 +6,7 @@ use crate::id::WebhookId;
 use crate::limits::{NODE_KEYS_MAX, ORGANISER_WEBHOOKS_MAX, SERVICE_KEYS_MAX, WEBHOOKS_MAX};
 use crate::state::State;
 use crate::storage::forms::Versioned;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
@@ -17,7 +17,7 @@ pub fn service_key<S: Read>(state: &State<S>, key_id: &str) -> Result<Option<Ser
 /// Returns all public signing keys of services, by key id: at most [`SERVICE_KEYS_MAX`].
 pub fn service_keys<S: Read>(state: &State<S>) -> Result<Vec<(String, ServiceKey)>, StoreError> {
     all(state, Table::ServiceKeys, SERVICE_KEYS_MAX, |key| {
-        String::from_utf8(key.to_vec()).map_err(|error| damaged(Table::ServiceKeys, key, error))
+        String::from_utf8(key.to_vec()).map_err(|error| corrupt(Table::ServiceKeys, key, error))
     })
 }
 
@@ -29,7 +29,7 @@ pub fn node_key<S: Read>(state: &State<S>, key_id: &str) -> Result<Option<NodeKe
 /// Returns all public signing keys of nodes, by key id: at most [`NODE_KEYS_MAX`].
 pub fn node_keys<S: Read>(state: &State<S>) -> Result<Vec<(String, NodeKey)>, StoreError> {
     all(state, Table::NodeKeys, NODE_KEYS_MAX, |key| {
-        String::from_utf8(key.to_vec()).map_err(|error| damaged(Table::NodeKeys, key, error))
+        String::from_utf8(key.to_vec()).map_err(|error| corrupt(Table::NodeKeys, key, error))
     })
 }
 

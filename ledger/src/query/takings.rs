@@ -5,7 +5,7 @@ use crate::entities::{ResaleTotals, Takings};
 use crate::id::{ID_BYTES, ShowId, UserId};
 use crate::money::Currency;
 use crate::state::State;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::takings::{Scope, key_parts};
@@ -94,7 +94,7 @@ fn rows<S: Read>(
 }
 
 fn row<S: Read>(state: &State<S>, key: &[u8]) -> Result<TakingsRow, StoreError> {
-    let (show, from_ms, currency) = key_parts(key).ok_or_else(|| damaged(Table::Takings, key, "malformed key"))?;
+    let (show, from_ms, currency) = key_parts(key).ok_or_else(|| corrupt(Table::Takings, key, "malformed key"))?;
     let resales = state.row(Table::ResaleTotals, key)?.unwrap_or_default();
     Ok(TakingsRow { show, from_ms, currency, takings: state.row_required(Table::Takings, key)?, resales })
 }

@@ -10,7 +10,7 @@ use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::outcome::Obstacle;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
 use crate::validity::{Code, Purchase, ResaleTerms, Validity, Void, resale_end_ms};
@@ -164,7 +164,7 @@ fn order_before<S: Read>(state: &State<S>, user: UserId, last: Option<&Cursor>) 
     let mut orders = BTreeSet::new();
     for table in [Table::OrdersByUser, Table::TicketsReceived] {
         for (key, _) in state.store().range(table, user.as_bytes(), to.as_deref(), Direction::Descending, 1)? {
-            orders.insert(OrderId(keys::id_at(&key, ID_BYTES).ok_or_else(|| damaged(table, &key, "short key"))?));
+            orders.insert(OrderId(keys::id_at(&key, ID_BYTES).ok_or_else(|| corrupt(table, &key, "short key"))?));
         }
     }
     Ok(orders.pop_last())

@@ -21,7 +21,7 @@ use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, TicketId};
 use crate::money::Currency;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -63,7 +63,7 @@ impl<S: Read> State<S> {
             return Ok(Vec::new());
         }
         let row = |key: &[u8]| {
-            let refund = keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(Table::Refunds, key, "short key"))?;
+            let refund = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(Table::Refunds, key, "short key"))?;
             Ok((RefundId(refund), self.row_required(Table::Refunds, key)?))
         };
         self.keys(Table::Refunds, id.as_bytes(), order.refunds.count as usize)?.iter().map(|key| row(key)).collect()

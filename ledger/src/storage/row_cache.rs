@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 
 use crate::state::State;
 use crate::storage::forms::Versioned;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -54,13 +54,13 @@ impl<K: Ord + Copy + AsRef<[u8]>, T: Versioned> RowCache<K, T> {
     /// Returns a row that another row refers to.
     pub fn required<S: Read>(&mut self, state: &State<S>, key: K) -> Result<&T, StoreError> {
         let table = self.table;
-        self.get(state, key)?.ok_or_else(|| damaged(table, key.as_ref(), "missing"))
+        self.get(state, key)?.ok_or_else(|| corrupt(table, key.as_ref(), "missing"))
     }
 
     /// Returns a row to change. If there is none, it begins as `absent`; without that, the row is required.
     pub fn change<S: Read>(&mut self, state: &State<S>, key: K, absent: Option<T>) -> Result<&mut T, StoreError> {
         let table = self.table;
-        let cached = self.load(state, key, absent)?.ok_or_else(|| damaged(table, key.as_ref(), "missing"))?;
+        let cached = self.load(state, key, absent)?.ok_or_else(|| corrupt(table, key.as_ref(), "missing"))?;
         cached.changed = true;
         Ok(&mut cached.row)
     }

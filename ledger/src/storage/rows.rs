@@ -42,13 +42,13 @@ fn encoded(meta: &Meta) -> Bytes {
     Bytes::from(bytes)
 }
 
-pub(crate) fn damaged(table: Table, key: &[u8], what: impl std::fmt::Display) -> StoreError {
+pub(crate) fn corrupt(table: Table, key: &[u8], what: impl std::fmt::Display) -> StoreError {
     let key: String = key.iter().map(|byte| format!("{byte:02x}")).collect();
     StoreError(format!("row {key} of {table:?}: {what}"))
 }
 
 pub(crate) fn decode<T: Versioned>(table: Table, key: &[u8], row: &[u8]) -> Result<T, StoreError> {
-    T::read(row).map_err(|error| damaged(table, key, error))
+    T::read(row).map_err(|error| corrupt(table, key, error))
 }
 
 impl<S: Read> State<S> {
@@ -65,7 +65,7 @@ impl<S: Read> State<S> {
 
     /// Returns a row that another row refers to.
     pub(crate) fn row_required<T: Versioned>(&self, table: Table, key: &[u8]) -> Result<T, StoreError> {
-        self.row(table, key)?.ok_or_else(|| damaged(table, key, "missing"))
+        self.row(table, key)?.ok_or_else(|| corrupt(table, key, "missing"))
     }
 
     /// Returns at most `limit` keys of `table` that begin with `prefix`, ascending.
@@ -78,7 +78,7 @@ impl<S: Read> State<S> {
     /// Returns the ids at the ends of the keys that [`State::keys`] returns.
     pub(crate) fn ids_under(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Id>, StoreError> {
         let id = |key: &Bytes| {
-            key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| damaged(table, key, "short key"))
+            key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| corrupt(table, key, "short key"))
         };
         self.keys(table, prefix, limit)?.iter().map(id).collect()
     }
@@ -106,7 +106,7 @@ impl<S: Write> State<S> {
 
     /// Deletes a row that must exist.
     pub(crate) fn remove(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        let old = self.store.get(table, key)?.ok_or_else(|| damaged(table, key, "missing"))?;
+        let old = self.store.get(table, key)?.ok_or_else(|| corrupt(table, key, "missing"))?;
         let hash = hash_through(&mut self.scratch, table, key, &old);
         self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
         self.store.delete(table, key)

@@ -75,7 +75,7 @@ proptest! {
         prop_assume!(*table != holdfast_ledger::storage::tables::Table::Meta);
         let mut store = state.store().clone();
         store.delete(*table, key).expect("a store in memory");
-        let damaged = State::open(store).expect("damage is found by the scan, not at opening");
-        prop_assert!(holdfast_ledger::invariants::check_invariants(&damaged).is_err());
+        let corrupt = State::open(store).expect("damage is found by the scan, not at opening");
+        prop_assert!(holdfast_ledger::invariants::check_invariants(&corrupt).is_err());
     }
 }

@@ -10,8 +10,8 @@ use crate::hash_store::HashStore;
 use crate::story::{Story, replay, stories};
 
 fn all() -> Vec<PathBuf> {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ledger/stories"));
-    let stories = stories(folder).expect("the folder of the stories");
+    let directory = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ledger/stories"));
+    let stories = stories(directory).expect("the folder of the stories");
     assert!(stories.len() >= 40, "only {} stories found", stories.len());
     stories
 }
@@ -69,11 +69,11 @@ fn a_changed_story_is_noticed() {
     let told = std::fs::read_to_string(&path).expect("a story");
     let changed = told.replace("carol: refused: ticket_reserved", "carol: ok");
     assert_ne!(told, changed);
-    let folder = std::env::temp_dir().join(format!("holdfast-stories-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a directory");
-    let copy = folder.join("changed.txt");
+    let directory = std::env::temp_dir().join(format!("holdfast-stories-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).expect("a directory");
+    let copy = directory.join("changed.txt");
     std::fs::write(&copy, changed).expect("a file");
     let differs = replay(&copy, MemoryStore::default());
-    std::fs::remove_dir_all(&folder).expect("the folder goes");
+    std::fs::remove_dir_all(&directory).expect("the folder goes");
     assert!(differs.is_err_and(|differs| differs.contains("ticket_reserved")), "the first line that differs is named");
 }

@@ -43,7 +43,7 @@ pub enum EngineError {
     Io { doing: &'static str, reason: String },
     /// The stored data differs from the written data.
     #[error("corrupt: {0}")]
-    Damaged(String),
+    Corrupt(String),
 }
 
 impl From<EngineError> for std::io::Error {

@@ -35,7 +35,7 @@ const STANDS_ON_IMAGE: &[u8] = &[3];
 type Rows = BTreeMap<(TableNumber, Bytes), Bytes>;
 
 #[derive(Debug)]
-struct Held {
+struct EngineState {
     rows: Rows,
     /// Batches that are not in the journal yet, in the journal's encoding.
     waiting: Vec<u8>,
@@ -50,7 +50,7 @@ pub struct SimEngine {
     journal: String,
     image: String,
     purpose: Purpose,
-    held: RwLock<Held>,
+    held: RwLock<EngineState>,
 }
 
 fn io(doing: &'static str) -> impl Fn(std::io::Error) -> EngineError {
@@ -77,7 +77,7 @@ impl SimEngine {
         let image_bytes = image_content.len();
         if !image_content.is_empty() {
             let batch = unframe(&mut image_content.clone())
-                .ok_or_else(|| EngineError::Damaged(format!("{image} does not match its checksum")))?;
+                .ok_or_else(|| EngineError::Corrupt(format!("{image} does not match its checksum")))?;
             apply(&mut rows, batch);
         }
         let mut rest: Bytes = read(&journal)?;
@@ -85,7 +85,7 @@ impl SimEngine {
         let mut first = rest.clone();
         if unframe_body(&mut first).is_some_and(|body| body == STANDS_ON_IMAGE) {
             if image_content.is_empty() {
-                return Err(EngineError::Damaged(format!("{image} is missing, and the journal is based on it")));
+                return Err(EngineError::Corrupt(format!("{image} is missing, and the journal is based on it")));
             }
             rest = first;
         }
@@ -93,16 +93,16 @@ impl SimEngine {
             apply(&mut rows, batch);
         }
         let journal_bytes = written - rest.len();
-        let held = Held { rows, waiting: Vec::new(), journal_bytes, image_bytes };
+        let held = EngineState { rows, waiting: Vec::new(), journal_bytes, image_bytes };
         Ok(SimEngine { disk, journal, image, purpose, held: RwLock::new(held) })
     }
 
-    fn held(&self) -> RwLockReadGuard<'_, Held> {
+    fn held(&self) -> RwLockReadGuard<'_, EngineState> {
         self.held.read().expect("nothing panics while it holds the rows")
     }
 
     /// Appends the waiting batches to the journal.
-    fn append(&self, held: &mut Held) -> std::io::Result<()> {
+    fn append(&self, held: &mut EngineState) -> std::io::Result<()> {
         let mut framed = Vec::new();
         if held.journal_bytes == 0 && held.image_bytes > 0 {
             framed.extend(frame_body(STANDS_ON_IMAGE));
@@ -120,7 +120,7 @@ impl SimEngine {
 
     /// Writes a new image and empties the journal. The journal is synced first. After a crash in between it is replayed
     /// over the image, which must not be newer than the journal's end.
-    fn fold(&self, held: &mut Held) -> std::io::Result<()> {
+    fn fold(&self, held: &mut EngineState) -> std::io::Result<()> {
         self.disk.sync_file(&self.journal)?;
         let image = frame(&as_batch(&held.rows));
         self.disk.replace(&self.image, &image)?;
@@ -428,7 +428,7 @@ pub(super) mod tests {
             );
             assert_eq!(keys(kept.expect("read")), ["b"]);
             disk.lose("db/rows");
-            assert!(matches!(SimEngine::open(disk, "db", Purpose::Log), Err(EngineError::Damaged(_))));
+            assert!(matches!(SimEngine::open(disk, "db", Purpose::Log), Err(EngineError::Corrupt(_))));
         }
     }
 
@@ -443,6 +443,6 @@ pub(super) mod tests {
         let copy = SimEngine::open(disk.clone(), "copy", Purpose::Log).expect("opens");
         assert_eq!(keys(copy.range(1, b"", None, Order::Ascending, 9).expect("read")), ["b", "e"]);
         disk.flip_bit("copy/rows", 20, 3).expect("is there");
-        assert!(matches!(SimEngine::open(disk, "copy", Purpose::Log), Err(EngineError::Damaged(_))));
+        assert!(matches!(SimEngine::open(disk, "copy", Purpose::Log), Err(EngineError::Corrupt(_))));
     }
 }

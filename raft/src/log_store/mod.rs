@@ -48,7 +48,7 @@ pub fn durable_log(disk: &crate::disk::SimDisk) -> Result<(Option<LogId>, Option
 
 /// The log's bounds and its recent entries.
 #[derive(Debug)]
-struct Held {
+struct CachedLog {
     /// The last vote that is durable.
     vote: Option<Vote>,
     committed: Option<LogId>,
@@ -61,7 +61,7 @@ struct Held {
     recent: Recent,
 }
 
-impl Held {
+impl CachedLog {
     fn has(&self, index: u64) -> bool {
         self.first.is_some_and(|first| index >= first) && self.last.is_some_and(|last| index <= last.index())
     }
@@ -74,12 +74,12 @@ struct Shared {
     durable_end: DurableEnd,
     /// All entries with a lower index are synced.
     synced_end: WatchSender<u64>,
-    held: Mutex<Held>,
+    held: Mutex<CachedLog>,
     stages: Arc<Stages>,
 }
 
 impl Shared {
-    fn held(&self) -> MutexGuard<'_, Held> {
+    fn held(&self) -> MutexGuard<'_, CachedLog> {
         self.held.lock().expect("nothing panics while it holds the log's bounds")
     }
 
@@ -150,7 +150,7 @@ impl LogStore {
         durable_end: DurableEnd,
     ) -> (LogStore, mpsc::Receiver<Op>) {
         let (synced_end, synced_end_seen) = watch_channel(found.end());
-        let held = Held {
+        let held = CachedLog {
             vote: found.vote,
             committed: found.committed,
             purged: found.purged,

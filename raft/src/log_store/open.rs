@@ -52,7 +52,7 @@ impl OpenedLog {
 pub fn fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault {
     move |error| match error {
         EngineError::Io { doing: step, reason } => StorageFault::Storage { doing, reason: format!("{step}: {reason}") },
-        EngineError::Damaged(reason) => Corruption::Unreadable { what: doing.to_string(), reason }.into(),
+        EngineError::Corrupt(reason) => Corruption::Unreadable { what: doing.to_string(), reason }.into(),
     }
 }
 
@@ -153,15 +153,15 @@ fn check_version(entry: &Entry, known: Versions) -> Result<(), StorageFault> {
     }
 }
 
-fn check_watermark(found: &OpenedLog, said: Watermark) -> Result<(), Corruption> {
+fn check_watermark(found: &OpenedLog, recorded: Watermark) -> Result<(), Corruption> {
     let end = found.end();
-    if end < said.synced_end {
-        let (last, watermark) = (end.saturating_sub(1), said.synced_end - 1);
+    if end < recorded.synced_end {
+        let (last, watermark) = (end.saturating_sub(1), recorded.synced_end - 1);
         return Err(Corruption::LogBelowWatermark { last, watermark });
     }
     let term = found.vote.map_or(0, |vote| vote.leader_id.term);
-    if term < said.vote_term {
-        return Err(Corruption::VoteBelowWatermark { term, watermark: said.vote_term });
+    if term < recorded.vote_term {
+        return Err(Corruption::VoteBelowWatermark { term, watermark: recorded.vote_term });
     }
     Ok(())
 }

@@ -166,8 +166,8 @@ fn a_plan_shows_how_many_may_fail_before_and_after() {
 #[test]
 fn a_refusal_names_the_alternative() {
     let wiped = moved_to(view(4, 3), 4, 2);
-    let said = refusal(&wiped, Change::Promote { node_id: 4 }).expect("refused").to_string();
-    assert!(said.contains("holdfast cluster replace 2 --by 4"), "{said}");
+    let message = refusal(&wiped, Change::Promote { node_id: 4 }).expect("refused").to_string();
+    assert!(message.contains("holdfast cluster replace 2 --by 4"), "{message}");
     let lost = refusal(&away(view(3, 3), &[3]), Change::Remove { node_id: 2 });
     assert_eq!(lost, Some(ChangeRefusal::QuorumLost { voters: 2, live: 1, quorum: 2 }));
 }

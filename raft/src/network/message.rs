@@ -50,6 +50,8 @@ pub mod method {
     pub const APPEND_PIECE: u8 = 20;
     /// Asks whether the cluster has moved the caller's member to another address.
     pub const LOCATE: u8 = 21;
+    /// Passes the heartbeat of a process outside the cluster to the leader's roster.
+    pub const ATTEND: u8 = 22;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.

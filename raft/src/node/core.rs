@@ -31,6 +31,7 @@ use crate::proposer::batch::{Group, encode_groups};
 use crate::proposer::{Attempt, GroupResult, Leader, Proposer, Replicator};
 use crate::reads::{IndexSource, Reads};
 use crate::response::Unavailable;
+use crate::roster::Roster;
 use crate::runtime::WatchReceiver;
 use crate::session::{Lane, PeerFailure, RequestError};
 use crate::settings::Settings;
@@ -86,6 +87,7 @@ pub(crate) struct Core {
     pub(super) partial_snapshot: PartialSnapshot,
     /// The last call of another cluster that looks for one of its members at this address.
     pub(super) misdirected: Mutex<Option<MisdirectedCall>>,
+    pub(super) roster: Mutex<Roster>,
     /// The problems that the node's owner has reported.
     pub(super) reported: Mutex<Vec<Problem>>,
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.

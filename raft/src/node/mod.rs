@@ -2,11 +2,11 @@
 
 mod accept;
 mod addresses;
+mod attendance;
 mod commits;
 mod core;
 mod drain;
 mod failover;
-mod figures;
 mod health;
 mod membership;
 mod problem;
@@ -14,14 +14,15 @@ mod receive_snapshot;
 mod serve;
 mod stalls;
 mod start;
+mod stats;
 mod tasks;
 mod time;
 mod validate;
 
 pub(crate) use self::core::Core;
 pub use self::failover::Evidence;
-pub use self::figures::{NodeStats, Readiness};
 pub use self::problem::{Health, Problem, ProblemKind};
+pub use self::stats::{NodeStats, Readiness};
 pub use crate::response::{CommandResponse, JoinRequest, ManageError, Unavailable};
 
 use std::collections::{BTreeMap, BTreeSet};

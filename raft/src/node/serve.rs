@@ -100,6 +100,7 @@ impl Handler for Requests {
             method::PROPOSE_SHOWN => propose_shown(core, body).boxed(),
             method::ADDRESSES => addresses(core, self.peer, body).boxed(),
             method::LOCATE => locate(core, self.peer, body).boxed(),
+            method::ATTEND => attend(core, body).boxed(),
             method::MANAGE => manage(core, body, self.is_older).boxed(),
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
             method::PLAN => plan(core, body, self.is_older).boxed(),
@@ -170,6 +171,10 @@ async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let mut response = core.raft.pre_vote(request).await.map_err(stopped)?;
     response.vote_granted = response.vote_granted && core.confirms_pre_vote(peer, last_log_id, &response);
     Ok(format::encode(&VoteReply::from(response)))
+}
+
+async fn attend(core: Arc<Core>, body: Bytes) -> PeerResponse {
+    Ok(format::encode(&core.attend_here(format::decode(&body).map_err(malformed)?)))
 }
 
 async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {

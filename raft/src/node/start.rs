@@ -110,6 +110,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         members: tokio::sync::Mutex::new(()),
         partial_snapshot: Default::default(),
         misdirected: Mutex::default(),
+        roster: Mutex::default(),
         reported: Mutex::default(),
         draining_until_ms: AtomicU64::new(0),
         synced_end,

@@ -123,7 +123,7 @@ mod tests {
         assert_eq!(in_flight.slowdown(), Duration::ZERO, "nothing is known yet");
         let ms = Duration::from_millis;
         (0..100).for_each(|_| in_flight.pace.completed(ms(2)));
-        assert!(in_flight.slowdown() < ms(1), "every answer takes as long as the quickest");
+        assert!(in_flight.slowdown() < ms(1), "every response takes as long as the quickest");
         (0..100).for_each(|_| in_flight.pace.completed(ms(8)));
         assert!(in_flight.slowdown() > ms(5), "{:?}", in_flight.slowdown());
     }

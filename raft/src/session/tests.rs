@@ -239,9 +239,9 @@ async fn a_corrupt_frame_ends_the_session() {
     let mut connection = served(Host::default()).await;
     connection.outgoing.send(wire::hello(&hello(1))).await.unwrap();
     connection.incoming.recv().await.expect("a welcome");
-    let mut damaged = wire::request(1, ECHO, 0, |_| ()).to_vec();
-    damaged[6] ^= 1;
-    connection.outgoing.send(damaged.into()).await.unwrap();
+    let mut corrupt = wire::request(1, ECHO, 0, |_| ()).to_vec();
+    corrupt[6] ^= 1;
+    connection.outgoing.send(corrupt.into()).await.unwrap();
     assert_eq!(connection.incoming.recv().await, None);
 }
 

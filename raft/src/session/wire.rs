@@ -193,9 +193,9 @@ mod tests {
     fn every_flipped_bit_is_seen() {
         let frame = response(9, b"something");
         for bit in 0..frame.len() * 8 {
-            let mut damaged = frame.to_vec();
-            damaged[bit / 8] ^= 1 << (bit % 8);
-            assert_eq!(open(damaged.into()), Err(WireError::Checksum), "bit {bit}");
+            let mut corrupt = frame.to_vec();
+            corrupt[bit / 8] ^= 1 << (bit % 8);
+            assert_eq!(open(corrupt.into()), Err(WireError::Checksum), "bit {bit}");
         }
     }
 

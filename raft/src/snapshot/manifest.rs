@@ -99,13 +99,13 @@ impl Manifest {
     /// Reads the manifest of a directory; `None` if there is none, an error if it is corrupt.
     pub fn read(disk: &dyn Disk, path: &str) -> io::Result<Option<Manifest>> {
         let Some(content) = disk.read(&format!("{path}/{MANIFEST_FILE}"))? else { return Ok(None) };
-        let damaged = |reason: String| Corruption::Unreadable { what: format!("the manifest of {path}"), reason };
+        let corrupt = |reason: String| Corruption::Unreadable { what: format!("the manifest of {path}"), reason };
         if content.len() < CHECKSUM_BYTES {
-            return Err(damaged("it is too short".to_string()).into());
+            return Err(corrupt("it is too short".to_string()).into());
         }
         let (checksum, record) = content.split_at(CHECKSUM_BYTES);
         if checksum != crc32c::crc32c(record).to_le_bytes() {
-            return Err(damaged("its checksum is wrong".to_string()).into());
+            return Err(corrupt("its checksum is wrong".to_string()).into());
         }
         let manifest: Manifest = format::decode(record)?;
         manifest.check()?;

@@ -100,7 +100,7 @@ impl SnapshotFiles {
             // The manifest's checksums include a bad block that is older than the snapshot. The engine's own do not.
             return match self.disk().open_engine_read_only(self.path(), Purpose::State).and_then(|db| db.scrub()) {
                 Ok(()) => Ok(None),
-                Err(EngineError::Damaged(reason)) => {
+                Err(EngineError::Corrupt(reason)) => {
                     Ok(Some(Corruption::Unreadable { what: self.path().into(), reason }))
                 }
                 Err(error) => Err(error.into()),

@@ -90,7 +90,7 @@ pub fn storage(doing: &'static str) -> impl Fn(std::io::Error) -> StorageFault {
 pub fn engine_fault(doing: &'static str) -> impl Fn(EngineError) -> StorageFault {
     move |error| match error {
         EngineError::Io { doing: step, reason } => StorageFault::Storage { doing, reason: format!("{step}: {reason}") },
-        EngineError::Damaged(reason) => Corruption::Unreadable { what: "the state".to_string(), reason }.into(),
+        EngineError::Corrupt(reason) => Corruption::Unreadable { what: "the state".to_string(), reason }.into(),
     }
 }
 

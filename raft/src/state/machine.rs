@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 
 use super::database::storage;
 use super::flush::{FlusherOp, QUEUE_OPS_MAX};
-use super::{Held, Shared, closed};
+use super::{AppliedState, Shared, closed};
 use crate::entry_timing::Stages;
 use crate::failpoint::{Point, reach};
 use crate::fault::StorageFault;
@@ -153,7 +153,12 @@ fn stamped_here(batch: Batch) -> Batch {
 }
 
 /// Applies a batch, or leaves the rows as they were.
-fn apply_batch(shared: &Shared, held: &mut Held, log_id: LogId, batch: &Batch) -> Result<Applied, StorageFault> {
+fn apply_batch(
+    shared: &Shared,
+    held: &mut AppliedState,
+    log_id: LogId,
+    batch: &Batch,
+) -> Result<Applied, StorageFault> {
     let index = log_id.index();
     held.state.store_mut().begin_entry();
     let fault = match catch_unwind(AssertUnwindSafe(|| held.state.apply(index, batch))) {
@@ -258,7 +263,7 @@ impl RaftSnapshotBuilder<TypeConfig> for SnapshotBuilder {
     /// not returned. This is because openraft purges the log up to the returned snapshot. A received one is not durable
     /// in the state before it is installed.
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
-        let asked_at = at_work(Bug::OldSnapshotLabel).then(|| self.shared.read(Held::mark));
+        let asked_at = at_work(Bug::OldSnapshotLabel).then(|| self.shared.read(AppliedState::mark));
         if asked_at.is_some() {
             TypeConfig::sleep(std::time::Duration::from_millis(20)).await;
         }

@@ -86,7 +86,7 @@ impl Default for StateSettings {
 }
 
 /// The state and its position, behind one lock: they change together.
-struct Held {
+struct AppliedState {
     state: State<StateStore>,
     last_applied: Option<LogId>,
     membership: StoredMembership,
@@ -94,7 +94,7 @@ struct Held {
     flushed: Option<LogId>,
 }
 
-impl Held {
+impl AppliedState {
     /// Returns the position that is applied here.
     fn mark(&self) -> Mark {
         Mark { last_applied: self.last_applied, membership: self.membership.clone() }
@@ -102,7 +102,7 @@ impl Held {
 }
 
 struct Shared {
-    held: RwLock<Held>,
+    held: RwLock<AppliedState>,
     settings: StateSettings,
     fatal: Fatal,
     watchdog: Watchdog,
@@ -134,18 +134,18 @@ impl Shared {
         Ok(())
     }
 
-    fn read<T>(&self, query: impl FnOnce(&Held) -> T) -> T {
+    fn read<T>(&self, query: impl FnOnce(&AppliedState) -> T) -> T {
         match self.held.try_read() {
             Ok(held) => query(&held),
             Err(_) => runtime::in_place(|| self.read_blocking(query)),
         }
     }
 
-    fn read_blocking<T>(&self, query: impl FnOnce(&Held) -> T) -> T {
+    fn read_blocking<T>(&self, query: impl FnOnce(&AppliedState) -> T) -> T {
         query(&self.held.read().expect("a panic of apply is caught before it reaches the lock"))
     }
 
-    fn write<T>(&self, change: impl FnOnce(&mut Held) -> T) -> T {
+    fn write<T>(&self, change: impl FnOnce(&mut AppliedState) -> T) -> T {
         runtime::in_place(|| {
             change(&mut self.held.write().expect("a panic of apply is caught before it reaches the lock"))
         })
@@ -282,7 +282,7 @@ pub async fn open(
     let (flusher, ops) = mpsc::channel(QUEUE_OPS_MAX);
     let interval = Duration::from_millis(settings.flush_interval_ms);
     tokio::spawn(flush::tick(flusher.downgrade(), interval));
-    let held = Held {
+    let held = AppliedState {
         state: found.state,
         flushed: found.mark.last_applied,
         last_applied: found.mark.last_applied,

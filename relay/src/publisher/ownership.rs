@@ -45,9 +45,9 @@ pub async fn acknowledge_alone(outbox: NodeOutbox, interval: Duration) {
             continue;
         }
         let Ok(rows) = outbox.rows(0, 0).await else { continue };
-        if rows.figures.last > rows.figures.acked {
+        if rows.stats.last > rows.stats.acked {
             // A failed acknowledgement is retried after the next interval.
-            let _ = outbox.acknowledge(rows.figures.last, rows.figures.losses).await;
+            let _ = outbox.acknowledge(rows.stats.last, rows.stats.losses).await;
         }
     }
 }

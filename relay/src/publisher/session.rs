@@ -82,12 +82,12 @@ impl<O: Outbox> Relay<O> {
     /// Connects, creates the stream if necessary, and checks that its tail matches the outbox.
     async fn open(&self) -> Result<Opened, RelayError> {
         // Update the backlog first, because it also grows while the broker is down.
-        self.shared.record_backlog(&self.outbox.rows(0, 0).await?.figures);
+        self.shared.record_backlog(&self.outbox.rows(0, 0).await?.stats);
         let connection = self.broker.connect().await?;
         // Any event in the stream beyond this range does not come from this ledger.
-        let figures = self.outbox.figures().await?;
-        self.shared.record_backlog(&figures);
-        let OutboxStats { lineage, last: emitted, first: kept, .. } = figures;
+        let stats = self.outbox.stats().await?;
+        self.shared.record_backlog(&stats);
+        let OutboxStats { lineage, last: emitted, first: kept, .. } = stats;
         if let Some(newer) = newest_lineage(&*connection).await?.filter(|newest| *newest > lineage) {
             return Err(RelayError::Stopped(format!(
                 "the broker holds events of lineage {newer} and this ledger is of lineage {lineage}: an older ledger must not publish to the same broker. \
@@ -96,13 +96,13 @@ impl<O: Outbox> Relay<O> {
                 ledger_stream(newer)
             )));
         }
-        let first = self.first_of_lineage(&figures).await?;
+        let first = self.first_of_lineage(&stats).await?;
         let (stream, cluster) = (ledger_stream(lineage), self.outbox.cluster());
         // Record a loss in the ledger before creating the stream, so that the ledger retains the rows that the stream
         // needs.
         let stream_last = connection.state(&stream).await?.map_or(0, |state| state.last).max(first - 1);
-        if stream_last < figures.acked {
-            self.outbox.acknowledge(stream_last, figures.losses + 1).await?;
+        if stream_last < stats.acked {
+            self.outbox.acknowledge(stream_last, stats.losses + 1).await?;
             return Err(RelayError::Lost(stream_last));
         }
         let settings = StreamSettings::ledger(lineage, first);
@@ -123,24 +123,24 @@ impl<O: Outbox> Relay<O> {
                 state.last
             )));
         }
-        let opened = Opened { connection, stream, lineage, cluster, last: state.last, losses: figures.losses };
+        let opened = Opened { connection, stream, lineage, cluster, last: state.last, losses: stats.losses };
         if at_work(Bug::SkipOutboxOnLeaderChange) {
             return Ok(Opened { last: emitted, ..opened });
         }
         if state.last >= first && state.last >= kept {
-            self.check_end(&opened, first.max(kept), figures.acked).await?;
+            self.check_end(&opened, first.max(kept), stats.acked).await?;
         }
         Ok(opened)
     }
 
     /// Returns the number of the first stored event of the current lineage, or one past the last event if there is
     /// none.
-    async fn first_of_lineage(&self, figures: &OutboxStats) -> Result<u64, RelayError> {
-        let (mut low, mut high) = (figures.first, figures.last + 1);
+    async fn first_of_lineage(&self, stats: &OutboxStats) -> Result<u64, RelayError> {
+        let (mut low, mut high) = (stats.first, stats.last + 1);
         while low < high {
             let middle = low + (high - low) / 2;
             match self.row(middle).await? {
-                Some(event) if event.lineage < figures.lineage => low = middle + 1,
+                Some(event) if event.lineage < stats.lineage => low = middle + 1,
                 // A row that was dropped meanwhile was followed only by newer ones.
                 None => low = middle + 1,
                 Some(_) => high = middle,
@@ -209,12 +209,12 @@ impl<O: Outbox> Relay<O> {
         loop {
             if more && queue.is_empty() {
                 let rows = self.outbox.rows(window.sent, PAGE_ROWS).await?;
-                self.shared.record_backlog(&rows.figures);
-                if rows.figures.losses != opened.losses {
+                self.shared.record_backlog(&rows.stats);
+                if rows.stats.losses != opened.losses {
                     return Err(RelayError::OutboxChanged);
                 }
-                checkpoint.recorded = checkpoint.recorded.max(rows.figures.acked);
-                (index, more) = (rows.index, rows.figures.last > window.sent + rows.events.len() as u64);
+                checkpoint.recorded = checkpoint.recorded.max(rows.stats.acked);
+                (index, more) = (rows.index, rows.stats.last > window.sent + rows.events.len() as u64);
                 queue.extend(rows.events);
             }
             self.send(&opened, &mut window, &mut queue).await?;

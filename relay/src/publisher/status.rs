@@ -127,11 +127,11 @@ impl SharedStatus {
         });
     }
 
-    pub fn record_backlog(&self, figures: &OutboxStats) {
+    pub fn record_backlog(&self, stats: &OutboxStats) {
         self.change(|status| {
-            status.emitted = figures.last;
-            status.waiting = figures.last.saturating_sub(status.published.max(figures.acked));
-            let too_many = status.waiting > figures.waiting_soft_max;
+            status.emitted = stats.last;
+            status.waiting = stats.last.saturating_sub(status.published.max(stats.acked));
+            let too_many = status.waiting > stats.waiting_soft_max;
             if too_many && !status.waiting_too_many {
                 tracing::error!(waiting = status.waiting, "the backlog of unpublished events exceeds its soft limit");
             }

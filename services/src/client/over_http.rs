@@ -126,7 +126,7 @@ impl Api for OverHttp {
             for tried in 0.. {
                 let index = (first + tried) % self.urls.len();
                 let why = match self.try_node(index, &request).await {
-                    Ok(response) if !is_passing(response.status()) => {
+                    Ok(response) if !is_transient(response.status()) => {
                         self.last_responder.store(index, Ordering::Relaxed);
                         return Ok(response);
                     }
@@ -150,7 +150,7 @@ impl Api for OverHttp {
 }
 
 /// Returns whether the status is a transient failure, so that another node might succeed.
-fn is_passing(status: StatusCode) -> bool {
+fn is_transient(status: StatusCode) -> bool {
     matches!(
         status,
         StatusCode::TOO_MANY_REQUESTS

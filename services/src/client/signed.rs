@@ -1,5 +1,6 @@
 //! Signed requests of a service, as JSON. Errors distinguish whether a retry can help.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
@@ -7,6 +8,7 @@ use http::{HeaderValue, Method, Request, Response, StatusCode, header};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use serde_json::value::RawValue;
 
 use super::{Api, Unreachable};
 use crate::WallClock;
@@ -53,7 +55,13 @@ impl From<Unreachable> for RequestError {
 
 /// The API client of one service. Clones share its state.
 #[derive(Clone)]
-pub struct Signed(Arc<Caller>);
+pub struct Signed {
+    caller: Arc<Caller>,
+    prefetched: Arc<Prefetched>,
+}
+
+/// The bodies of responses by their paths.
+type Prefetched = BTreeMap<String, Box<RawValue>>;
 
 struct Caller {
     api: Arc<dyn Api>,
@@ -87,27 +95,37 @@ impl Caller {
 
 impl Signed {
     pub fn new(api: Arc<dyn Api>, key: ServiceKey, audience: impl Into<String>, clock: WallClock) -> Signed {
-        Signed(Arc::new(Caller { api, key, audience: audience.into(), clock, kept: Mutex::default() }))
+        let caller = Caller { api, key, audience: audience.into(), clock, kept: Mutex::default() };
+        Signed { caller: Arc::new(caller), prefetched: Arc::default() }
     }
 
     /// Returns the id of the service's key. The ledger keeps it through backups and restores, and no other cluster has
     /// it.
     pub fn key_id(&self) -> &str {
-        self.0.key.key_id()
+        self.caller.key.key_id()
     }
 
     /// Returns the time of the service's clock, in seconds since the Unix epoch.
     pub fn now_s(&self) -> u64 {
-        (self.0.clock)() / 1_000
+        (self.caller.clock)() / 1_000
     }
 
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestError> {
-        read(path, &self.call(Method::GET, path, Bytes::new()).await?)
+        match self.prefetched.get(path) {
+            Some(body) => read(path, body.get().as_bytes()),
+            None => read(path, self.call(Method::GET, path, Bytes::new()).await?.body()),
+        }
+    }
+
+    /// Reads a route that returns the bodies of other routes by their paths. Returns a client that sends no request
+    /// for those, and so is for one piece of work only.
+    pub async fn prefetch(&self, path: &str) -> Result<Signed, RequestError> {
+        Ok(Signed { caller: self.caller.clone(), prefetched: Arc::new(self.get(path).await?) })
     }
 
     pub async fn post<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, RequestError> {
         let body = serde_json::to_vec(body).expect("our bodies have a JSON form");
-        read(path, &self.call(Method::POST, path, body.into()).await?)
+        read(path, self.call(Method::POST, path, body.into()).await?.body())
     }
 
     /// Sends a DELETE, whose response has no body.
@@ -129,7 +147,7 @@ impl Signed {
         }
         let response = self.call(Method::GET, &page, Bytes::new()).await?;
         let next = response.headers().get("x-next-cursor").and_then(|value| value.to_str().ok()).map(str::to_string);
-        Ok((read(&page, &response)?, next))
+        Ok((read(&page, response.body())?, next))
     }
 
     /// Returns all rows of a list, at most `rows_max` (rounded up to whole pages).
@@ -146,7 +164,7 @@ impl Signed {
     }
 
     async fn call(&self, method: Method, path: &str, body: Bytes) -> Result<Response<Bytes>, RequestError> {
-        let token = self.0.token();
+        let token = self.caller.token();
         let request = Request::builder()
             .method(method)
             .uri(path)
@@ -154,7 +172,7 @@ impl Signed {
             .header(header::AUTHORIZATION, format!("Bearer {token}"))
             .body(body)
             .map_err(|error| RequestError::Malformed(format!("{path}: {error}")))?;
-        let response = self.0.api.call(request).await?;
+        let response = self.caller.api.call(request).await?;
         match response.status() {
             status if status.is_success() => Ok(response),
             status if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS => {
@@ -165,8 +183,8 @@ impl Signed {
     }
 }
 
-fn read<T: DeserializeOwned>(path: &str, response: &Response<Bytes>) -> Result<T, RequestError> {
-    serde_json::from_slice(response.body()).map_err(|error| RequestError::Malformed(format!("{path}: {error}")))
+fn read<T: DeserializeOwned>(path: &str, body: &[u8]) -> Result<T, RequestError> {
+    serde_json::from_slice(body).map_err(|error| RequestError::Malformed(format!("{path}: {error}")))
 }
 
 fn refused(status: StatusCode, body: &[u8]) -> RequestError {

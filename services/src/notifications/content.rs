@@ -52,7 +52,7 @@ impl Template {
 
 /// A line of an email's list: a ticket and its price, or a name and its value.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Line {
+pub(super) struct EmailLine {
     pub(super) title: String,
     pub(super) price: String,
     pub(super) ticket: Option<TicketId>,
@@ -67,7 +67,7 @@ pub(super) struct Group {
     pub(super) starts: String,
     pub(super) venue: String,
     pub(super) notes: ShowNotes,
-    pub(super) lines: Vec<Line>,
+    pub(super) lines: Vec<EmailLine>,
 }
 
 impl Group {
@@ -158,7 +158,7 @@ pub(super) struct EmailContent {
     pub(super) paragraphs: Vec<Paragraph>,
     pub(super) groups: Vec<Group>,
     /// They follow the groups.
-    pub(super) lines: Vec<Line>,
+    pub(super) lines: Vec<EmailLine>,
     /// The valid codes of the listed tickets. `None` for an email that carries no codes.
     pub(super) passes: Option<Vec<Pass>>,
     /// The recipient's further tickets for the same shows. A calendar has one entry for a show, so it lists them too.
@@ -239,7 +239,7 @@ impl EmailContent {
 
     /// Adds a name and its value below the tickets.
     pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> EmailContent {
-        self.lines.push(Line { title: title.into(), price: value.into(), ticket: None });
+        self.lines.push(EmailLine { title: title.into(), price: value.into(), ticket: None });
         self
     }
 

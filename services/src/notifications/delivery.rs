@@ -41,14 +41,15 @@ struct ContactView {
 }
 
 /// Sends emails to their recipients.
+#[derive(Clone)]
 pub(super) struct Delivery {
     pub(super) api: Signed,
     pub(super) post: Arc<dyn EmailTransport>,
     pub(super) sent: SentLog,
     pub(super) sender: Sender,
     pub(super) limit: DailyLimit,
-    pub(super) brand: BrandCache,
-    pub(super) failures: FailureLog,
+    pub(super) brand: Arc<BrandCache>,
+    pub(super) failures: Arc<FailureLog>,
 }
 
 impl Delivery {

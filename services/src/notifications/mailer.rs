@@ -9,6 +9,7 @@ use holdfast_ledger::id::{OrderId, TicketId, UserId};
 
 use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
+use super::lookup::found;
 use super::orders::{self, Order};
 use super::passes::{self, Pass};
 use crate::client::Signed;
@@ -46,6 +47,15 @@ impl Mailer {
     pub(super) fn about(&self, received: &Received) -> About<'_> {
         let event = &received.message.envelope;
         About { entity: event.entity, version: event.version, time_ms: event.time_ms, site: &self.public_url }
+    }
+
+    /// Returns a mailer that has read all that an order's confirmation needs, in one request. If the node has no such
+    /// route, it reads each part when it needs it.
+    pub(super) async fn confirming(&self, order: OrderId) -> Result<Mailer, HandlerError> {
+        let prefetched = found(self.api.prefetch(&format!("/api/services/orders/{order}/confirmation")).await)?;
+        let api = prefetched.unwrap_or_else(|| self.api.clone());
+        let delivery = Delivery { api: api.clone(), ..self.delivery.clone() };
+        Ok(Mailer { api, public_url: self.public_url.clone(), delivery })
     }
 
     /// Returns an order with the current descriptions of its tickets; `None` if the ledger does not have it.

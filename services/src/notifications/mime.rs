@@ -17,10 +17,12 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::attachments::Attachments;
 use super::brand::Brand;
-use super::content::{EmailContent, Line, Unsubscribe};
+use super::content::{EmailContent, EmailLine, Unsubscribe};
 
 /// The bytes of text in one encoded word, so that its line stays within 76 characters (RFC 2047, section 2).
 const ENCODED_WORD_BYTES: usize = 39;
+/// The length of a line of base64 (RFC 2045, section 6.8).
+const BASE64_LINE_BYTES: usize = 76;
 
 /// The maximum number of emails whose attachments are rendered concurrently. Each occupies a core, and the service may
 /// share a node's process.
@@ -89,13 +91,13 @@ impl Rendering<'_> {
     }
 
     /// Returns the `Content-ID` of a line's code, if the email has it.
-    fn picture(&self, line: &Line) -> Option<String> {
+    fn picture(&self, line: &EmailLine) -> Option<String> {
         let ticket = line.ticket.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
         Some(self.picture_id(ticket))
     }
 
     /// Returns whether the email carries codes, and the recipient has none for this line.
-    fn is_void(&self, line: &Line) -> bool {
+    fn is_void(&self, line: &EmailLine) -> bool {
         let passes = self.content.passes.as_ref();
         passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
     }
@@ -144,8 +146,14 @@ impl Rendering<'_> {
 }
 
 fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart {
-    let body =
-        Body::new_with_encoding(bytes.to_vec(), ContentTransferEncoding::Base64).expect("base64 takes all bytes");
+    #[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
+    let engine = base64::engine::Simd::standard(base64::engine::general_purpose::PAD);
+    #[cfg(not(any(target_arch = "x86_64", target_arch = "aarch64")))]
+    let engine = base64::engine::general_purpose::STANDARD;
+    // lettre would encode each line by itself, which is too short for vector instructions.
+    let encoded = engine.encode(bytes);
+    let lines = encoded.as_bytes().chunks(BASE64_LINE_BYTES).collect::<Vec<_>>().join(&b"\r\n"[..]);
+    let body = Body::dangerous_pre_encoded(lines, ContentTransferEncoding::Base64);
     attachment.body(body, ContentType::parse(content_type).expect("our own content type is valid"))
 }
 

@@ -45,11 +45,9 @@ use holdfast_ledger::event::EventType;
 use tokio::sync::watch;
 
 use crate::client::Signed;
-use brand::BrandCache;
 use daily_limit::DailyLimit;
 use delivery::{Delivery, RETRY_MAX};
 use emails::locks::Unpaid;
-use failure_log::FailureLog;
 use mailer::Mailer;
 use transport::EmailTransport;
 #[cfg(not(madsim))]
@@ -77,8 +75,11 @@ const DRAIN: Duration = Duration::from_secs(20);
 const RETRY_MIN: Duration = Duration::from_millis(500);
 /// The maximum number of events that await a retry. At this limit no new emails are written.
 const PUT_OFF_MAX: usize = 5_000;
-/// The fetch size of a consumer whose handler sleeps: as many events as a worker handles concurrently.
-const WAITING_BATCH_MAX: usize = 16;
+/// The fetch size of the consumer of all events. An email waits for several requests to the cluster, and only one event
+/// in thirteen leads to a confirmation. With fewer events at a time, the emails fall behind a busy shop.
+const BATCH_MAX: usize = 384;
+/// The fetch size of a consumer of one type of events.
+const FILTERED_BATCH_MAX: usize = 16;
 
 /// Emails of one kind that an unconfirmed address gets in a day, by default.
 pub const UNCONFIRMED_PER_DAY: u32 = 5;
@@ -174,8 +175,8 @@ impl Notifications {
             sent: self.sent.clone(),
             sender: self.settings.sender.clone(),
             limit: self.limit,
-            brand: BrandCache::default(),
-            failures: FailureLog::default(),
+            brand: Arc::default(),
+            failures: Arc::default(),
         };
         let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
         let mut workers: Vec<Consumer> =
@@ -203,8 +204,7 @@ impl Notifications {
         settings.put_off_max = PUT_OFF_MAX;
         settings.ack_wait = self.retry_settings.ack_wait;
         (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);
-        // Only events that are being handled get in-progress acknowledgements, so none may wait in a batch.
-        settings.batch_max = if only.is_some() { WAITING_BATCH_MAX } else { settings.batch_max };
+        settings.batch_max = if only.is_some() { FILTERED_BATCH_MAX } else { BATCH_MAX };
         Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), handler)
     }
 

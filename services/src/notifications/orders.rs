@@ -9,7 +9,7 @@ use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
-use super::content::{Group, Line, Purchase};
+use super::content::{EmailLine, Group, Purchase};
 use super::format::{Details, price};
 use super::lookup::found;
 use crate::client::Signed;
@@ -92,7 +92,7 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
-        let line = Line { title: details.short_name(), price, ticket: Some(id) };
+        let line = EmailLine { title: details.short_name(), price, ticket: Some(id) };
         let own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.lines.push(line),

@@ -15,6 +15,7 @@ mod deployment;
 pub mod follow;
 mod lost_charges;
 mod outside_refunds;
+mod partition;
 pub mod provider;
 pub mod reconcile;
 mod recovery;

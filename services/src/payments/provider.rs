@@ -265,10 +265,13 @@ pub trait PaymentProvider: Send + Sync + 'static {
         ProviderKind::Sandbox
     }
 
-    /// Returns how many payments per second this client's rate limit allows; 0 if it has none.
+    /// Returns how many payments per second the rate limit allows all who share it; 0 if there is none.
     fn payments_per_s(&self) -> u32 {
         0
     }
+
+    /// Divides the account's rate limit by the number of instances of the service that are alive.
+    fn share_rate(&self, _instances: usize) {}
 
     /// Announces a charge, unconfirmed, and returns its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;

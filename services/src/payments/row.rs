@@ -128,6 +128,15 @@ impl PaymentRow {
         self.current_refund().map(|_| PaymentStep::Refund).or(self.next)
     }
 
+    /// Returns whether the next step may have been put off until the provider reports a change.
+    pub fn may_wait_for_provider(&self) -> bool {
+        match self.step() {
+            Some(PaymentStep::Authorize) => self.action_url.is_some(),
+            Some(PaymentStep::Void | PaymentStep::Refund) => true,
+            Some(PaymentStep::Capture) | None => false,
+        }
+    }
+
     /// Returns the refund that waits for this service or for the provider.
     pub fn current_refund(&self) -> Option<&RefundRow> {
         self.refunds.iter().find(|refund| matches!(refund.status, RefundState::Requested | RefundState::Pending))

@@ -4,9 +4,11 @@
 //! The sweeper reads the ledger's list of open payments, so a lost message loses no payment.
 //!
 //! The saga's memory is only an optimisation. The slots keep an instance from processing a payment twice at the same
-//! time. Two instances that do so are as safe as one. The backoffs only reduce the load on the provider.
+//! time. Two instances that do so are as safe as one. The backoffs and the [partition](super::partition) of the payments
+//! among the instances only reduce the load on the provider.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,6 +22,7 @@ use tracing::{debug, info, warn};
 
 use super::backoffs::{BackoffSettings, Backoffs, Cause};
 use super::deployment::{Clearance, Gate};
+use super::partition::Partition;
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
 use super::row::{PaymentRow, Revision};
@@ -31,6 +34,9 @@ use crate::client::{RequestError, Signed};
 const STEPS_MAX: u32 = 8;
 /// The interval at which a stopping service checks whether all payments in flight are done.
 const DRAIN_POLL: Duration = Duration::from_millis(10);
+/// Any instance with free slots takes up a payment that has not changed for this long, because its owner may be unable
+/// to reach the provider. In milliseconds of ledger time.
+const NEGLECTED_MS: u64 = 10_000;
 
 /// How a saga works.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,6 +51,8 @@ pub struct Settings {
     pub poll_again: Duration,
     /// The interval between two checks for a restore, and for lost charges to refund.
     pub recovery_interval: Duration,
+    /// The interval between two reports that this instance is alive.
+    pub heartbeat_interval: Duration,
     /// The backoffs between the steps of a payment.
     pub pauses: BackoffSettings,
     /// How long steps in flight may take to finish when the service stops.
@@ -61,6 +69,7 @@ impl Default for Settings {
             sweep_age_ms: 0,
             poll_again: Duration::from_millis(5),
             recovery_interval: Duration::from_secs(2),
+            heartbeat_interval: Duration::from_secs(1),
             pauses: BackoffSettings::default(),
             drain: Duration::from_secs(20),
             is_within_node: false,
@@ -73,7 +82,8 @@ impl Default for Settings {
 pub enum PaymentProgress {
     /// Nothing is left to do.
     Done,
-    /// The buyer or the issuer has to decide, or the cluster does not clear the step yet; the sweeper polls again.
+    /// The buyer or the issuer has to decide, the cluster does not clear the step yet, or it is another instance's
+    /// turn. The sweeper polls again.
     Waits,
     /// This process already works on the payment or on too many others, or the service stops.
     Busy,
@@ -96,6 +106,7 @@ struct Work {
     slots: Arc<Slots>,
     backoffs: Backoffs,
     gate: Gate,
+    partition: Partition,
     /// The time from which charges were compared after the last restore, in seconds since the Unix epoch.
     reconciled_since: watch::Sender<u64>,
     /// The last poll of the ledger succeeded.
@@ -106,6 +117,7 @@ impl Saga {
     pub fn new(api: Signed, provider: Arc<dyn PaymentProvider>, settings: Settings) -> Saga {
         Saga(Arc::new(Work {
             gate: Gate::new(api.clone(), provider.kind(), provider.payments_per_s(), settings.is_within_node),
+            partition: Partition::new(api.clone(), settings.heartbeat_interval),
             reconciled_since: watch::Sender::new(u64::MAX),
             api,
             provider,
@@ -134,6 +146,16 @@ impl Saga {
     /// Returns the time from which the ledger has lost changes of charges. It changes after each restore.
     pub(super) fn reconciled_since(&self) -> watch::Receiver<u64> {
         self.0.reconciled_since.subscribe()
+    }
+
+    /// Returns the number of instances that are alive, if another one owns the payment.
+    pub(super) fn other_owner_among(&self, payment: PaymentId) -> Option<u64> {
+        (!self.0.partition.owns(payment)).then(|| self.0.partition.instances())
+    }
+
+    /// Returns whether this instance owns a payment, or has the time to help with a neglected one.
+    fn is_responsible(&self, row: &PaymentRow) -> bool {
+        self.0.partition.owns(row.id) || row.idle_ms >= NEGLECTED_MS && self.0.slots.is_nearly_idle()
     }
 
     /// Takes all steps of one payment that are possible now, even during a backoff.
@@ -166,7 +188,7 @@ impl Saga {
         loop {
             let progress = match self.read(slot.payment).await {
                 Ok(row) if !is_woken && !self.0.backoffs.is_due(&row) => PaymentProgress::Waits,
-                Ok(row) => self.process(row).await,
+                Ok(row) => self.process(row, is_woken).await,
                 Err(RequestError::Refused { status: 404, .. }) => PaymentProgress::Unknown,
                 Err(error) => PaymentProgress::Unavailable(error.to_string()),
             };
@@ -187,8 +209,21 @@ impl Saga {
             biased;
             () = self.sweep(stop) => {}
             never = restores.run() => match never {},
+            never = self.follow_partition(), if !settings.is_within_node => match never {},
+        }
+        self.0.slots.close();
+        if !settings.is_within_node {
+            self.0.partition.leave().await;
         }
         self.drain().await;
+    }
+
+    async fn follow_partition(&self) -> Infallible {
+        let moved = |instances| {
+            self.0.provider.share_rate(instances);
+            self.notify();
+        };
+        self.0.partition.run(|| !self.has_wrong_provider(), moved).await
     }
 
     async fn sweep(&self, stop: impl Future<Output = ()>) {
@@ -252,7 +287,8 @@ impl Saga {
             open.extend(rows.iter().map(|row| row.id));
             // No event follows a failed step, so it is retried whatever the payment's age.
             let is_swept = |row: &PaymentRow| row.age_ms >= min_age_ms || self.0.backoffs.contains(row.id);
-            for row in rows.into_iter().filter(|row| is_swept(row) && self.0.backoffs.is_due(row)) {
+            let is_due = |row: &PaymentRow| is_swept(row) && self.is_responsible(row) && self.0.backoffs.is_due(row);
+            for row in rows.into_iter().filter(is_due) {
                 if let Some(slot) = self.0.slots.take_for_listed(row.id, row.revision()) {
                     tokio::spawn(self.clone().work_on_listed(slot, row));
                 } else if self.0.slots.is_full() && self.0.slots.has_backlog() {
@@ -267,7 +303,7 @@ impl Saga {
     }
 
     async fn work_on_listed(self, slot: Slot, row: PaymentRow) {
-        self.process(row).await;
+        self.process(row, false).await;
         if slot.take_rerun() {
             self.work_on(slot, true).await;
         }
@@ -277,8 +313,10 @@ impl Saga {
         self.0.api.get(&format!("/api/services/payments/{payment}")).await
     }
 
-    async fn process(&self, mut row: PaymentRow) -> PaymentProgress {
-        let id = row.id;
+    /// Takes a payment's steps. Only one instance gets a webhook, so with `is_woken` it also takes a step of another's
+    /// payment that has waited for the provider.
+    async fn process(&self, mut row: PaymentRow, is_woken: bool) -> PaymentProgress {
+        let (id, is_responsible) = (row.id, self.is_responsible(&row));
         let mut just_seen = false;
         for _ in 0..STEPS_MAX {
             if self.0.slots.is_closed() {
@@ -288,6 +326,9 @@ impl Saga {
                 self.0.slots.record_finished(id, row.revision());
                 return PaymentProgress::Done;
             };
+            if !(is_responsible || is_woken && row.may_wait_for_provider()) {
+                return PaymentProgress::Waits;
+            }
             let ledger_name = match self.0.gate.clear(&row).await {
                 Ok(Clearance::Granted { ledger_name }) => ledger_name,
                 Ok(Clearance::Withheld) => return PaymentProgress::Waits,

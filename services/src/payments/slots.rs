@@ -121,6 +121,11 @@ impl Slots {
         self.in_flight() >= self.max
     }
 
+    /// Returns whether at most an eighth of the slots is taken.
+    pub fn is_nearly_idle(&self) -> bool {
+        self.in_flight() <= self.max.div_ceil(8)
+    }
+
     /// Gives out no more slots.
     pub fn close(&self) {
         self.state().is_closed = true;

@@ -157,9 +157,9 @@ impl Webhooks {
 }
 
 async fn receive(State(webhooks): State<Webhooks>, headers: HeaderMap, body: Bytes) -> Response {
-    let (status, said) = handle(&webhooks.0, &headers, &body).await;
+    let (status, outcome) = handle(&webhooks.0, &headers, &body).await;
     responses(status).increment(1);
-    (status, axum::Json(serde_json::json!({ "result": said }))).into_response()
+    (status, axum::Json(serde_json::json!({ "result": outcome }))).into_response()
 }
 
 /// Returns the counter of webhooks with this status. All of them begin at 0.
@@ -195,7 +195,7 @@ async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCod
     {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many at once; send it again".into());
     }
-    let said = match payment {
+    let outcome = match payment {
         None => "not about a payment of ours",
         Some(payment) => {
             if !NO_NEWS.contains(&event.kind.as_str()) {
@@ -205,7 +205,7 @@ async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCod
         }
     };
     shared.inbox.lock().expect("no panic while ids are remembered").remember(event.id);
-    (StatusCode::OK, said.into())
+    (StatusCode::OK, outcome.into())
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub fn real_time(evidence: &Evidence) -> Vec<String> {
             newest = newest.max(index);
         } else if index < newest {
             wrong.push(format!(
-                "{:?} reflects index {index}, but {newest} had been answered before it began",
+                "{:?} reflects index {index}, but {newest} was in a response before it began",
                 call.request
             ));
         }
@@ -106,7 +106,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
     };
     let unexpected = evidence.answered().filter(|(call, answer)| !is_allowed(call, answer.status));
     unexpected
-        .map(|(call, answer)| format!("{:?} was answered {} {:?}", call.request, answer.status, answer.code))
+        .map(|(call, answer)| format!("{:?} got the response {} {:?}", call.request, answer.status, answer.code))
         .collect()
 }
 
@@ -188,7 +188,7 @@ pub fn restores(evidence: &Evidence) -> Vec<String> {
     for (call, answer) in evidence.answered().filter(|(_, answer)| answer.status < 300) {
         let ids = answer.id.iter().chain(answer.ids.iter().flatten());
         for id in ids.filter(|id| evidence.is_lost(id)) {
-            wrong.push(format!("{:?} was answered with {id}, which was lost", call.request));
+            wrong.push(format!("{:?} got a response with {id}, which was lost", call.request));
         }
     }
     wrong
@@ -199,13 +199,13 @@ pub fn unavailable(evidence: &Evidence) -> Vec<String> {
     let mut wrong = Vec::new();
     for (call, answer) in evidence.answered() {
         if answer.replayed && call.undone > 0 && call.attempts == call.undone + 1 {
-            wrong.push(format!("{:?} was done by an attempt that was answered that nothing was done", call.request));
+            wrong.push(format!("{:?} was done by an attempt whose response was that nothing was done", call.request));
         }
         // A restore may have undone the call since.
         let may_be_undone = lineages::is_before(&evidence.ended_lineages, call.invoked_ns);
         let is_order = !call.request.wants().is_empty() || matches!(call.request, Request::PlaceBest { .. });
         if call.done && !answer.replayed && answer.status == 201 && is_order && !may_be_undone {
-            wrong.push(format!("{:?} was answered that it was done, and was done again", call.request));
+            wrong.push(format!("{:?} was reported as done, and was done again", call.request));
         }
     }
     wrong

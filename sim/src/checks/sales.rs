@@ -93,13 +93,13 @@ pub fn at_most_once(evidence: &Evidence) -> Vec<String> {
         }
         let order = answer.filter(|answer| answer.status == 201).and_then(|answer| answer.id.as_deref());
         if let Some(order) = order.filter(|order| !orders.insert(order.to_string())) {
-            wrong.push(format!("two calls were answered with order {order}"));
+            wrong.push(format!("two calls returned order {order}"));
         }
     }
     wrong.extend(tickets_at_most_once(evidence));
     let repeated = evidence.answered().filter(|(call, answer)| answer.replayed && call.attempts == 1);
     wrong.extend(
-        repeated.map(|(call, _)| format!("{:?} was sent once, and its answer is that of a repetition", call.request)),
+        repeated.map(|(call, _)| format!("{:?} was sent once, and its response is that of a repetition", call.request)),
     );
     let mut parties = parties(evidence);
     // The check `box office` judges issued orders.

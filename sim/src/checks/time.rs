@@ -44,7 +44,7 @@ pub fn pace(evidence: &Evidence) -> Vec<String> {
         let (Some(created_ms), Some(returned_ns)) = (answer.created_ms, call.returned_ns) else { continue };
         if created_ms > latest_ms(returned_ns) {
             let ahead_ms = created_ms - EPOCH_MS - returned_ns / 1_000_000;
-            wrong.push(format!("the answer to {:?} has a time {ahead_ms} ms ahead", call.request));
+            wrong.push(format!("the response to {:?} has a time {ahead_ms} ms ahead", call.request));
         }
     }
     wrong

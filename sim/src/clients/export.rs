@@ -158,7 +158,7 @@ fn name(request: &Request) -> (&'static str, Value) {
 
 /// Returns the value of a call with its response.
 fn completed(mut request: Value, response: &CallResult) -> Value {
-    request["told"] = serde_json::to_value(response).expect("an answer has a JSON form");
+    request["told"] = serde_json::to_value(response).expect("a response has a JSON format");
     request
 }
 

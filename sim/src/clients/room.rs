@@ -7,8 +7,10 @@ use std::time::Duration;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::{Rank, RoomPace};
+use holdfast_ledger::lineage::is_before_restore;
 use madsim::net::Endpoint;
 use serde_json::Value;
+use tokio::time::sleep;
 
 use super::client::Client;
 use super::request::{Request, RoomRequest};
@@ -24,6 +26,8 @@ use crate::world::rpc::Propose;
 const POLL_MS: u64 = 200;
 /// How long a buyer keeps waiting after everything is healed.
 const WAIT_AFTER_HEALING: Duration = Duration::from_secs(15);
+/// The frontier of a restored room moves at least once in this time.
+const PROBE_REST: Duration = Duration::from_secs(8);
 const PROPOSAL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Returns true time, in milliseconds since the Unix epoch.
@@ -112,10 +116,22 @@ pub(super) async fn enter(buyer: &mut Client, show: &str) -> Option<()> {
             Entrance::Waiting | Entrance::Unknown => pause(buyer, POLL_MS).await,
         }
         if buyer.is_closing() && elapsed() > *healed_at.get_or_insert_with(elapsed) + WAIT_AFTER_HEALING {
-            buyer.shared().rooms().abandoned.push((buyer.number(), show.into()));
+            if !is_crossing_lost_counts(buyer, show).await {
+                buyer.shared().rooms().abandoned.push((buyer.number(), show.into()));
+            }
             return None;
         }
     }
+}
+
+/// Returns whether the frontier of a restored room still moves. It may take minutes to cross the ranks whose counts the
+/// restore has lost, and it rests while it waits for the people whom it has called.
+async fn is_crossing_lost_counts(buyer: &mut Client, show: &str) -> bool {
+    let Some(before) = read_status(buyer, show).await.filter(|status| is_before_restore(0, status.index)) else {
+        return false;
+    };
+    sleep(PROBE_REST).await;
+    read_status(buyer, show).await.is_some_and(|after| after.frontier > before.frontier)
 }
 
 fn show_on_sale(client: &Client) -> Option<String> {

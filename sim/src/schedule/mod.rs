@@ -367,16 +367,16 @@ what = { split = { nodes = [1, 2] } }
 
     #[test]
     fn an_unknown_fault_is_rejected_with_its_line() {
-        let said = refusal(&FILE.replace("crash = {", "smash = {"));
-        assert!(said.contains("line 29") && said.contains("unknown variant `smash`"), "{said}");
+        let message = refusal(&FILE.replace("crash = {", "smash = {"));
+        assert!(message.contains("line 29") && message.contains("unknown variant `smash`"), "{message}");
     }
 
     #[test]
     fn an_unknown_field_is_rejected_with_its_line() {
-        let said = refusal(&FILE.replace("power = true", "powr = true"));
-        assert!(said.contains("line 29") && said.contains("powr"), "{said}");
-        let said = refusal(&FILE.replace("think_ms", "thinks_ms"));
-        assert!(said.contains("thinks_ms"), "{said}");
+        let message = refusal(&FILE.replace("power = true", "powr = true"));
+        assert!(message.contains("line 29") && message.contains("powr"), "{message}");
+        let message = refusal(&FILE.replace("think_ms", "thinks_ms"));
+        assert!(message.contains("thinks_ms"), "{message}");
     }
 
     #[test]
@@ -431,9 +431,9 @@ what = { split = { nodes = [1, 2] } }
             ("{ aimed = { point = \"after_sync\", what = { pause = { node = \"n4\" } } } }", "there is no node 4"),
             ("{ raise = { node = \"n1\" } }", "unexpected keys in table: node"),
         ] {
-            let said = refusal(&with(what));
-            assert!(said.contains(says), "{what}: {said}");
-            assert!(said.contains("line 35") || said.starts_with("fault 2: "), "{what}: {said}");
+            let message = refusal(&with(what));
+            assert!(message.contains(says), "{what}: {message}");
+            assert!(message.contains("line 35") || message.starts_with("fault 2: "), "{what}: {message}");
         }
         let two = with("{ leave = { node = \"n1\", returns = false } }").replace("nodes = 3", "nodes = 2");
         assert!(refusal(&two).contains("fault 2: leave: nodes: at least 3"));
@@ -448,8 +448,8 @@ what = { split = { nodes = [1, 2] } }
             ("disks = [{ node = 1, sync_us = [5, 5] }]", "cluster.disks: "),
             ("heartbeat_ms = 0", "cluster.heartbeat_ms: "),
         ] {
-            let said = refusal(&FILE.replace("[cluster]", &format!("[cluster]\n{line}")));
-            assert!(said.contains(says), "{line}: {said}");
+            let message = refusal(&FILE.replace("[cluster]", &format!("[cluster]\n{line}")));
+            assert!(message.contains(says), "{line}: {message}");
         }
     }
 
@@ -481,7 +481,7 @@ what = { split = { nodes = [1, 2] } }
 
     #[test]
     fn another_version_is_rejected_with_its_number() {
-        let said = refusal(&FILE.replace("version = 1", "version = 2"));
-        assert_eq!(said, "version: this is a schedule of version 2, not 1");
+        let message = refusal(&FILE.replace("version = 1", "version = 2"));
+        assert_eq!(message, "version: this is a schedule of version 2, not 1");
     }
 }

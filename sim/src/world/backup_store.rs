@@ -27,10 +27,10 @@ const LATE_MS_MAX: u64 = 4_000;
 
 pub struct SimStore {
     trace: Arc<Trace>,
-    held: Mutex<Held>,
+    held: Mutex<StoreState>,
 }
 
-struct Held {
+struct StoreState {
     rng: SmallRng,
     /// The newest backup of each cluster.
     backups: BTreeMap<u128, Arc<Backup>>,
@@ -55,7 +55,7 @@ enum Fate {
 
 impl SimStore {
     pub fn new(seed: u64, trace: Arc<Trace>) -> SimStore {
-        let held = Held {
+        let held = StoreState {
             rng: stream(seed, "backup store"),
             backups: BTreeMap::new(),
             segments: BTreeMap::new(),
@@ -67,9 +67,9 @@ impl SimStore {
         SimStore { trace, held: Mutex::new(held) }
     }
 
-    fn held(&self) -> MutexGuard<'_, Held> {
+    fn held(&self) -> MutexGuard<'_, StoreState> {
         let mut held = self.held.lock().expect("nothing panics while it holds the store");
-        let Held { late, segments, .. } = &mut *held;
+        let StoreState { late, segments, .. } = &mut *held;
         segments.extend(late.extract_if(.., |(at, ..)| *at <= elapsed()).map(|(_, key, content)| (key, content)));
         held
     }
@@ -110,9 +110,9 @@ impl SimStore {
     }
 
     /// Carries a request out, unless it is lost.
-    async fn request<T>(&self, effect: impl FnOnce(&mut Held, Fate) -> T) -> Result<T, &'static str> {
+    async fn request<T>(&self, effect: impl FnOnce(&mut StoreState, Fate) -> T) -> Result<T, &'static str> {
         let (latency_ms, fate) = {
-            let Held { rng, is_away, fault_permille, .. } = &mut *self.held();
+            let StoreState { rng, is_away, fault_permille, .. } = &mut *self.held();
             let fate = match rng.random_range(0..1_000) < *fault_permille {
                 _ if *is_away => Fate::Lost,
                 true => [Fate::Lost, Fate::ResponseLost, Fate::Late][rng.random_range(0..3)],
@@ -139,7 +139,7 @@ pub struct ClusterStore {
 
 impl ClusterStore {
     pub async fn put_backup(&self, backup: Backup) -> Result<(), &'static str> {
-        let put = |held: &mut Held, _| {
+        let put = |held: &mut StoreState, _| {
             if held.backups.get(&self.cluster).is_none_or(|newest| newest.index < backup.index) {
                 held.backups.insert(self.cluster, Arc::new(backup));
             }
@@ -165,7 +165,7 @@ impl ArchiveStore for ClusterStore {
     }
 
     async fn put(&self, name: SegmentName, content: Bytes) -> Result<(), Self::Error> {
-        let put = |held: &mut Held, fate| {
+        let put = |held: &mut StoreState, fate| {
             self.store.trace.note(format_args!("store gets entries {} to {}: {fate:?}", name.first, name.last));
             let delay_ms = if fate == Fate::Late { held.rng.random_range(0..LATE_MS_MAX) } else { 0 };
             held.late.push((elapsed() + Duration::from_millis(delay_ms), (self.cluster, name), content));

@@ -27,11 +27,11 @@ const LATE_MAX: Duration = Duration::from_secs(4);
 pub struct SimBroker {
     broker: Memory,
     trace: Arc<Trace>,
-    held: Mutex<Held>,
+    held: Mutex<BrokerState>,
 }
 
 #[derive(Default)]
-struct Held {
+struct BrokerState {
     /// The number of faults that keep the broker away.
     away: u32,
     /// Copies of the broker's content, by the fault that will restore them.
@@ -45,7 +45,7 @@ impl SimBroker {
         SimBroker { broker: Memory::new(number(seed, "broker"), MESSAGES_MAX), trace, held: Mutex::default() }
     }
 
-    fn held(&self) -> MutexGuard<'_, Held> {
+    fn held(&self) -> MutexGuard<'_, BrokerState> {
         self.held.lock().expect("nothing panics while it holds the broker")
     }
 
@@ -131,7 +131,7 @@ impl SimBroker {
 
     /// Returns the last number of the ledger's stream, and the number of messages that these consumers have not
     /// acknowledged.
-    pub fn figures(&self, lineage: u16, durables: &[&str]) -> (u64, u64) {
+    pub fn stats(&self, lineage: u16, durables: &[&str]) -> (u64, u64) {
         let stream = ledger_stream(lineage);
         let open = durables.iter().map(|durable| self.broker.unacknowledged(&stream, durable)).sum();
         (self.broker.last(&stream), open)

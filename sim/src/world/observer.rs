@@ -21,7 +21,7 @@ pub struct Observed {
     /// By cluster and term.
     leaders: BTreeMap<(u128, u64), u64>,
     /// The data directory of each node id.
-    folders: BTreeMap<NodeId, u128>,
+    directories: BTreeMap<NodeId, u128>,
     pub violations: BTreeSet<Finding>,
     pub stops: Vec<Stop>,
     /// Whether a majority of clocks may have agreed on a wrong time.
@@ -74,9 +74,9 @@ impl Observed {
 
     /// Records that node `node_id` is the data directory `instance`. No other directory may ever have this id.
     pub fn member(&mut self, node_id: NodeId, instance: u128) {
-        let dir = *self.folders.entry(node_id).or_insert(instance);
+        let dir = *self.directories.entry(node_id).or_insert(instance);
         if dir != instance {
-            self.violate(format!("node id {node_id} was given to two data folders"));
+            self.violate(format!("node id {node_id} was given to two data directories"));
         }
     }
 

@@ -86,5 +86,5 @@ fn response(reply: HttpResponse) -> Response<Bytes> {
     if let Some(cursor) = reply.next_cursor {
         response = response.header("x-next-cursor", cursor);
     }
-    response.body(Bytes::from(reply.body)).expect("a node's answer is a response")
+    response.body(Bytes::from(reply.body)).expect("a node's response is valid HTTP")
 }

@@ -39,6 +39,7 @@ const RETRY_MAX: Duration = Duration::from_secs(2);
 /// The age from which the payments service looks for a payment by itself, in milliseconds of ledger time. Events report
 /// the younger ones.
 const SWEEP_AGE_MS: u64 = 500;
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
 const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of email ids that one instance stores.
 const NAMES_MAX: u64 = 10_000;
@@ -104,7 +105,12 @@ fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
 async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let api = signed(&env, payments_key(&env), copy).await;
     let pauses = payments::BackoffSettings { longest: RETRY_MAX, ..payments::BackoffSettings::default() };
-    let saga_settings = payments::Settings { sweep_age_ms: SWEEP_AGE_MS, pauses, ..payments::Settings::default() };
+    let saga_settings = payments::Settings {
+        sweep_age_ms: SWEEP_AGE_MS,
+        heartbeat_interval: HEARTBEAT_INTERVAL,
+        pauses,
+        ..payments::Settings::default()
+    };
     let saga = Saga::new(api.clone(), env.bank.clone(), saga_settings);
     let account = AccountWatch { api, provider: env.bank.clone(), saga: saga.clone(), has_webhooks: false };
     let (account, watching) = account.start();

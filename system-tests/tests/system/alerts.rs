@@ -15,8 +15,8 @@ const CASES: [&str; 2] = ["prometheus/tests.yaml", "prometheus/tests-days.yaml"]
 fn alerts_fire_in_their_cases_and_are_silent_otherwise() {
     let promtool = tools::find("promtool", &program()).expect("the test tools");
     let cases = CASES.map(|file| deploy().join(file));
-    let said = Command::new(promtool).args(["test", "rules"]).args(&cases).output().expect("promtool starts");
-    assert!(said.status.success(), "{}{}", text(&said.stdout), text(&said.stderr));
+    let output = Command::new(promtool).args(["test", "rules"]).args(&cases).output().expect("promtool starts");
+    assert!(output.status.success(), "{}{}", text(&output.stdout), text(&output.stderr));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::balancers::{CDN, Proxy};
 use crate::room::set_sale_start;
-use crate::support::{PATIENCE, WAIT, holdfast_beside, http, plan};
+use crate::support::{TIMEOUT, WAIT, holdfast_beside, http, plan};
 
 /// Stands for the address that a visitor connects from, because all connections of the test come from loopback.
 const SOURCE: &str = "x-source";
@@ -40,7 +40,7 @@ async fn join_behind(balancer: &str, visitors: usize) {
     let mut plan = plan(dir.path(), 1);
     plan.flags.extend(["--trusted-proxies", "127.0.0.1", "--drain-s", "0"].map(String::from));
     let cluster = Cluster::start(plan).await.expect("the node starts");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
     let show = format!("/api/shows/{}", STANDING.publish(&client, &organiser).await.expect("a show"));
     set_sale_start(&cluster.urls()[0], &organiser, &show, 1).await;

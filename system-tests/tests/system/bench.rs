@@ -68,9 +68,9 @@ fn buyers_get_their_tickets_through_a_waiting_room() {
 
 #[test]
 fn the_benchmark_of_shows_measures_every_request() {
-    let said = holdfast(&["bench", "shows", "--seats", "1000", "--shows", "20"]);
-    assert!(said.status.success(), "{}", text(&said.stderr));
-    assert_eq!(text(&said.stdout).matches(" µs").count(), 5, "{}", text(&said.stdout));
+    let output = holdfast(&["bench", "shows", "--seats", "1000", "--shows", "20"]);
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    assert_eq!(text(&output.stdout).matches(" µs").count(), 5, "{}", text(&output.stdout));
 }
 
 #[test]

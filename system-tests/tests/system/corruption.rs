@@ -10,7 +10,7 @@ use std::time::Duration;
 use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 
-use crate::backups::{said, sell, str_of};
+use crate::backups::{output_of, sell, str_of};
 use crate::support::{WAIT, assert_verified, cluster, holdfast, holdfast_beside, http, text, until};
 
 /// Returns all files below a directory with their content.
@@ -46,9 +46,9 @@ async fn serve(data: &Path) -> Output {
 }
 
 fn assert_corrupt(ended: &Output) {
-    let said = text(&ended.stderr);
-    assert_eq!(ended.status.code(), Some(6), "{said}");
-    assert!(said.contains("cluster rejoin") && said.contains("backup restore"), "{said}");
+    let output = text(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(6), "{output}");
+    assert!(output.contains("cluster rejoin") && output.contains("backup restore"), "{output}");
 }
 
 async fn assert_restarts_with(cluster: &mut Cluster, ticket: &str) {
@@ -63,7 +63,7 @@ async fn assert_restarts_with(cluster: &mut Cluster, ticket: &str) {
 
 /// Makes a backup, and with it a snapshot, and stops the node.
 fn stop_with_snapshot(cluster: &mut Cluster, store: &Path) {
-    said(&["backup", "create", "--to", str_of(store), "--operator", &cluster.members[0].operator.to_string()], 0);
+    output_of(&["backup", "create", "--to", str_of(store), "--operator", &cluster.members[0].operator.to_string()], 0);
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
 }
 
@@ -109,7 +109,7 @@ async fn a_bad_block_in_state_and_snapshot_is_repaired_from_a_whole_log_only() {
 
     // The log of a restored node begins after its backup.
     let data = dir.path().join("purged/node-1");
-    said(&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], 0);
+    output_of(&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], 0);
     let mut purged = cluster(&dir.path().join("purged"), 1).await;
     stop_with_snapshot(&mut purged, &store);
     flip_bit_in_both(&data);

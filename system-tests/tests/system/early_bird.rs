@@ -7,7 +7,7 @@ use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::shows::{id_of, post};
 use serde_json::{Value, json};
 
-use crate::support::{PATIENCE, cluster};
+use crate::support::{TIMEOUT, cluster};
 
 const BUYERS: usize = 200;
 const LIMIT: u64 = 50;
@@ -16,7 +16,7 @@ const LIMIT: u64 = 50;
 async fn two_hundred_concurrent_buyers_get_exactly_fifty_early_bird_tickets() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("club@early.example", "password", 0).await.expect("an account");
     let send = async |path: &str, body: Option<Value>| post(&client, &organiser, path, body).await.expect("it is done");
     let show = json!({

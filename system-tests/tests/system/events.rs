@@ -34,13 +34,13 @@ impl Node {
             .spawn()
             .expect("the program starts");
         let mut line = String::new();
-        let mut said = BufReader::new(child.stdout.take().expect("piped"));
+        let mut output = BufReader::new(child.stdout.take().expect("piped"));
         while !line.starts_with("ready: ") {
             line.clear();
-            assert_ne!(said.read_line(&mut line).expect("a line"), 0, "it ended before it was ready");
+            assert_ne!(output.read_line(&mut line).expect("a line"), 0, "it ended before it was ready");
         }
         // The thread reads the node's further output, so that the pipe never fills up.
-        std::thread::spawn(move || std::io::copy(&mut said, &mut std::io::sink()));
+        std::thread::spawn(move || std::io::copy(&mut output, &mut std::io::sink()));
         let words: Vec<&str> = line.split_whitespace().collect();
         let address = words[3].trim_start_matches("http://").to_string();
         Node { child, url: words[1].to_string(), operator: address }
@@ -54,7 +54,7 @@ impl Drop for Node {
     }
 }
 
-fn said(args: &[&str]) -> String {
+fn output_of(args: &[&str]) -> String {
     let output = holdfast(args);
     assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
     text(&output.stdout)
@@ -75,24 +75,24 @@ async fn an_operator_compares_the_stream_with_the_ledger() {
 
     let started = Instant::now();
     let emitted = loop {
-        let status = said(&["events", "status", "--operator", &node.operator, "--json"]);
+        let status = output_of(&["events", "status", "--operator", &node.operator, "--json"]);
         let status: Value = serde_json::from_str(&status).expect("JSON");
         if status["phase"] == "relaying" && status["emitted"].as_u64() >= Some(2) && status["waiting"] == 0 {
             break status["emitted"].as_u64().expect("a number");
         }
         assert!(started.elapsed() < WAIT, "it is not relayed: {status}");
     };
-    let report = said(&["events", "check", "--nats", &nats, "--operator", &node.operator, "--json"]);
+    let report = output_of(&["events", "check", "--nats", &nats, "--operator", &node.operator, "--json"]);
     let report: Value = serde_json::from_str(&report).expect("JSON");
     assert_eq!((&report["equal"], &report["waiting"], &report["missing"]), (&json!(emitted), &json!(0), &json!(0)));
 
-    let all = said(&["events", "replay", "--nats", &nats, "--json"]);
+    let all = output_of(&["events", "replay", "--nats", &nats, "--json"]);
     let all: Vec<Value> = all.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
     assert_eq!(all.len() as u64, emitted);
     let last = &all[all.len() - 1];
     assert_eq!((&last["headers"]["ce-type"], &last["data"]["id"]), (&json!("ticket:created"), &json!(ticket)));
-    assert_eq!(said(&["events", "replay", "--nats", &nats, "--from", "1", "--to", "1"]).lines().count(), 1);
-    assert_eq!(said(&["events", "dead", "list", "--nats", &nats]), "There are no dead letters.\n");
+    assert_eq!(output_of(&["events", "replay", "--nats", &nats, "--from", "1", "--to", "1"]).lines().count(), 1);
+    assert_eq!(output_of(&["events", "dead", "list", "--nats", &nats]), "There are no dead letters.\n");
     let absent = holdfast(&["events", "dead", "replay", "7", "--nats", &nats]);
     assert_eq!(absent.status.code(), Some(7), "{}", text(&absent.stderr));
 }
@@ -104,12 +104,15 @@ async fn all_servers_are_tried_and_the_reasons_printed() {
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let gone = "nats://127.0.0.1:1";
     for servers in [format!("{gone},{}", broker.url()), format!("{},{gone}", broker.url())] {
-        assert_eq!(said(&["events", "dead", "list", "--nats", &servers]), "There are no dead letters.\n");
+        assert_eq!(output_of(&["events", "dead", "list", "--nats", &servers]), "There are no dead letters.\n");
     }
     let nobody = holdfast(&["events", "dead", "list", "--nats", "nats://127.0.0.1:1,nats://127.0.0.1:2"]);
-    let said = text(&nobody.stderr);
-    assert_eq!(nobody.status.code(), Some(4), "{said}");
-    assert!(said.contains("127.0.0.1:1: ") && said.contains("127.0.0.1:2: ") && said.contains("refused"), "{said}");
+    let output = text(&nobody.stderr);
+    assert_eq!(nobody.status.code(), Some(4), "{output}");
+    assert!(
+        output.contains("127.0.0.1:1: ") && output.contains("127.0.0.1:2: ") && output.contains("refused"),
+        "{output}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]

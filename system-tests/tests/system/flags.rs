@@ -7,12 +7,15 @@ use crate::support::{cluster, holdfast, holdfast_with, text};
 /// Runs a command that must fail with `code` and one line that contains all of `words`.
 fn refused(args: &[&str], code: i32, words: &[&str]) {
     let output = holdfast(args);
-    let said = text(&output.stderr);
-    assert_eq!(output.status.code(), Some(code), "{args:?}: {said}");
-    assert!(words.iter().all(|word| said.contains(word)), "{args:?}: {said}");
-    assert!(!said.contains("panicked"), "{args:?}: {said}");
+    let printed = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(code), "{args:?}: {printed}");
+    assert!(words.iter().all(|word| printed.contains(word)), "{args:?}: {printed}");
+    assert!(!printed.contains("panicked"), "{args:?}: {printed}");
     // clap adds a hint. Our own errors are one line.
-    assert!(said.lines().count() == 1 || said.contains("Usage:") || said.contains("--help"), "{args:?}: {said}");
+    assert!(
+        printed.lines().count() == 1 || printed.contains("Usage:") || printed.contains("--help"),
+        "{args:?}: {printed}"
+    );
 }
 
 #[test]
@@ -76,10 +79,10 @@ fn file_variables_and_flags_have_the_same_settings() {
     refused(&["serve", "--config", path, "--data", "/tmp"], 2, &["--peer 192.0.2.1:1"]);
     // The flag wins over the file, and the file applies to the rest.
     refused(&["serve", "--config", path, "--data", "/tmp", "--peer", "192.0.2.9:1"], 2, &["--peer 192.0.2.9:1"]);
-    let said = holdfast_with(&["serve", "--config", path, "--data", "/tmp"], &[("HOLDFAST_PEER", "192.0.2.5:1")]);
-    assert!(text(&said.stderr).contains("--peer 192.0.2.5:1"), "{}", text(&said.stderr));
-    let said = holdfast_with(&["serve", "--data", "/tmp"], &[("HOLDFAST_VOTERS_TARGET", "many")]);
-    assert_eq!(said.status.code(), Some(2));
+    let output = holdfast_with(&["serve", "--config", path, "--data", "/tmp"], &[("HOLDFAST_PEER", "192.0.2.5:1")]);
+    assert!(text(&output.stderr).contains("--peer 192.0.2.5:1"), "{}", text(&output.stderr));
+    let output = holdfast_with(&["serve", "--data", "/tmp"], &[("HOLDFAST_VOTERS_TARGET", "many")]);
+    assert_eq!(output.status.code(), Some(2));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -17,7 +17,7 @@ use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
 use crate::members::{done, id};
-use crate::support::{Load, PATIENCE, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until};
+use crate::support::{Load, TIMEOUT, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until};
 
 const PRICE_MINOR: u64 = 12_50;
 
@@ -32,8 +32,8 @@ fn tar(args: &[&str]) {
 
 /// Returns the hash of a stopped node's state, as `holdfast verify` prints it.
 fn state_hash(data: &Path) -> String {
-    let said = text(&holdfast(&["verify", "--data", data.to_str().expect("a path of text")]).stdout);
-    let line = said.lines().find(|line| line.contains("state: hash ")).unwrap_or_else(|| panic!("no hash: {said}"));
+    let output = text(&holdfast(&["verify", "--data", data.to_str().expect("a path of text")]).stdout);
+    let line = output.lines().find(|line| line.contains("state: hash ")).unwrap_or_else(|| panic!("no hash: {output}"));
     let word = |word: &&str| word.len() == 32 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
     line.split_whitespace().find(word).expect("a hash").to_string()
 }
@@ -76,7 +76,7 @@ fn unpack(version: u8, dir: &Path) -> PathBuf {
 /// Raises the cluster's version, and returns the names of its shows once there are `count`.
 async fn shows_after_raise(cluster: &Cluster, count: usize) -> Vec<String> {
     done(cluster, 0, &["raise"]);
-    let (client, started) = (Client::new(&cluster.urls(), PATIENCE).expect("a client"), Instant::now());
+    let (client, started) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), Instant::now());
     loop {
         let shows = client.list("/api/shows", None, 100).await;
         if let Some(shows) = shows.as_ref().ok().filter(|shows| shows.len() == count) {
@@ -105,7 +105,7 @@ async fn the_orders_of_a_version_5_directory_keep_their_sums_as_refunds() {
     let dir = tempfile::tempdir().expect("a directory");
     let data = unpack(5, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
     let orders = async || client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
     let sums = |orders: Vec<Value>| -> Vec<_> {
@@ -130,7 +130,7 @@ async fn the_dates_of_a_version_6_directory_become_productions() {
     let dir = tempfile::tempdir().expect("a directory");
     let data = unpack(6, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("gil@example.com", "correct horse", 0).await.expect("the organiser");
     let shows = async |path: &str| {
         let shows = client.list(path, Some(&organiser), 100).await.expect("shows");
@@ -162,7 +162,7 @@ async fn the_maps_of_a_version_6_directory_are_in_order_also_with_later_seats() 
     let dir = tempfile::tempdir().expect("a directory");
     let data = unpack(6, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("gil@example.com", "correct horse", 0).await.expect("the organiser");
     let (show, url) = ("/shows/000000000000004000000000", cluster.urls()[0].clone());
     let drawn = async || {
@@ -198,7 +198,7 @@ async fn a_released_cluster_is_upgraded_under_load() {
     symlink(released, &installed).expect("a link");
     let mut cluster =
         Cluster::start(Plan { program: installed.clone(), ..plan(dir.path(), 3) }).await.expect("it forms");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let seller = Seller::sign_up(&client, "theatre@test.example", "password").await.expect("a seller");
     let seat = |at: u32| {
         json!({ "title": "Stalls", "price": 20, "eventName": "Hamlet", "venue": "Globe", "row": "A", "seat": at.to_string(),
@@ -237,7 +237,7 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
     let dir = tempfile::tempdir().expect("a directory");
     let data = unpack(1, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let buyer = Buyer::sign_up(&client, 0, "buyer-0@test.example", "password").await.expect("the buyer is known");
     let orders = client.list("/api/orders", Some(&buyer.account), 100).await.expect("orders");
     assert!(orders.iter().any(|order| order["status"] == "complete"), "the buyer still has their order: {orders:?}");

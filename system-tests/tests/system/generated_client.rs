@@ -27,14 +27,14 @@ async fn a_generated_client_signs_in_pages_and_buys() {
         format!("{}:{}", python.parent().expect("a directory").display(), std::env::var("PATH").unwrap_or_default());
     run(generate.env("PATH", path));
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/clients/buy.py");
-    let said = run(Command::new(python).arg(script).arg(&url).env("PYTHONPATH", dir.path()));
-    assert!(said.contains("bought Seat 2"), "{said}");
+    let output = run(Command::new(python).arg(script).arg(&url).env("PYTHONPATH", dir.path()));
+    assert!(output.contains("bought Seat 2"), "{output}");
 }
 
 /// Runs a program to its end, and returns its output.
 fn run(command: &mut Command) -> String {
     let output = command.output().expect("the program starts");
-    let said = text(&output.stdout) + &text(&output.stderr);
-    assert!(output.status.success(), "{said}");
-    said
+    let printed = text(&output.stdout) + &text(&output.stderr);
+    assert!(output.status.success(), "{printed}");
+    printed
 }

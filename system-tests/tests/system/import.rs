@@ -37,12 +37,12 @@ async fn a_repeated_import_creates_nothing_twice() {
     let file = file.to_str().expect("a path of text");
 
     let first = import(file, &url);
-    let said = text(&first.stderr);
-    assert_eq!(first.status.code(), Some(1), "some lines are refused: {said}");
-    assert_eq!((number(&first, "created"), number(&first, "known"), number(&first, "refused")), (3, 0, 5), "{said}");
+    let output = text(&first.stderr);
+    assert_eq!(first.status.code(), Some(1), "some lines are refused: {output}");
+    assert_eq!((number(&first, "created"), number(&first, "known"), number(&first, "refused")), (3, 0, 5), "{output}");
     for (line, why) in [(3, "title"), (4, "price"), (5, "price"), (6, "fields"), (9, "line 2")] {
-        let named = said.lines().any(|said| said.starts_with(&format!("line {line}:")) && said.contains(why));
-        assert!(named, "line {line} and {why}: {said}");
+        let named = output.lines().any(|output| output.starts_with(&format!("line {line}:")) && output.contains(why));
+        assert!(named, "line {line} and {why}: {output}");
     }
 
     let second = import(file, &url);
@@ -53,8 +53,8 @@ async fn a_repeated_import_creates_nothing_twice() {
 
     let wrong = holdfast(&["import", file, "--url", &url, "--external-id", "nummer"]);
     assert_eq!(wrong.status.code(), Some(2));
-    let said = text(&wrong.stderr);
-    assert!(said.contains("--external-id nummer") && said.contains("id, name, cost, place"), "{said}");
+    let output = text(&wrong.stderr);
+    assert!(output.contains("--external-id nummer") && output.contains("id, name, cost, place"), "{output}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -72,10 +72,13 @@ async fn a_file_without_ids_is_sold_once() {
     let counts = |output: &Output| ["created", "known", "refused"].map(|row| number(output, row));
     let cut = b"title,price\nGala table,1,250.00\nKonzert,46\nKonzert,46\n";
     let first = import(cut, &[]);
-    let said = text(&first.stderr);
-    assert_eq!((first.status.code(), counts(&first)), (Some(1), [2, 0, 1]), "{said}");
-    assert!(said.contains("line 2: 3 fields") && said.contains("Line 3 is read as “Konzert”: 46.00 USD"), "{said}");
-    assert!(!said.contains("recognised"), "{said}");
+    let printed = text(&first.stderr);
+    assert_eq!((first.status.code(), counts(&first)), (Some(1), [2, 0, 1]), "{printed}");
+    assert!(
+        printed.contains("line 2: 3 fields") && printed.contains("Line 3 is read as “Konzert”: 46.00 USD"),
+        "{printed}"
+    );
+    assert!(!printed.contains("recognised"), "{printed}");
     let again = import(cut, &[]);
     assert_eq!(counts(&again), [0, 2, 1], "{}", text(&again.stderr));
     assert!(text(&again.stderr).contains("recognised by their title"), "{}", text(&again.stderr));
@@ -84,16 +87,16 @@ async fn a_file_without_ids_is_sold_once() {
     assert_eq!((counts(&corrected), number(&corrected, "changed")), ([0, 1, 0], 1), "{}", text(&corrected.stderr));
 
     let accents = import(b"title,price\nBj\xf6rk,20\n", &[]);
-    let said = text(&accents.stderr);
-    assert!(accents.status.success() && said.contains("read as windows-1252"), "{said}");
+    let printed = text(&accents.stderr);
+    assert!(accents.status.success() && printed.contains("read as windows-1252"), "{printed}");
     let listed = reqwest::get(format!("{url}/api/tickets")).await.expect("a response");
     let listed: Vec<serde_json::Value> = listed.json().await.expect("a list");
     assert_eq!(listed.len(), 3, "{listed:?}");
 
     let taken = import(b"title,price\nKonzert,46\n", &["--external-id", "title"]);
-    let said = text(&taken.stderr);
-    assert_eq!(taken.status.code(), Some(2), "{said}");
-    assert!(said.contains("--external-id title leaves no column for “title”"), "{said}");
+    let printed = text(&taken.stderr);
+    assert_eq!(taken.status.code(), Some(2), "{printed}");
+    assert!(printed.contains("--external-id title leaves no column for “title”"), "{printed}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -107,13 +110,13 @@ async fn a_file_without_a_header_is_asked_about() {
         |further: &[&str]| holdfast(&[&["import", file.to_str().expect("a path"), "--url", &url], further].concat());
     let asked = import(&[]);
     assert_eq!(asked.status.code(), Some(2));
-    let said = text(&asked.stderr);
-    assert!(said.contains("give their numbers") && said.contains("1 (Gala), 2 (46), 3 (19)"), "{said}");
+    let output = text(&asked.stderr);
+    assert!(output.contains("give their numbers") && output.contains("1 (Gala), 2 (46), 3 (19)"), "{output}");
     let numbered = ["--title", "1", "--price", "2", "--seat", "3"];
     let doubted = import(&numbered);
     assert_eq!((doubted.status.code(), number(&doubted, "refused")), (Some(1), 2));
-    let said = text(&doubted.stderr);
-    assert!(said.contains("“46,19” can be one price, or the price 46 and “column 3” 19"), "{said}");
+    let output = text(&doubted.stderr);
+    assert!(output.contains("“46,19” can be one price, or the price 46 and “column 3” 19"), "{output}");
     let decided = import(&[&numbered[..], &["--decimal-mark", "point"]].concat());
     assert_eq!((decided.status.code(), number(&decided, "created")), (Some(0), 2), "{}", text(&decided.stderr));
 }
@@ -151,9 +154,9 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
     let offered = format!("{}\r\n{line}\r\n", columns.trim_end());
     std::fs::write(file, offered).expect("written");
     let checked = holdfast(&[&["import", file, "--check", "--url", &url], &account[..]].concat());
-    let said = text(&checked.stderr);
-    assert!(checked.status.success() && number(&checked, "to be created") == 1, "{said}");
-    assert!(said.contains("seat 5, Fri 25 Jul 2031, 19:10 Los Angeles time"), "{said}");
+    let output = text(&checked.stderr);
+    assert!(checked.status.success() && number(&checked, "to be created") == 1, "{output}");
+    assert!(output.contains("seat 5, Fri 25 Jul 2031, 19:10 Los Angeles time"), "{output}");
 
     // The file of the seller's sales has tickets that are sold.
     let sales = http.get(format!("{url}/sell/sales.csv")).send().await.expect("a response").text().await.expect("text");
@@ -166,9 +169,9 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
     let line: Vec<&str> = sales.trim_end().split(',').map(value).collect();
     std::fs::write(file, format!("{}\r\n{}\r\n", sales.trim_end(), line.join(","))).expect("written");
     let again = holdfast(&[&["import", file, "--url", &url], &account[..]].concat());
-    let said = text(&again.stderr);
-    assert_eq!((number(&again, "created"), number(&again, "refused")), (0, 1), "{said}");
-    assert!(said.contains("This ticket is sold"), "{said}");
+    let output = text(&again.stderr);
+    assert_eq!((number(&again, "created"), number(&again, "refused")), (0, 1), "{output}");
+    assert!(output.contains("This ticket is sold"), "{output}");
 }
 
 /// The same file is the same tickets on the import page and here.

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 use crate::import::number;
 use crate::support::browser::{DESK, Driver};
-use crate::support::{PATIENCE, cluster, program, text};
+use crate::support::{TIMEOUT, cluster, program, text};
 
 const EMAIL: &str = "ann@example.com";
 const PASSWORD: &str = "correct horse battery";
@@ -25,7 +25,7 @@ impl Seller {
     async fn new() -> Seller {
         let dir = tempfile::tempdir().expect("a directory");
         let cluster = cluster(dir.path(), 1).await;
-        let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+        let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let account = client.account(EMAIL, PASSWORD, 0).await.expect("an account");
         Seller { cluster, client, account, dir }
     }
@@ -85,8 +85,8 @@ async fn each_seat_of_a_range_or_feed_is_one_ticket_whatever_its_title() {
     assert_eq!((tickets.len(), seats), (18, vec!["14", "3", "4", "5", "6"]));
 
     let escapes = seller.import("id,title,price\n\x1b[2Ja,First,20\n\x1b[2Ja,Second,20\n", &["--check"]);
-    let said = text(&escapes.stderr);
-    assert!(said.contains("“\\u{1b}[2Ja” is the id of another ticket") && !said.contains('\x1b'), "{said}");
+    let output = text(&escapes.stderr);
+    assert!(output.contains("“\\u{1b}[2Ja” is the id of another ticket") && !output.contains('\x1b'), "{output}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -12,27 +12,27 @@ use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
-use crate::support::{PATIENCE, WAIT, holdfast, holdfast_with, http, plan, program, text};
+use crate::support::{TIMEOUT, WAIT, holdfast, holdfast_with, http, plan, program, text};
 use crate::tls::Authority;
 
 /// A process that ends with the test.
 struct Running {
     child: Child,
-    said: BufReader<ChildStdout>,
+    printed: BufReader<ChildStdout>,
 }
 
 impl Running {
     fn start(command: &mut Command) -> Running {
         let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the program starts");
-        let said = BufReader::new(child.stdout.take().expect("piped"));
-        Running { child, said }
+        let printed = BufReader::new(child.stdout.take().expect("piped"));
+        Running { child, printed }
     }
 
     /// Waits for a line that begins with `begin`, and returns the rest of it.
     fn says(&mut self, begin: &str) -> String {
         loop {
             let mut line = String::new();
-            assert_ne!(self.said.read_line(&mut line).expect("a line"), 0, "it ended without {begin:?}");
+            assert_ne!(self.printed.read_line(&mut line).expect("a line"), 0, "it ended without {begin:?}");
             if let Some(rest) = line.strip_prefix(begin) {
                 return rest.trim().to_string();
             }
@@ -80,7 +80,7 @@ async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
     let url = node.says("Holdfast is ready: ");
     let address = url.trim_start_matches("http://").to_string();
     let idle: Vec<TcpStream> = (0..400).map(|_| TcpStream::connect(&address).expect("a connection")).collect();
-    let client = Client::new(&[url], PATIENCE).expect("a client");
+    let client = Client::new(&[url], TIMEOUT).expect("a client");
     let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
     // The log's watermark is written once a second.
     for number in 0..4 {
@@ -236,8 +236,8 @@ fn the_doctor_names_obstacles() {
     let doctor = |more: &[&str]| {
         let usual = ["doctor", "--json", "--data", data, "--peer", any, "--operator", any];
         let output = holdfast(&[&usual[..], more].concat());
-        let said: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
-        let bad = said["checks"].as_array().expect("checks").iter().filter(|check| check["state"] == "bad");
+        let printed: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+        let bad = printed["checks"].as_array().expect("checks").iter().filter(|check| check["state"] == "bad");
         let bad: Vec<String> = bad.map(|check| check["check"].as_str().expect("a name").to_string()).collect();
         (output.status.code(), bad)
     };

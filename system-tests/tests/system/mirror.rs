@@ -13,7 +13,7 @@ use holdfast_events::nats::Nats;
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::support::{Load, PATIENCE, WAIT, old_broker, program, text};
+use crate::support::{Load, TIMEOUT, WAIT, old_broker, program, text};
 
 const BUYERS: usize = 4;
 const TICKETS: usize = 20;
@@ -42,9 +42,9 @@ async fn a_copy_without_the_first_events_is_reported() {
     let message = Message { subject: "ledger.v1.order.00.created".into(), headers: Vec::new(), body: "{}".into() };
     connection.publish("LEDGER_V1_0000", message, None).await.expect("sent").await.expect("stored");
     let output = run(&broker.url()).await;
-    let said = text(&output.stderr);
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("begins with event 7. Read /api/tickets first"), "{said}");
+    let printed = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{printed}");
+    assert!(printed.contains("begins with event 7. Read /api/tickets first"), "{printed}");
 }
 
 async fn mirrored(server: &str) {
@@ -63,7 +63,7 @@ async fn mirrored(server: &str) {
     broker.restart().await.expect("the broker comes back");
     load.end(&cluster).await;
 
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let started = Instant::now();
     let differ = loop {
         let differ = differences(&client, &copy(&broker.url()).await).await;
@@ -87,8 +87,8 @@ async fn run(url: &str) -> Output {
 async fn copy(url: &str) -> Vec<Value> {
     let output = run(url).await;
     assert!(output.status.success(), "{}", text(&output.stderr));
-    let said: Value = serde_json::from_slice(&output.stdout).expect("one line of JSON");
-    said["tickets"].as_array().expect("tickets").clone()
+    let printed: Value = serde_json::from_slice(&output.stdout).expect("one line of JSON");
+    printed["tickets"].as_array().expect("tickets").clone()
 }
 
 /// Returns the tickets that differ between the copy and the ledger, or that the copy lacks.

@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use holdfast_cli::client::{ApiRequest, Client};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{Load, PATIENCE, assert_verified, cluster, holdfast, program, text};
+use crate::support::{Load, TIMEOUT, assert_verified, cluster, holdfast, program, text};
 
 /// Starts `holdfast dev`, and returns the process and its URL.
 fn dev(data: &Path) -> (Child, String) {
@@ -36,7 +36,7 @@ async fn dev_keeps_its_data() {
     let dir = tempfile::tempdir().expect("a directory");
     let data = dir.path().join("new").join("node");
     let (child, url) = dev(&data);
-    let client = Client::new(&[url], PATIENCE).expect("a client");
+    let client = Client::new(&[url], TIMEOUT).expect("a client");
     let seller = client.account("a@b.example", "password", 0).await.expect("an account");
     let body = serde_json::json!({ "title": "Kept", "price": "20.00" });
     let created = client.send(ApiRequest::post("/api/tickets", body).by(&seller)).await.expect("a response");
@@ -44,7 +44,7 @@ async fn dev_keeps_its_data() {
     assert_eq!(stop(child, Signal::TERM), Some(0));
 
     let (child, url) = dev(&data);
-    let client = Client::new(&[url], PATIENCE).expect("a client");
+    let client = Client::new(&[url], TIMEOUT).expect("a client");
     let id = created.body["id"].as_str().expect("an id");
     let read = client.send(ApiRequest::get(format!("/api/tickets/{id}"))).await.expect("a response");
     assert_eq!((read.status, &read.body["title"]), (200, &created.body["title"]));
@@ -66,10 +66,10 @@ async fn a_stopped_nodes_log_can_be_read_and_replayed() {
     let data = cluster.members[0].data.to_str().expect("a path of text").to_string();
 
     let summary = holdfast(&["log", "show", "--data", &data]);
-    let said = text(&summary.stdout);
-    assert!(summary.status.success(), "{said}{}", text(&summary.stderr));
+    let output = text(&summary.stdout);
+    assert!(summary.status.success(), "{output}{}", text(&summary.stderr));
     let last: u64 =
-        said.split_whitespace().nth(3).and_then(|word| word.trim_end_matches(';').parse().ok()).expect("bounds");
+        output.split_whitespace().nth(3).and_then(|word| word.trim_end_matches(';').parse().ok()).expect("bounds");
     let mut everything = String::new();
     for index in 1..=last {
         let index = index.to_string();
@@ -98,9 +98,9 @@ async fn a_stopped_nodes_log_can_be_read_and_replayed() {
 #[test]
 fn the_demonstration_holds() {
     let shown = holdfast(&["demo", "--once", "--tickets", "60", "--buyers", "12"]);
-    let said = text(&shown.stdout);
-    assert!(shown.status.success(), "{said}{}", text(&shown.stderr));
+    let output = text(&shown.stdout);
+    assert!(shown.status.success(), "{output}{}", text(&shown.stderr));
     for row in ["tickets", "lost races", "retried during the failover", "double-sold", "time without a leader"] {
-        assert!(said.contains(row), "{row}: {said}");
+        assert!(output.contains(row), "{row}: {output}");
     }
 }

@@ -14,14 +14,14 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use crate::members::{done, id};
-use crate::support::{Load, PATIENCE, cluster, holdfast_beside, plan, text};
+use crate::support::{Load, TIMEOUT, cluster, holdfast_beside, plan, text};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").to_path_buf()
 }
 
 fn files(dir: &Path, extensions: &[&str], found: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(dir).expect("a readable folder") {
+    for entry in fs::read_dir(dir).expect("a readable directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             files(&path, extensions, found);
@@ -116,7 +116,7 @@ async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
     load.end(&cluster).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     // Signing up with a used address is a refusal by the ledger.
-    let client = Client::new(&[format!("http://{}", cluster.members[leader].http)], PATIENCE).expect("a client");
+    let client = Client::new(&[format!("http://{}", cluster.members[leader].http)], TIMEOUT).expect("a client");
     client.account("buyer-0@test.example", "password", 0).await.expect("they sign in instead");
     let get = |path: &'static str| {
         let url = format!("http://{}{path}", cluster.members[leader].operator);
@@ -128,7 +128,7 @@ async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
     let shown = loop {
         let shown = get("/metrics").await.text().await.expect("text");
         // Some metrics are measured only now and then: the round-trip time to a peer is measured with the clocks.
-        if wanted().all(|metric| shown.contains(metric.name)) || began.elapsed() > PATIENCE {
+        if wanted().all(|metric| shown.contains(metric.name)) || began.elapsed() > TIMEOUT {
             break shown;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -171,7 +171,7 @@ async fn wait_for_gauge(cluster: &Cluster, node: usize, peer: &str, has_value: b
         if value.is_some_and(|value| value.is_nan() != has_value) {
             return shown;
         }
-        assert!(began.elapsed() < PATIENCE, "{gauge}: {shown}");
+        assert!(began.elapsed() < TIMEOUT, "{gauge}: {shown}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
@@ -281,19 +281,19 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
         let second = reqwest::get(&url).await.expect("a response");
         match second.status().as_u16() {
             409 => break,
-            200 => assert!(began.elapsed() < PATIENCE, "two were taken at once"),
+            200 => assert!(began.elapsed() < TIMEOUT, "two were taken at once"),
             status => panic!("{status}: {}", second.text().await.unwrap_or_default()),
         }
         if profiled.is_finished() {
             break;
         }
     }
-    let said = profiled.await.expect("no panic");
+    let output = profiled.await.expect("no panic");
     // Our own request may have come first, and then the command's is rejected.
-    let said = match said.status.code() {
-        Some(0) => said,
+    let output = match output.status.code() {
+        Some(0) => output,
         _ => {
-            assert!(text(&said.stderr).contains("already"), "{}", text(&said.stderr));
+            assert!(text(&output.stderr).contains("already"), "{}", text(&output.stderr));
             holdfast_beside(&[
                 "profile",
                 "--operator",
@@ -306,8 +306,8 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
             .await
         }
     };
-    assert!(said.status.success(), "{}", text(&said.stderr));
-    assert!(text(&said.stdout).contains("function"), "{}", text(&said.stdout));
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    assert!(text(&output.stdout).contains("function"), "{}", text(&output.stdout));
     let profile = Profile::decode(&fs::read(&out).expect("the profile")[..]).expect("pprof's format");
     assert!(profile.sample.len() > 5 && profile.duration_nanos > 1_000_000_000, "{} samples", profile.sample.len());
     let functions = profile.functions();
@@ -330,7 +330,7 @@ async fn a_slow_entry_is_logged_with_the_time_of_each_stage() {
     let began = Instant::now();
     let slow: Value = loop {
         let leader = cluster.wait_for_leader().await.expect("a leader");
-        let client = Client::new(&[cluster.urls()[leader].clone()], PATIENCE).expect("a client");
+        let client = Client::new(&[cluster.urls()[leader].clone()], TIMEOUT).expect("a client");
         let others: Vec<Pid> = (0..3).filter(|node| *node != leader).map(|node| pid(&cluster, node)).collect();
         // The halt is shorter than the time for which the leader leads without the others, and longer than the limit
         // for slow operations.
@@ -348,7 +348,7 @@ async fn a_slow_entry_is_logged_with_the_time_of_each_stage() {
         // If the others have elected another leader meanwhile, nothing was slow here.
         match slow.find(|line| line["commit_ms"].as_u64() >= Some(300)) {
             Some(line) => break line,
-            None => assert!(began.elapsed() < PATIENCE, "{log}"),
+            None => assert!(began.elapsed() < TIMEOUT, "{log}"),
         }
     };
     let of = |name: &str| slow[name].as_u64().unwrap_or_else(|| panic!("{slow} has no {name}"));

@@ -121,8 +121,8 @@ async fn the_audit_verifies_and_running_nodes_scan_themselves() {
     }
     let operators: Vec<String> = cluster.members.iter().map(|member| member.operator.to_string()).collect();
     let verified = holdfast(&["audit", "verify", "--json", "--operator", &operators[0]]);
-    let said: serde_json::Value = serde_json::from_str(&text(&verified.stdout)).expect("JSON");
-    assert!(said["holds"] == true && said["rows"].as_u64() >= Some(110), "{said}");
+    let output: serde_json::Value = serde_json::from_str(&text(&verified.stdout)).expect("JSON");
+    assert!(output["holds"] == true && output["rows"].as_u64() >= Some(110), "{output}");
     let scanned = holdfast(&["verify", "--operator", &operators.join(",")]);
     assert!(scanned.status.success(), "{}{}", text(&scanned.stdout), text(&scanned.stderr));
     assert!(!text(&scanned.stdout).contains("DO NOT"));

@@ -11,12 +11,12 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use crate::deployment::deploy;
-use crate::support::{PATIENCE, program, text};
+use crate::support::{TIMEOUT, program, text};
 
 fn run(command: &mut Command) -> String {
-    let said = command.output().expect("it starts");
-    assert!(said.status.success(), "{command:?}: {}{}", text(&said.stdout), text(&said.stderr));
-    text(&said.stdout)
+    let output = command.output().expect("it starts");
+    assert!(output.status.success(), "{command:?}: {}{}", text(&output.stdout), text(&output.stderr));
+    text(&output.stdout)
 }
 
 /// Runs `make package` with files in `dir`, and returns the packages. A fake cargo gives it the program of the
@@ -76,7 +76,7 @@ async fn buy_a_ticket(root: &Path) {
     BufReader::new(node.stdout.take().expect("piped")).read_line(&mut line).expect("a line");
     let url = line.strip_prefix("ready: ").and_then(|rest| rest.split_whitespace().next());
     let url = url.unwrap_or_else(|| panic!("no URL in {line:?}")).to_string();
-    let client = Client::new(&[url], PATIENCE).expect("a client");
+    let client = Client::new(&[url], TIMEOUT).expect("a client");
     let seller = client.account("ann@example.com", "password", 0).await.expect("an account");
     let buyer = client.account("bob@example.com", "password", 1).await.expect("an account");
     let ticket =

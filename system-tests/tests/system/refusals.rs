@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::people::{Locked, People};
-use crate::support::{PATIENCE, WAIT, holdfast_beside, http, plan, program, text};
+use crate::support::{TIMEOUT, WAIT, holdfast_beside, http, plan, program, text};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(100);
 /// No process may repeat this in its output.
@@ -72,11 +72,11 @@ impl Shop {
         let started = Instant::now();
         loop {
             let log = self.log(name);
-            let said: Vec<&str> = log.lines().filter(|said| said.contains(line)).collect();
-            if let Some(first) = said.iter().find(|said| words.iter().all(|word| said.contains(word))) {
-                let again = said.iter().filter(|said| words.iter().all(|word| said.contains(word))).count();
+            let output: Vec<&str> = log.lines().filter(|output| output.contains(line)).collect();
+            if let Some(first) = output.iter().find(|output| words.iter().all(|word| output.contains(word))) {
+                let again = output.iter().filter(|output| words.iter().all(|word| output.contains(word))).count();
                 // Two workers of one process may each report it.
-                assert!(again <= 2, "{name} repeats itself: {said:#?}");
+                assert!(again <= 2, "{name} repeats itself: {output:#?}");
                 assert!(first.contains(&self.broker.address().to_string()) || first.contains("stream "), "{first}");
                 break;
             }
@@ -108,12 +108,12 @@ impl Shop {
     }
 
     /// Waits until both services report this in their readiness.
-    async fn services_say(&self, status: u16, said: &str) {
+    async fn services_say(&self, status: u16, output: &str) {
         let started = Instant::now();
         for (_, url) in &self.services {
             loop {
                 let response = get(&format!("{url}/readyz")).await;
-                if response == (status, said.to_string()) {
+                if response == (status, output.to_string()) {
                     break;
                 }
                 assert!(started.elapsed() < WAIT, "{url}: {response:?}");
@@ -160,7 +160,7 @@ async fn service(dir: &Path, cluster: &Cluster, name: &str, flags: &[&str]) -> (
 }
 
 async fn get(url: &str) -> (u16, String) {
-    let http = http(PATIENCE);
+    let http = http(TIMEOUT);
     let response = http.get(url).send().await.expect("a response");
     (response.status().as_u16(), response.text().await.expect("text"))
 }
@@ -199,9 +199,9 @@ async fn a_broker_that_rejects_the_password_delays_nobody() {
     let bought =
         shop.complains(&["the broker rejected the request", "authorization violation", "credentials file"]).await;
     let operators = holdfast_beside(&["events", "dead", "list", "--nats", &url]).await;
-    let said = text(&operators.stderr);
-    assert_eq!((operators.status.code(), said.lines().count()), (Some(7), 1), "{said}");
-    assert!(said.contains("--nats") && said.contains("credentials file") && !said.contains(PASSWORD), "{said}");
+    let output = text(&operators.stderr);
+    assert_eq!((operators.status.code(), output.lines().count()), (Some(7), 1), "{output}");
+    assert!(output.contains("--nats") && output.contains("credentials file") && !output.contains(PASSWORD), "{output}");
     restart(&mut shop.broker, &["--user", "relay", "--pass", PASSWORD]).await;
     shop.catches_up(bought).await;
 }

@@ -13,7 +13,7 @@ use holdfast_events::wire::time::rfc3339;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::support::{PATIENCE, WAIT, assert_verified, cluster, holdfast_beside, http, text};
+use crate::support::{TIMEOUT, WAIT, assert_verified, cluster, holdfast_beside, http, text};
 
 const BUYERS: usize = 9;
 
@@ -92,8 +92,8 @@ async fn assert_tampering_is_found(client: &Client, show: &str) {
         let mut altered = genuine.clone();
         *altered.pointer_mut(pointer).expect("a part of the record") = value;
         *served.lock().expect("no panic") = altered;
-        let (code, said) = verify(&page, &[]).await;
-        assert!(code == Some(1) && said.contains(finding), "{pointer}: {said}");
+        let (code, output) = verify(&page, &[]).await;
+        assert!(code == Some(1) && output.contains(finding), "{pointer}: {output}");
     }
     server.abort();
 }
@@ -102,7 +102,7 @@ async fn assert_tampering_is_found(client: &Client, show: &str) {
 async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 3).await;
-    let (client, urls) = (Client::new(&cluster.urls(), PATIENCE).expect("a client"), cluster.urls());
+    let (client, urls) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), cluster.urls());
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
     let id = STANDING.publish(&client, &organiser).await.expect("a show");
     let show = format!("/api/shows/{id}");
@@ -110,8 +110,8 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
     let put = ApiRequest::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(&organiser);
     let room = client.send(put).await.expect("a response").expect(200, "a room").expect("a room");
     let commitment = room["commitment"].as_str().expect("a commitment");
-    let (code, said) = verify(&format!("{}/shows/{id}", urls[0]), &[]).await;
-    assert!(code == Some(1) && said.contains(commitment), "before the opening: {said}");
+    let (code, output) = verify(&format!("{}/shows/{id}", urls[0]), &[]).await;
+    assert!(code == Some(1) && output.contains(commitment), "before the opening: {output}");
     let mut buyers = Vec::new();
     for number in 0..BUYERS {
         buyers.push((client.guest("", number).await.expect("a guest"), join(&client, &show, number).await));
@@ -131,12 +131,12 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
     let page = format!("{}/shows/{id}", urls[second]);
     for (buyer, by) in [(0, "by lot"), (BUYERS, "by time, after 9 passes")] {
         let token = buyers[buyer].1.as_str().expect("a token");
-        let (code, said) = verify(&page, &["--commitment", commitment, "--token", token]).await;
-        let is_complete = ["and 10 passes", by, "got its pass"].iter().all(|words| said.contains(words));
-        assert!(code == Some(0) && is_complete, "{said}");
+        let (code, output) = verify(&page, &["--commitment", commitment, "--token", token]).await;
+        let is_complete = ["and 10 passes", by, "got its pass"].iter().all(|words| output.contains(words));
+        assert!(code == Some(0) && is_complete, "{output}");
     }
-    let (code, said) = verify(&page, &["--commitment", &"00".repeat(32)]).await;
-    assert!(code == Some(1) && said.contains("another commitment"), "{said}");
+    let (code, output) = verify(&page, &["--commitment", &"00".repeat(32)]).await;
+    assert!(code == Some(1) && output.contains("another commitment"), "{output}");
     assert_tampering_is_found(&client, &show).await;
 
     // A node without a leader stops issuing tokens, and keeps serving the status.
@@ -158,7 +158,7 @@ async fn an_outage_costs_no_time_and_a_postponed_sale_has_a_draw_that_anybody_ca
     const OUTAGE_MS: u64 = holdfast_ledger::limits::ROOM_OUTAGE_MS + 1_000;
     let dir = tempfile::tempdir().expect("a directory");
     let mut cluster = cluster(dir.path(), 1).await;
-    let (client, url) = (Client::new(&cluster.urls(), PATIENCE).expect("a client"), cluster.urls().remove(0));
+    let (client, url) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), cluster.urls().remove(0));
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
     let id = STANDING.publish(&client, &organiser).await.expect("a show");
     let show = format!("/api/shows/{id}");
@@ -197,9 +197,10 @@ async fn an_outage_costs_no_time_and_a_postponed_sale_has_a_draw_that_anybody_ca
         "--token",
         called["token"].as_str().expect("a token"),
     ];
-    let (code, said) = verify(&format!("{url}/shows/{id}"), &flags).await;
-    let is_complete = ["draw 1 of 2", "has no pass", "draw 2 of 2", "by lot"].iter().all(|words| said.contains(words));
-    assert!(code == Some(0) && is_complete, "{said}");
+    let (code, output) = verify(&format!("{url}/shows/{id}"), &flags).await;
+    let is_complete =
+        ["draw 1 of 2", "has no pass", "draw 2 of 2", "by lot"].iter().all(|words| output.contains(words));
+    assert!(code == Some(0) && is_complete, "{output}");
     cluster.stop_all();
     assert_verified(&cluster.members[0].data);
 }

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::sync::Barrier;
 use tokio::task::JoinSet;
 
-use crate::support::{PATIENCE, cluster};
+use crate::support::{TIMEOUT, cluster};
 
 const USERS: usize = 1_000;
 const ROUNDS: usize = 20;
@@ -25,7 +25,7 @@ async fn a_thousand_users_at_once_for_one_ticket() {
     limit_files(1_024);
     let mut cluster = cluster(dir.path(), 3).await;
     limit_files(u64::MAX);
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@rush.example", "password").await.expect("a seller");
     let users = sign_up(&client).await;
     for round in 0..ROUNDS {

@@ -51,11 +51,11 @@ fn packages_have_the_names_that_each_system_gives_them() {
         let file = dir.path().join(&name);
         fs::write(&file, release).expect("written");
         for need in NEEDS {
-            let said = on_system(&file, &format!("package \"$(system_name)\" {need}"));
-            assert!(said.status.success(), "{name}: {need}: {}", text(&said.stderr));
-            let said = text(&said.stdout);
-            assert!(!said.trim().is_empty(), "{name}: nothing for {need}");
-            for package in said.split_whitespace() {
+            let output = on_system(&file, &format!("package \"$(system_name)\" {need}"));
+            assert!(output.status.success(), "{name}: {need}: {}", text(&output.stderr));
+            let output = text(&output.stdout);
+            assert!(!output.trim().is_empty(), "{name}: nothing for {need}");
+            for package in output.split_whitespace() {
                 assert!(packages.iter().any(|known| known == package), "{name} has no package {package} for {need}");
             }
         }
@@ -99,15 +99,15 @@ fn set_up(dir: &Path, programs: &Path, variables: &[(&str, &str)]) -> Output {
 fn an_old_rust_and_a_missing_one_are_named_with_the_cure() {
     let dir = TempDir::new().expect("a directory");
     let programs = programs_without(dir.path(), &["cargo", "rustc"]);
-    let said = set_up(dir.path(), &programs, &[]);
-    assert_eq!(said.status.code(), Some(1));
-    assert!(text(&said.stderr).contains("there is no cargo"), "{}", text(&said.stderr));
+    let output = set_up(dir.path(), &programs, &[]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(text(&output.stderr).contains("there is no cargo"), "{}", text(&output.stderr));
     fake(&programs, "cargo", "exit 0");
     fake(&programs, "rustc", "echo 'rustc 1.63.0 (4b91a6ea7 2022-08-08)'");
-    let said = set_up(dir.path(), &programs, &[]);
-    assert_eq!(said.status.code(), Some(1));
-    let said = text(&said.stderr);
-    assert!(said.contains("Rust 1.63.0 is too old") && said.contains("rustup"), "{said}");
+    let output = set_up(dir.path(), &programs, &[]);
+    assert_eq!(output.status.code(), Some(1));
+    let output = text(&output.stderr);
+    assert!(output.contains("Rust 1.63.0 is too old") && output.contains("rustup"), "{output}");
 }
 
 #[test]
@@ -122,10 +122,10 @@ fn a_libclang_without_headers_does_not_count() {
     // A restored cache has the compiled library, and the build needs libclang all the same.
     fs::create_dir_all(dir.path().join("a target/rocksdb")).expect("a directory");
     fs::write(dir.path().join("a target/rocksdb/librocksdb.a"), "").expect("written");
-    let said = set_up(dir.path(), &programs, &[("LIBCLANG_PATH", false_friends.to_str().expect("text"))]);
-    assert_eq!(said.status.code(), Some(1));
-    let said = text(&said.stderr);
-    assert!(said.contains("LIBCLANG_PATH is") && said.contains("no libclang with its headers"), "{said}");
+    let output = set_up(dir.path(), &programs, &[("LIBCLANG_PATH", false_friends.to_str().expect("text"))]);
+    assert_eq!(output.status.code(), Some(1));
+    let output = text(&output.stderr);
+    assert!(output.contains("LIBCLANG_PATH is") && output.contains("no libclang with its headers"), "{output}");
 }
 
 #[test]
@@ -133,9 +133,9 @@ fn a_target_directory_that_cannot_be_written_is_named() {
     let dir = TempDir::new().expect("a directory");
     fs::write(dir.path().join("a target"), "a file, not a folder").expect("written");
     let programs = programs_without(dir.path(), &[]);
-    let said = set_up(dir.path(), &programs, &[]);
-    assert_eq!(said.status.code(), Some(1));
-    assert!(text(&said.stderr).contains("make CARGO_TARGET_DIR="), "{}", text(&said.stderr));
+    let output = set_up(dir.path(), &programs, &[]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(text(&output.stderr).contains("make CARGO_TARGET_DIR="), "{}", text(&output.stderr));
 }
 
 #[test]
@@ -147,8 +147,8 @@ fn sudo_without_a_terminal_is_named_with_its_command() {
     fake(&programs, "id", "echo 1000");
     fake(&programs, "apt-get", "exit 1");
     fake(&programs, "sudo", "exit 1");
-    let said = on_system(&release, &format!("PATH='{}'\ninstall libclang-dev </dev/null", programs.display()));
-    assert_eq!(said.status.code(), Some(1));
-    let said = text(&said.stderr);
-    assert!(said.contains("sudo apt-get install libclang-dev"), "{said}");
+    let output = on_system(&release, &format!("PATH='{}'\ninstall libclang-dev </dev/null", programs.display()));
+    assert_eq!(output.status.code(), Some(1));
+    let output = text(&output.stderr);
+    assert!(output.contains("sudo apt-get install libclang-dev"), "{output}");
 }

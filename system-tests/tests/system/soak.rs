@@ -13,7 +13,7 @@ use holdfast_cli::testbed::shows::{self, SampleShow, Stock};
 use rustix::process::Signal;
 
 use crate::signals::send;
-use crate::support::{PATIENCE, assert_verified, metric, plan};
+use crate::support::{TIMEOUT, assert_verified, metric, plan};
 
 const MINUTE: Duration = Duration::from_secs(60);
 /// The smallest budget. The cache of rows then fills a generation about every 170 visits.
@@ -131,7 +131,7 @@ async fn resources_stay_flat_under_load_and_faults() {
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--cache-mib", CACHE_MIB].map(str::to_string));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
-    let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("organiser@soak.example", "password", 0).await.expect("an account");
     let mut ids = Vec::new();
     for show in SHOWS {

@@ -2,7 +2,7 @@
 
 use holdfast_cli::client::Client;
 
-use crate::support::{PATIENCE, WAIT, cluster, http, metric};
+use crate::support::{TIMEOUT, WAIT, cluster, http, metric};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_takes_seconds_causes_no_election() {
@@ -18,7 +18,7 @@ async fn a_request_that_takes_seconds_causes_no_election() {
     let threads = std::thread::available_parallelism().expect("a number of cores").get();
     let stalls = futures_util::future::join_all((0..threads).map(|_| http(WAIT).post(&url).send()));
     // Writes make the leader's apply and its other tasks wait for the lock.
-    let client = Client::new(&followers.map(|node| cluster.urls()[node].clone()), PATIENCE).expect("a client");
+    let client = Client::new(&followers.map(|node| cluster.urls()[node].clone()), TIMEOUT).expect("a client");
     let writes = async {
         for number in 0.. {
             client.account(&format!("{number}@test.example"), "password", number).await.expect("an account");

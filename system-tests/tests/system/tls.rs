@@ -41,8 +41,8 @@ impl Authority {
     fn certs(&self, args: &[&str]) {
         let (command, rest) = args.split_first().expect("a command");
         let dir = self.dir.to_str().expect("a path of text");
-        let said = holdfast(&[&["certs", command, "--authority", dir], rest].concat());
-        assert!(said.status.success(), "{args:?}: {}", text(&said.stderr));
+        let output = holdfast(&[&["certs", command, "--authority", dir], rest].concat());
+        assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
     }
 
     pub fn flags(&self, name: &str) -> Vec<String> {
@@ -162,14 +162,14 @@ async fn foreign_certificates_are_rejected() {
     assert_eq!(with(&authority.flags("node.pem")).status.code(), Some(0));
     let mut rotate: Vec<String> = ["keys", "rotate", "--operator", &operator].map(str::to_string).to_vec();
     rotate.extend(authority.flags("node.pem"));
-    let said = holdfast(&rotate.iter().map(String::as_str).collect::<Vec<_>>());
+    let output = holdfast(&rotate.iter().map(String::as_str).collect::<Vec<_>>());
     assert!(
-        said.status.code() == Some(7) && text(&said.stderr).contains("operator's certificate"),
+        output.status.code() == Some(7) && text(&output.stderr).contains("operator's certificate"),
         "{}",
-        text(&said.stderr)
+        text(&output.stderr)
     );
-    let said = with(&authority.flags("operator.pem"));
-    assert_eq!(said.status.code(), Some(0), "{}", text(&said.stderr));
+    let output = with(&authority.flags("operator.pem"));
+    assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
 
     for (name, flags) in [("plain", Vec::new()), ("other", other.flags("node.pem"))] {
         refused_node(&dir.path().join(name), &operator, &flags);
@@ -194,19 +194,19 @@ async fn a_node_with_another_nodes_certificate_does_not_start() {
         args.extend(flags.iter().map(String::as_str));
         holdfast(&args)
     };
-    let said = start(&authority.flags("seven.pem"));
-    assert!(said.status.code() == Some(2) && text(&said.stderr).contains("is node 1"), "{}", text(&said.stderr));
+    let output = start(&authority.flags("seven.pem"));
+    assert!(output.status.code() == Some(2) && text(&output.stderr).contains("is node 1"), "{}", text(&output.stderr));
     let other = Authority::new(&dir.path().join("others"));
-    let said = start(&other.flags("node.pem"));
+    let output = start(&other.flags("node.pem"));
     assert!(
-        said.status.code() == Some(2) && text(&said.stderr).contains("belongs to cluster"),
+        output.status.code() == Some(2) && text(&output.stderr).contains("belongs to cluster"),
         "{}",
-        text(&said.stderr)
+        text(&output.stderr)
     );
-    let said = start(&authority.flags("own.pem"));
-    assert_eq!(said.status.code(), Some(0), "{}", text(&said.stderr));
-    let said = start(&authority.flags("own.pem")[..4]);
-    assert!(said.status.code() == Some(2) && text(&said.stderr).contains("all three"), "{}", text(&said.stderr));
+    let output = start(&authority.flags("own.pem"));
+    assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
+    let output = start(&authority.flags("own.pem")[..4]);
+    assert!(output.status.code() == Some(2) && text(&output.stderr).contains("all three"), "{}", text(&output.stderr));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -240,9 +240,9 @@ async fn a_clients_address_is_not_waited_for_as_an_operators() {
     let flags = authority.flags("operator.pem");
     let add = ["cluster", "add", &clients, "--operator", &operator];
     let output = holdfast(&add.into_iter().chain(flags.iter().map(String::as_str)).collect::<Vec<_>>());
-    let said = text(&output.stderr);
-    assert_eq!(output.status.code(), Some(7), "{said}");
-    assert!(said.contains("not an operator listener") && !said.contains("waiting for it"), "{said}");
+    let printed = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(7), "{printed}");
+    assert!(printed.contains("not an operator listener") && !printed.contains("waiting for it"), "{printed}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -253,8 +253,8 @@ async fn a_join_token_lets_one_node_in() {
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
     let operator = cluster.members[0].operator.to_string();
     let members = async || cluster.status().await.remove(0).expect("it answers").members.len();
-    let said = refused_node(&dir.path().join("without"), &operator, &[]);
-    assert!(said.contains("a token") && said.contains("holdfast cluster token"), "{said}");
+    let output = refused_node(&dir.path().join("without"), &operator, &[]);
+    assert!(output.contains("a token") && output.contains("holdfast cluster token"), "{output}");
     assert_eq!(members().await, 1);
 
     let given = holdfast(&["cluster", "token", "--json", "--operator", &operator]);
@@ -275,8 +275,8 @@ async fn a_join_token_lets_one_node_in() {
         assert!(started.elapsed() < WAIT, "it is let in");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let said = refused_node(&dir.path().join("second"), &operator, &["--join-token".to_string(), token]);
-    assert!(said.contains("a token"), "{said}");
+    let output = refused_node(&dir.path().join("second"), &operator, &["--join-token".to_string(), token]);
+    assert!(output.contains("a token"), "{output}");
     assert_eq!(members().await, 2);
     drop(first.stdin.take());
     first.wait().expect("it ends");
@@ -293,8 +293,8 @@ async fn membership_changes_are_audited_with_the_certificate() {
         let mut all: Vec<&str> = [args, &["--json", "--operator", &operators]].concat();
         let flags = authority.flags("operator.pem");
         all.extend(flags.iter().map(String::as_str));
-        let said = holdfast(&all);
-        assert!(said.status.success(), "{args:?}: {}{}", text(&said.stdout), text(&said.stderr));
+        let output = holdfast(&all);
+        assert!(output.status.success(), "{args:?}: {}{}", text(&output.stdout), text(&output.stderr));
     };
     // The nodes join in no fixed order, so each is asked for its id.
     let all = cluster.status().await;
@@ -315,8 +315,8 @@ async fn membership_changes_are_audited_with_the_certificate() {
     let operator = cluster.members[0].operator.to_string();
     let flags = authority.flags("operator.pem");
     let known = ["keys", "service", "payments", "--key", &key, "--operator", &operator];
-    let said = holdfast(&known.into_iter().chain(flags.iter().map(String::as_str)).collect::<Vec<_>>());
-    assert!(said.status.success(), "{}{}", text(&said.stdout), text(&said.stderr));
+    let output = holdfast(&known.into_iter().chain(flags.iter().map(String::as_str)).collect::<Vec<_>>());
+    assert!(output.status.success(), "{}{}", text(&output.stdout), text(&output.stderr));
     done(&["audit", "verify"]);
 
     let url = format!("{}://{}/audit", client.scheme, cluster.members[1].operator);
@@ -355,8 +355,8 @@ async fn members_are_added_and_replaced_with_certificates() {
     let done = |args: &[&str]| {
         let mut all: Vec<&str> = [&["cluster"], args, &["--operator", &operator]].concat();
         all.extend(flags.iter().map(String::as_str));
-        let said = holdfast(&all);
-        assert!(said.status.success(), "{args:?}: {}{}", text(&said.stdout), text(&said.stderr));
+        let output = holdfast(&all);
+        assert!(output.status.success(), "{args:?}: {}{}", text(&output.stdout), text(&output.stderr));
     };
     let [first, second, learner] = [(); 3].map(|()| {
         let node = cluster.grow(Vec::new()).expect("starts");
@@ -455,8 +455,8 @@ async fn a_restored_cluster_gets_certificates_of_its_own() {
         vec!["backup", "create", "--to", &path("store"), "--operator", &operator],
         vec!["backup", "restore", "--from", &path("store"), "--data", &data],
     ] {
-        let said = holdfast(&args);
-        assert!(said.status.success(), "{args:?}: {}", text(&said.stderr));
+        let output = holdfast(&args);
+        assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
     }
     let authority = Authority::made(dir.path(), &["--data", &data]);
     let restored = authority.cluster(&dir.path().join("restored"), 2).await;

@@ -18,7 +18,7 @@ use prost::Message;
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::support::{PATIENCE, WAIT, holdfast, plan, program};
+use crate::support::{TIMEOUT, WAIT, holdfast, plan, program};
 
 /// A collector that accepts everything at `/v1/traces`.
 #[derive(Clone, Default)]
@@ -88,7 +88,7 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
         notifications: (1, [otlp, outbox.to_vec()].concat()),
     };
     let mut deployment = Deployment::start(deployment).await.expect("everything starts");
-    let client = Client::new(&deployment.cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&deployment.cluster.urls(), TIMEOUT).expect("a client");
     let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
     let buyer = client.account("buyer@test.example", "password", 1).await.expect("an account");
     let ticket = ApiRequest::post("/api/tickets", json!({ "title": "Traced", "price": "20.00" })).by(&seller);
@@ -130,22 +130,22 @@ async fn traces_name_their_node_and_follow_the_usual_variables() {
     let _node =
         node.env("OTEL_RESOURCE_ATTRIBUTES", "deployment.environment=test").spawn().expect("the program starts");
     let started = Instant::now();
-    let said = loop {
+    let output = loop {
         // Each check is a request, and so a span.
         let _ = tokio::task::spawn_blocking({
             let http = http.clone();
             move || holdfast(&["health", "--http", &http])
         })
         .await;
-        let said = collector.resources.lock().expect("no panic").clone();
+        let output = collector.resources.lock().expect("no panic").clone();
         let names_node = |text: &String| text.starts_with("service.instance.id=") && text.ends_with("/1");
-        if said.iter().any(names_node) {
-            break said;
+        if output.iter().any(names_node) {
+            break output;
         }
-        assert!(started.elapsed() < WAIT, "no node is named: {said:?}");
+        assert!(started.elapsed() < WAIT, "no node is named: {output:?}");
         tokio::time::sleep(Duration::from_millis(200)).await;
     };
     for wanted in ["service.name=tickets", "deployment.environment=test"] {
-        assert!(said.contains(wanted), "{said:?}");
+        assert!(output.contains(wanted), "{output:?}");
     }
 }

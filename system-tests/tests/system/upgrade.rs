@@ -74,7 +74,7 @@ async fn rolling_upgrade_and_rollback_under_load() {
     };
     cluster.wait_for("all are at the new version", all_know).await.expect("they follow");
     let now = ask_next(&cluster, 1).await;
-    assert!(now["settled"].as_str().is_some_and(|said| said.contains("TicketNotFound")), "it is decided: {now}");
+    assert!(now["settled"].as_str().is_some_and(|output| output.contains("TicketNotFound")), "it is decided: {now}");
     load.wait_for(10).await;
     load.end(&cluster).await;
     let after = backup(&cluster, dir.path(), "after");
@@ -134,11 +134,12 @@ fn backups_need_a_build_that_knows_their_version(dir: &std::path::Path) {
     let data = path("not-restored");
     for args in [&["verify"][..], &["drill"], &["restore", "--data", &data]] {
         let refused = run(&[&["backup"], args, &["--from", &path("after")]].concat(), false);
-        let said = text(&refused.stderr);
-        assert_eq!((refused.status.code(), said.lines().count()), (Some(9), 1), "{args:?}: {said}");
+        let output = text(&refused.stderr);
+        assert_eq!((refused.status.code(), output.lines().count()), (Some(9), 1), "{args:?}: {output}");
         assert!(
-            said.contains(&format!("at version {NEXT}")) && said.contains(&format!("knows versions 1 to {SHIPPED}")),
-            "{said}"
+            output.contains(&format!("at version {NEXT}"))
+                && output.contains(&format!("knows versions 1 to {SHIPPED}")),
+            "{output}"
         );
     }
     assert!(!dir.join("not-restored").exists(), "nothing was made");
@@ -150,20 +151,20 @@ fn serve(data: &std::path::Path, more: &[&str]) -> (Option<i32>, String) {
     let serve =
         ["serve", "--data", &data, "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--operator", "127.0.0.1:0"];
     let output = holdfast(&[&serve[..], more].concat());
-    let said = text(&output.stderr);
-    let lines: Vec<_> = said.lines().filter(|line| line.starts_with("holdfast: ")).collect();
-    assert_eq!(lines.len(), 1, "{said}");
+    let printed = text(&output.stderr);
+    let lines: Vec<_> = printed.lines().filter(|line| line.starts_with("holdfast: ")).collect();
+    assert_eq!(lines.len(), 1, "{printed}");
     (output.status.code(), lines[0].to_string())
 }
 
 fn contents(data: &std::path::Path) -> Vec<(String, Vec<u8>)> {
     let mut files = Vec::new();
-    let mut folders = vec![data.to_path_buf()];
-    while let Some(dir) = folders.pop() {
+    let mut directories = vec![data.to_path_buf()];
+    while let Some(dir) = directories.pop() {
         for entry in fs::read_dir(dir).expect("a directory") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                folders.push(path);
+                directories.push(path);
             } else {
                 files.push((path.display().to_string(), fs::read(&path).expect("a file")));
             }

@@ -16,7 +16,7 @@ use crate::shop::sign::{Origin, PendingAction, SignPage};
 use crate::shop::tickets;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::password::{is_too_short, with_new_password, with_our_words};
+use crate::ui::password::{is_too_short, with_new_password, with_page_messages};
 use crate::ui::state::Pages;
 use crate::ui::visit::{Visit, go, safe_next, sign_in_to};
 
@@ -96,7 +96,7 @@ async fn enter(pages: &Pages, parts: Parts, visit: &Visit, form: &Form, is_new: 
         },
         Err(error) if error.is_correctable() => {
             let mut sign = SignPage::new(visit, form.get("next"), is_new, pending);
-            sign.sheet = form.refused(&with_our_words(error.clone()));
+            sign.form_state = form.refused(&with_page_messages(error.clone()));
             page(error.status, &sign)
         }
         Err(error) => Err(error),
@@ -149,22 +149,22 @@ pub async fn signed_out(visit: Visit, _: Form) -> Result<Response, PageError> {
 #[template(path = "forgot.html")]
 struct ForgotPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     sent: bool,
 }
 
 /// `GET /auth/forgot`
 pub async fn forgot(visit: Visit) -> Result<Response, PageError> {
-    ok(&ForgotPage { chrome: Chrome::new(&visit, "signin"), sheet: FormState::default(), sent: false })
+    ok(&ForgotPage { chrome: Chrome::new(&visit, "signin"), form_state: FormState::default(), sent: false })
 }
 
 /// `POST /auth/forgot`: the same response whether there is such an account or not.
 pub async fn forgotten(visit: Visit, form: Form) -> Result<Response, PageError> {
     let chrome = Chrome::new(&visit, "signin");
     match visit.api.post("/api/users/reset", json!({ "email": form.get("email") })).send().await {
-        Ok(_) => ok(&ForgotPage { chrome, sheet: FormState::of(&[("email", form.get("email"))]), sent: true }),
+        Ok(_) => ok(&ForgotPage { chrome, form_state: FormState::of(&[("email", form.get("email"))]), sent: true }),
         Err(error) if error.is_correctable() => {
-            page(error.status, &ForgotPage { chrome, sheet: form.refused(&error), sent: false })
+            page(error.status, &ForgotPage { chrome, form_state: form.refused(&error), sent: false })
         }
         Err(error) => Err(error),
     }
@@ -174,14 +174,14 @@ pub async fn forgotten(visit: Visit, form: Form) -> Result<Response, PageError> 
 #[template(path = "reset.html")]
 struct ResetPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     token: String,
 }
 
 /// `GET /auth/reset?token=`: returns the page of an emailed link, which asks for a new password.
 pub async fn reset(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
-    ok(&ResetPage { chrome: Chrome::new(&visit, "signin"), sheet: FormState::default(), token })
+    ok(&ResetPage { chrome: Chrome::new(&visit, "signin"), form_state: FormState::default(), token })
 }
 
 /// `POST /auth/reset`
@@ -190,9 +190,9 @@ pub async fn reset_done(visit: Visit, form: Form) -> Result<Response, PageError>
     match with_new_password(&form, "password", visit.api.post("/api/users/reset/confirm", body)).await {
         Ok(_) => Ok(go("/auth/signin?done=reset")),
         Err(error) if error.is_correctable() => {
-            let sheet = form.refused(&with_our_words(error.clone()));
+            let form_state = form.refused(&with_page_messages(error.clone()));
             let chrome = Chrome::new(&visit, "signin");
-            page(error.status, &ResetPage { chrome, sheet, token: form.get("token").to_string() })
+            page(error.status, &ResetPage { chrome, form_state, token: form.get("token").to_string() })
         }
         Err(error) => Err(error),
     }
@@ -202,7 +202,7 @@ pub async fn reset_done(visit: Visit, form: Form) -> Result<Response, PageError>
 #[template(path = "confirm_address.html")]
 struct ConfirmAddressPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     token: String,
     done: bool,
     /// The account would receive guest orders, and the reader has not shown that it is theirs.
@@ -221,7 +221,7 @@ impl ConfirmAddressPage {
 pub async fn confirm_address(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let token = Link::of(&uri).token;
     let chrome = Chrome::new(&visit, "account");
-    ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: false, needs_sign_in: false })
+    ok(&ConfirmAddressPage { chrome, form_state: FormState::default(), token, done: false, needs_sign_in: false })
 }
 
 /// `POST /auth/verify`
@@ -229,12 +229,16 @@ pub async fn address_confirmed(visit: Visit, form: Form) -> Result<Response, Pag
     let chrome = Chrome::new(&visit, "account");
     let token = form.get("token").to_string();
     match visit.api.post("/api/users/verify", json!({ "token": token, "protectOrders": true })).send().await {
-        Ok(_) => {
-            ok(&ConfirmAddressPage { chrome, sheet: FormState::default(), token, done: true, needs_sign_in: false })
-        }
+        Ok(_) => ok(&ConfirmAddressPage {
+            chrome,
+            form_state: FormState::default(),
+            token,
+            done: true,
+            needs_sign_in: false,
+        }),
         Err(error) if error.is_correctable() => {
-            let (sheet, needs_sign_in) = (form.refused(&error), error.code() == "sign_in_to_confirm");
-            page(error.status, &ConfirmAddressPage { chrome, sheet, token, done: false, needs_sign_in })
+            let (form_state, needs_sign_in) = (form.refused(&error), error.code() == "sign_in_to_confirm");
+            page(error.status, &ConfirmAddressPage { chrome, form_state, token, done: false, needs_sign_in })
         }
         Err(error) => Err(error),
     }

@@ -13,7 +13,7 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::password::{with_new_password, with_our_words};
+use crate::ui::password::{with_new_password, with_page_messages};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
@@ -57,18 +57,18 @@ struct AccountPage {
     new_key: Option<Key>,
     scopes: &'static [(&'static str, &'static str)],
     notice: &'static str,
-    /// The name of the form that was rejected, and its sheet.
+    /// The name of the form that was rejected, and its state.
     refused: &'static str,
-    sheet: FormState,
+    form_state: FormState,
     empty: FormState,
     /// The idempotency key of a changed password: the change is made once, however often the form is sent.
     key: String,
 }
 
 impl AccountPage {
-    /// Returns the sheet of one of this page's forms.
-    fn sheet_of(&self, form: &str) -> &FormState {
-        if self.refused == form { &self.sheet } else { &self.empty }
+    /// Returns the state of one of this page's forms.
+    fn form_state_of(&self, form: &str) -> &FormState {
+        if self.refused == form { &self.form_state } else { &self.empty }
     }
 }
 
@@ -89,7 +89,7 @@ async fn found(
     visit: &Visit,
     notice: &'static str,
     refused: &'static str,
-    sheet: FormState,
+    form_state: FormState,
 ) -> Result<AccountPage, PageError> {
     visit.signed_in()?;
     let me = visit.api.get("/api/users/me").json().await?;
@@ -110,7 +110,7 @@ async fn found(
         scopes: &SCOPES,
         notice,
         refused,
-        sheet,
+        form_state,
         empty: FormState::default(),
         key: fresh_key(),
     })
@@ -126,8 +126,8 @@ async fn settled(
     match done {
         Ok(path) => Ok(go(path)),
         Err(error) if error.is_correctable() => {
-            let sheet = form.refused(&with_our_words(error.clone()));
-            page(error.status, &found(visit, "", name, sheet).await?)
+            let form_state = form.refused(&with_page_messages(error.clone()));
+            page(error.status, &found(visit, "", name, form_state).await?)
         }
         Err(error) => Err(error),
     }
@@ -213,13 +213,13 @@ pub async fn erase(visit: Visit, form: Form) -> Result<Response, PageError> {
 struct ClaimPage {
     chrome: Chrome,
     email: String,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 /// `GET /operator/claim`: asks for the first operator's token.
 pub async fn claim(visit: Visit) -> Result<Response, PageError> {
     let email = visit.signed_in()?.email.clone();
-    ok(&ClaimPage { chrome: Chrome::new(&visit, "operator"), email, sheet: FormState::default() })
+    ok(&ClaimPage { chrome: Chrome::new(&visit, "operator"), email, form_state: FormState::default() })
 }
 
 /// `POST /operator/claim`
@@ -228,8 +228,8 @@ pub async fn claimed(visit: Visit, form: Form) -> Result<Response, PageError> {
     match visit.api.post("/api/users/claim-operator", json!({ "token": form.get("token") })).send().await {
         Ok(_) => Ok(go("/operator?done=claimed")),
         Err(error) if error.is_correctable() => {
-            let (chrome, sheet) = (Chrome::new(&visit, "operator"), form.refused(&error));
-            page(error.status, &ClaimPage { chrome, email, sheet })
+            let (chrome, form_state) = (Chrome::new(&visit, "operator"), form.refused(&error));
+            page(error.status, &ClaimPage { chrome, email, form_state })
         }
         Err(error) => Err(error),
     }

@@ -98,7 +98,7 @@ pub struct ApiCall<'a> {
 impl Api {
     /// Returns a client for the sender of a request.
     pub fn new(router: Router, parts: &Parts) -> Api {
-        let mut api = Api::of_nobody(router);
+        let mut api = Api::anonymous(router);
         for name in CARRIED {
             for value in parts.headers.get_all(&name) {
                 api.carried.append(name.clone(), value.clone());
@@ -109,7 +109,7 @@ impl Api {
     }
 
     /// Returns an anonymous client.
-    pub fn of_nobody(router: Router) -> Api {
+    pub fn anonymous(router: Router) -> Api {
         Api { router, carried: HeaderMap::new(), peer: None, cookies: Arc::default(), barred: Arc::default() }
     }
 
@@ -267,7 +267,7 @@ impl<'a> ApiCall<'a> {
 /// Makes a linearizable read, or a stale one while the cluster is unavailable. The second value tells which.
 pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<ApiResponse, PageError>, bool) {
     match api.get(format!("{path}{}", query(pairs))).send().await {
-        Err(error) if error.is_pause() => {
+        Err(error) if error.is_unavailable() => {
             let mut pairs = pairs.to_vec();
             pairs.push(("consistency", "stale"));
             (api.get(format!("{path}{}", query(&pairs))).send().await, true)

@@ -26,7 +26,7 @@ pub struct FieldError {
 #[derive(Debug, Clone)]
 pub struct PageError {
     pub status: StatusCode,
-    pub complaints: Vec<FieldError>,
+    pub field_errors: Vec<FieldError>,
     pub retry_after_s: Option<u64>,
     pub request_id: String,
     members: Map<String, Value>,
@@ -37,9 +37,9 @@ impl PageError {
     pub fn read(status: StatusCode, retry_after_s: Option<u64>, body: &[u8]) -> PageError {
         let members: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
         let errors = members.get("errors").cloned().unwrap_or_default();
-        let complaints = serde_json::from_value(errors).unwrap_or_default();
+        let field_errors = serde_json::from_value(errors).unwrap_or_default();
         let request_id = members.get("requestId").and_then(Value::as_str).unwrap_or_default().to_string();
-        let error = PageError { status, complaints, retry_after_s, request_id, members };
+        let error = PageError { status, field_errors, retry_after_s, request_id, members };
         // The API has two statuses for this code, and pages treat them alike.
         if error.code() == "not_owner" { PageError { status: StatusCode::UNAUTHORIZED, ..error } } else { error }
     }
@@ -47,7 +47,7 @@ impl PageError {
     fn new(status: StatusCode, code: &str, message: &str) -> PageError {
         let error = FieldError { message: message.into(), field: String::new(), code: code.into() };
         let (request_id, members) = Default::default();
-        PageError { status, complaints: vec![error], retry_after_s: None, request_id, members }
+        PageError { status, field_errors: vec![error], retry_after_s: None, request_id, members }
     }
 
     /// Returns a 404: there is no such page.
@@ -97,15 +97,15 @@ impl PageError {
 
     /// Returns the first of several errors, with the field errors of all. There must be one.
     pub fn together(errors: Vec<PageError>) -> PageError {
-        let complaints = errors.iter().flat_map(|error| error.complaints.clone()).collect();
+        let field_errors = errors.iter().flat_map(|error| error.field_errors.clone()).collect();
         let first = errors.into_iter().next().expect("there is an error");
-        PageError { complaints, ..first }
+        PageError { field_errors, ..first }
     }
 
     /// Returns a 400 about a field of the page's own form.
     pub fn field(field: &str, code: &str, message: &str) -> PageError {
         let mut error = PageError::bad(code, message);
-        error.complaints[0].field = field.into();
+        error.field_errors[0].field = field.into();
         error
     }
 
@@ -116,11 +116,11 @@ impl PageError {
 
     /// Returns the first error's code.
     pub fn code(&self) -> &str {
-        self.complaints.first().map_or("", |error| &error.code)
+        self.field_errors.first().map_or("", |error| &error.code)
     }
 
     pub fn message(&self) -> &str {
-        self.complaints.first().map_or("", |error| &error.message)
+        self.field_errors.first().map_or("", |error| &error.message)
     }
 
     /// Returns an extension member of the body, as text.
@@ -156,13 +156,13 @@ impl PageError {
     }
 
     /// Returns whether the cluster is unavailable.
-    pub fn is_pause(&self) -> bool {
+    pub fn is_unavailable(&self) -> bool {
         self.status == StatusCode::SERVICE_UNAVAILABLE
     }
 
     /// Returns whether the error is transient, so that a retry may succeed.
-    pub fn is_passing(&self) -> bool {
-        self.is_pause() || self.status == StatusCode::TOO_MANY_REQUESTS
+    pub fn is_transient(&self) -> bool {
+        self.is_unavailable() || self.status == StatusCode::TOO_MANY_REQUESTS
     }
 }
 

@@ -20,7 +20,7 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, fresh_key};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Seat, SeatExt, Ticket, order_number};
 use crate::ui::visit::Visit;
 use crate::ui::when::{Moment, VenueTime};
@@ -97,7 +97,7 @@ impl Verdict {
     }
 
     /// Returns the reason why the ticket is not valid.
-    fn words(&self) -> &'static str {
+    fn label(&self) -> &'static str {
         match self.reason {
             Some(Rejection::Refunded) => "It was bought, and the money was given back since.",
             Some(Rejection::Forged) => "It was changed, or made elsewhere.",
@@ -271,7 +271,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
             }
             // Nobody was admitted, so no screen turns green. The ticket stays in its field.
             Err(error) if error.is_correctable() => {
-                shown.alert = refusal_words(&error);
+                shown.alert = refusal_message(&error);
                 return page(error.status, &shown);
             }
             Err(error) => return Err(error),

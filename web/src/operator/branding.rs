@@ -30,16 +30,16 @@ struct BrandingPage {
     chrome: Chrome,
     desk: OperatorLayout,
     saved: Saved,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl BrandingPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<BrandingPage, PageError> {
         let (chrome, desk) = OperatorLayout::new(visit, "branding", uri)?;
         let saved: Saved = visit.api.get("/api/branding").json().await?;
-        let sheet =
+        let form_state =
             FormState::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
-        Ok(BrandingPage { chrome, desk, saved, sheet })
+        Ok(BrandingPage { chrome, desk, saved, form_state })
     }
 
     /// Returns the colour that pages show, if it had to be darkened.
@@ -70,8 +70,8 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
     match saved {
         Ok(_) => done("/operator/branding", "saved"),
         Err(error) if error.is_correctable() => {
-            let sheet = form.only(&["name", "colour"]).refused(&error);
-            page(error.status, &BrandingPage { sheet, ..BrandingPage::read(&visit, &uri).await? })
+            let form_state = form.only(&["name", "colour"]).refused(&error);
+            page(error.status, &BrandingPage { form_state, ..BrandingPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),
     }

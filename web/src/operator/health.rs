@@ -21,7 +21,7 @@ pub trait OutboxExt {
     /// Returns whether the broker has been unavailable for so long that an operator must act.
     fn is_behind(&self) -> bool;
     /// Explains the number of waiting events.
-    fn words(&self) -> &'static str;
+    fn label(&self) -> &'static str;
     fn tone(&self) -> &'static str;
 }
 
@@ -30,7 +30,7 @@ impl OutboxExt for Outbox {
         self.waiting >= self.soft_max
     }
 
-    fn words(&self) -> &'static str {
+    fn label(&self) -> &'static str {
         match self.waiting {
             waiting if waiting >= self.hard_max => "Full: no new locks are taken until the broker takes events again.",
             waiting if waiting >= self.soft_max => {
@@ -55,11 +55,11 @@ type Relay = RelayView;
 
 trait RelayExt {
     /// Returns the phase in words, and its colour.
-    fn words(&self) -> (&'static str, &'static str);
+    fn label(&self) -> (&'static str, &'static str);
 }
 
 impl RelayExt for Relay {
-    fn words(&self) -> (&'static str, &'static str) {
+    fn label(&self) -> (&'static str, &'static str) {
         match &*self.phase {
             "following" => ("Another node leads and relays.", "off"),
             "opening" => ("It is reading the stream's last event.", "wait"),

@@ -94,7 +94,7 @@ struct OrderPage {
     /// The order's last payment.
     payment: Option<Payment>,
     /// The form that refuses a refund request, if it has to be corrected.
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl OrderPage {
@@ -106,7 +106,7 @@ impl OrderPage {
             Some(_) if !self.order.refunds.is_empty() => {
                 (self.order.is_complete() && !self.order.is_all_refunding()).then_some("Refund")
             }
-            Some(payment) => payment.is_refundable().then(|| payment.refund_words()),
+            Some(payment) => payment.is_refundable().then(|| payment.refund_label()),
             None => self.order.is_complete().then_some("Refund"),
         }
     }
@@ -122,7 +122,7 @@ async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageErro
     // The page works without the email address.
     let buyer = visit.api.get(format!("/api/operator/users/{}", order.user_id)).json::<User>().await;
     let buyer = buyer.ok().and_then(|buyer| buyer.email).map_or_else(|| order.user_id.to_string(), String::from);
-    Ok(OrderPage { chrome, desk, order, buyer, payment, sheet: FormState::default() })
+    Ok(OrderPage { chrome, desk, order, buyer, payment, form_state: FormState::default() })
 }
 
 /// `GET /operator/orders/{id}`
@@ -174,7 +174,7 @@ pub(super) async fn show_result(
         Err(error) if error.is_correctable() => {
             let mut order = found(visit, id, uri).await?;
             order.desk.alert(&error);
-            order.sheet = form.map(|form| form.refused(&error)).unwrap_or_default();
+            order.form_state = form.map(|form| form.refused(&error)).unwrap_or_default();
             page(error.status, &order)
         }
         Err(error) => Err(error),

@@ -50,9 +50,9 @@ pub trait OpenPaymentExt {
     /// Returns whether the seller has the money, so that it can be refunded.
     fn is_refundable(&self) -> bool;
     /// Returns the label of the refund button.
-    fn refund_words(&self) -> &'static str;
+    fn refund_label(&self) -> &'static str;
     /// Returns the state in words, as far as the order does not show it.
-    fn words(&self) -> &'static str;
+    fn label(&self) -> &'static str;
     /// Returns everything that is wrong with the payment, each with its remedy.
     fn troubles(&self) -> Vec<PaymentProblem<'_>>;
 }
@@ -78,11 +78,11 @@ impl OpenPaymentExt for Payment {
         self.status == PaymentStatus::Captured && self.next.is_none() && !is_disputed
     }
 
-    fn refund_words(&self) -> &'static str {
+    fn refund_label(&self) -> &'static str {
         if self.has_failed_refund() { "Refund again" } else { "Refund" }
     }
 
-    fn words(&self) -> &'static str {
+    fn label(&self) -> &'static str {
         match (self.status, self.next) {
             (_, Some(PaymentStep::Refund)) => "The refund is on its way",
             (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
@@ -128,7 +128,7 @@ impl OpenPaymentExt for Payment {
         }
         if self.has_failed_refund() {
             let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
-            let remedy = RetryForm { action, words: self.refund_words() };
+            let remedy = RetryForm { action, words: self.refund_label() };
             let (amount, advice) = match &self.failed_amount {
                 Some(amount) => (
                     amount.shown(self.currency.code()),
@@ -308,7 +308,7 @@ mod tests {
     #[test]
     fn money_that_the_bank_has_returned_is_not_paid() {
         for (dispute, words) in [("opened", "Paid"), ("won", "Paid"), ("lost", "Returned by the buyer's bank")] {
-            assert_eq!(payment(json!({ "dispute": dispute })).words(), words, "{dispute}");
+            assert_eq!(payment(json!({ "dispute": dispute })).label(), words, "{dispute}");
         }
     }
 

@@ -28,7 +28,7 @@ struct RoomsPage {
     /// The cursor of further rooms.
     next: Option<String>,
     ceiling: Ceiling,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl RoomsPage {
@@ -39,8 +39,8 @@ impl RoomsPage {
         let ceiling: Ceiling = visit.api.get(CEILING).json().await?;
         let own =
             if ceiling.source == SourceName::Operator { ceiling.passes_per_second.to_string() } else { String::new() };
-        let sheet = FormState::of(&[(FIELD, &own)]);
-        Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), ceiling, sheet })
+        let form_state = FormState::of(&[(FIELD, &own)]);
+        Ok(RoomsPage { chrome, desk, rooms: listed.json()?, next: listed.next_cursor(), ceiling, form_state })
     }
 }
 
@@ -60,7 +60,7 @@ pub async fn set_ceiling(visit: Visit, uri: Uri, form: Form) -> Result<Response,
     match request.send().await {
         Ok(_) => done("/operator/rooms", "saved"),
         Err(error) if error.is_correctable() => {
-            page(error.status, &RoomsPage { sheet: form.refused(&error), ..RoomsPage::read(&visit, &uri).await? })
+            page(error.status, &RoomsPage { form_state: form.refused(&error), ..RoomsPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),
     }

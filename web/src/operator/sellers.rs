@@ -28,7 +28,7 @@ struct SellersPage {
     accounts: Vec<SellerAccountView>,
     next: Option<String>,
     /// The form that approves an account by its address.
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl SellersPage {
@@ -43,7 +43,7 @@ impl SellersPage {
         let asked = query(&[("limit", ROWS), ("cursor", &ListQuery::of(uri).cursor)]);
         let response = visit.api.get(format!("/api/operator/organisers{asked}")).send().await?;
         let next = response.next_cursor().map(|cursor| format!("/operator/sellers{}", query(&[("cursor", &cursor)])));
-        Ok(SellersPage { chrome, desk, policy, accounts: response.json()?, next, sheet: FormState::default() })
+        Ok(SellersPage { chrome, desk, policy, accounts: response.json()?, next, form_state: FormState::default() })
     }
 
     fn is(&self, policy: &str) -> bool {
@@ -51,7 +51,7 @@ impl SellersPage {
     }
 
     fn alerts(&self) -> Vec<&str> {
-        self.sheet.errors_beside(&["email"])
+        self.form_state.errors_beside(&["email"])
     }
 }
 
@@ -63,9 +63,10 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 async fn settled(visit: &Visit, uri: &Uri, form: &Form, what: Result<&str, PageError>) -> Result<Response, PageError> {
     match what {
         Ok(what) => done("/operator/sellers", what),
-        Err(error) if error.is_correctable() => {
-            page(error.status, &SellersPage { sheet: form.refused(&error), ..SellersPage::read(visit, uri).await? })
-        }
+        Err(error) if error.is_correctable() => page(
+            error.status,
+            &SellersPage { form_state: form.refused(&error), ..SellersPage::read(visit, uri).await? },
+        ),
         Err(error) => Err(error),
     }
 }

@@ -79,13 +79,13 @@ struct UserPage {
     user: User,
     roles: &'static [(&'static str, &'static str)],
     /// The form for the address.
-    sheet: FormState,
+    form_state: FormState,
 }
 
 async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<UserPage, PageError> {
     let (chrome, desk) = OperatorLayout::new(visit, "users", uri)?;
     let user = visit.api.get(format!("/api/operator/users/{}", encoded(id))).json().await?;
-    Ok(UserPage { chrome, desk, user, roles: &ROLES, sheet: FormState::default() })
+    Ok(UserPage { chrome, desk, user, roles: &ROLES, form_state: FormState::default() })
 }
 
 /// `GET /operator/users/{id}`
@@ -130,7 +130,7 @@ pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form:
     match visit.api.put(path, json!({ "email": form.get("email") })).send().await {
         Err(error) if error.is_correctable() => {
             let mut user = found(&visit, &id, &uri).await?;
-            user.sheet = form.refused(&error);
+            user.form_state = form.refused(&error);
             page(error.status, &user)
         }
         response => {

@@ -26,7 +26,7 @@ trait LastResponseExt {
     fn time(&self) -> Moment;
     fn is_good(&self) -> bool;
     /// Returns the response in words.
-    fn words(&self) -> String;
+    fn label(&self) -> String;
 }
 
 impl LastResponseExt for LastResponse {
@@ -38,7 +38,7 @@ impl LastResponseExt for LastResponse {
         self.status.is_some_and(|status| (200..300).contains(&status))
     }
 
-    fn words(&self) -> String {
+    fn label(&self) -> String {
         match (self.status, &self.error) {
             (Some(status), _) if self.is_good() => format!("Accepted ({status})"),
             (Some(status), _) => format!("Rejected ({status})"),
@@ -76,7 +76,7 @@ struct WebhooksPage {
     webhooks: Vec<Webhook>,
     /// The webhook with a new secret.
     signed: Option<Webhook>,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 async fn found(visit: &Visit, uri: &Uri) -> Result<WebhooksPage, PageError> {
@@ -87,7 +87,7 @@ async fn found(visit: &Visit, uri: &Uri) -> Result<WebhooksPage, PageError> {
         _ => {}
     }
     let webhooks = visit.api.get("/api/operator/webhooks").json().await?;
-    Ok(WebhooksPage { chrome, desk, webhooks, signed: None, sheet: FormState::default() })
+    Ok(WebhooksPage { chrome, desk, webhooks, signed: None, form_state: FormState::default() })
 }
 
 /// `GET /operator/webhooks`
@@ -110,7 +110,7 @@ pub async fn add(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageErr
         }
         Err(error) if error.is_correctable() => {
             let mut webhooks = found(&visit, &uri).await?;
-            webhooks.sheet = form.refused(&error);
+            webhooks.form_state = form.refused(&error);
             page(error.status, &webhooks)
         }
         Err(error) => Err(error),

@@ -149,7 +149,7 @@ fn method_label(method: MethodView) -> &'static str {
 #[template(path = "accounts.html")]
 struct AccountsPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     totals: Vec<CurrencyTotals>,
     /// The URL of the period's file.
     file: String,
@@ -163,7 +163,8 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     if let Some(now) = now.filter(|_| uri.query().is_none()) {
         (typed.from, typed.to) = (format!("{}01", &now[..8]), now[..10].to_string());
     }
-    let (mut sheet, file) = (FormState::of(&typed.pairs()), format!("/sell/accounts.csv{}", query(&typed.pairs())));
+    let (mut form_state, file) =
+        (FormState::of(&typed.pairs()), format!("/sell/accounts.csv{}", query(&typed.pairs())));
     let (status, rows) = match typed.read() {
         Ok(period) => {
             let asked = query(&[("from", period.from.as_str()), ("until", period.until.as_str())]);
@@ -172,12 +173,12 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
             (StatusCode::OK, rows)
         }
         Err(error) => {
-            sheet.complain(&error);
+            form_state.add_error(&error);
             (error.status, Vec::new())
         }
     };
     let totals = rows.chunk_by(|one, other| one.currency == other.currency).map(CurrencyTotals::of).collect();
-    page(status, &AccountsPage { chrome: Chrome::new(&visit, "sell"), sheet, totals, file })
+    page(status, &AccountsPage { chrome: Chrome::new(&visit, "sell"), form_state, totals, file })
 }
 
 /// The rows of the accountant's file, with dates in a zone. Refunds have negative amounts.

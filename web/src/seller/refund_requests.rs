@@ -62,7 +62,7 @@ struct RequestsPage {
     alert: String,
     /// The order whose refusal has to be corrected, and its form.
     refused: String,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
@@ -76,7 +76,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
         notice: "",
         alert: String::new(),
         refused: String::new(),
-        sheet: FormState::default(),
+        form_state: FormState::default(),
     })
 }
 
@@ -138,9 +138,9 @@ async fn answer(visit: &Visit, id: &str, action: &str, body: Value, form: &Form)
             Ok(go(&format!("{PAGE}?done={done}")))
         }
         Err(error) if error.is_correctable() => {
-            let (alert, sheet) = (error.message().to_string(), form.refused(&error));
+            let (alert, form_state) = (error.message().to_string(), form.refused(&error));
             let refused = if action == "refuse" { id.to_string() } else { String::new() };
-            page(error.status, &RequestsPage { alert, refused, sheet, ..read(visit, "").await? })
+            page(error.status, &RequestsPage { alert, refused, form_state, ..read(visit, "").await? })
         }
         Err(error) => Err(error),
     }

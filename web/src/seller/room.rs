@@ -27,7 +27,7 @@ struct ManagePage {
     is_organiser: bool,
     /// Operators without the right to make changes only watch.
     may_change: bool,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl ManagePage {
@@ -44,10 +44,10 @@ impl ManagePage {
         let room = Room::read(&visit.api, id).await?;
         let may_change = (is_organiser || viewer.is_admin()) && !show.is_cancelled();
         let chrome = Chrome::new(visit, "sell");
-        let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, sheet: FormState::default() };
+        let mut shown = ManagePage { chrome, show, room, is_organiser, may_change, form_state: FormState::default() };
         let cut_off = shown.cut_off_ms().zip(shown.zone()).and_then(|(ms, zone)| zone.field(ms)).unwrap_or_default();
         let mode = shown.room.as_ref().map_or("anonymous", |room| room.mode.as_str());
-        shown.sheet = FormState::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
+        shown.form_state = FormState::of(&[("mode", mode), (CUT_OFF, &cut_off)]);
         Ok(shown)
     }
 
@@ -64,7 +64,7 @@ impl ManagePage {
         match sent {
             Ok(()) => Ok(go(&format!("/sell/shows/{}/room", encoded(&self.show.id)))),
             Err(error) if error.is_correctable() => {
-                page(error.status, &ManagePage { sheet: form.refused(&error), ..self })
+                page(error.status, &ManagePage { form_state: form.refused(&error), ..self })
             }
             Err(error) => Err(error),
         }

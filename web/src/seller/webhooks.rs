@@ -36,14 +36,19 @@ struct WebhooksPage {
     webhooks: Vec<Webhook>,
     /// The webhook with a new secret.
     signed: Option<Webhook>,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl WebhooksPage {
     async fn read(visit: &Visit) -> Result<WebhooksPage, PageError> {
         visit.signed_in()?;
         let webhooks = visit.api.get(API).json().await?;
-        Ok(WebhooksPage { chrome: Chrome::new(visit, "sell"), webhooks, signed: None, sheet: FormState::default() })
+        Ok(WebhooksPage {
+            chrome: Chrome::new(visit, "sell"),
+            webhooks,
+            signed: None,
+            form_state: FormState::default(),
+        })
     }
 
     fn events(&self, webhook: &Webhook) -> String {
@@ -74,7 +79,7 @@ async fn add(visit: Visit, form: Form) -> Result<Response, PageError> {
             page(StatusCode::CREATED, &WebhooksPage { signed: Some(added), ..WebhooksPage::read(&visit).await? })
         }
         Err(error) if error.is_correctable() => {
-            page(error.status, &WebhooksPage { sheet: form.refused(&error), ..WebhooksPage::read(&visit).await? })
+            page(error.status, &WebhooksPage { form_state: form.refused(&error), ..WebhooksPage::read(&visit).await? })
         }
         Err(error) => Err(error),
     }

@@ -2,7 +2,7 @@
 //! rule.
 
 use crate::ui::money;
-use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_words};
+use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_label};
 use crate::ui::visit::Visit;
 
 /// Tickets of one kind and price in one row.
@@ -35,7 +35,7 @@ impl Checkout {
         let has_one_event = show.is_some() || order.shared_event().is_some();
         let organised = show.as_ref().filter(|show| show.is_organised());
         let refund_rule = match organised {
-            Some(show) => show.refund_words(visit.now_ms()),
+            Some(show) => show.refund_label(visit.now_ms()),
             None => "You can request a refund after the purchase. The seller decides.".into(),
         };
         let checkout = Checkout {
@@ -76,7 +76,7 @@ fn items(order: &Order) -> Vec<Item> {
     let item = |lines: &[Line]| {
         let (first, count) = (&lines[0], lines.len() as u64);
         Item {
-            name: row_words(lines),
+            name: row_label(lines),
             each: format!("{count} × {}", money::price(minor(first), order.currency.code())),
             total: money::of_minor(minor(first).saturating_mul(count), order.currency.code()),
         }

@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::password::{with_new_password, with_our_words};
+use crate::ui::password::{with_new_password, with_page_messages};
 use crate::ui::visit::{Visit, go, safe_next};
 
 /// Lets `act` handle a form, for a new guest if the visitor is anonymous. They stay anonymous if the cluster has no
@@ -89,7 +89,7 @@ pub async fn resume(visit: Visit, form: Form) -> Result<Response, PageError> {
 struct ClaimPage {
     chrome: Chrome,
     email: String,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 /// `GET /auth/claim`
@@ -98,7 +98,11 @@ pub async fn claim(visit: Visit) -> Result<Response, PageError> {
     if !viewer.guest {
         return Ok(go("/orders"));
     }
-    ok(&ClaimPage { chrome: Chrome::new(&visit, "orders"), email: viewer.email.clone(), sheet: FormState::default() })
+    ok(&ClaimPage {
+        chrome: Chrome::new(&visit, "orders"),
+        email: viewer.email.clone(),
+        form_state: FormState::default(),
+    })
 }
 
 /// `POST /auth/claim`: gives the guest a password, or moves their orders to the account of their address.
@@ -114,8 +118,8 @@ pub async fn claimed(visit: Visit, form: Form) -> Result<Response, PageError> {
     match next {
         Ok(next) => Ok(go(next)),
         Err(error) if error.is_correctable() => {
-            let (status, sheet) = (error.status, form.refused(&with_our_words(error)));
-            page(status, &ClaimPage { chrome: Chrome::new(&visit, "orders"), email, sheet })
+            let (status, form_state) = (error.status, form.refused(&with_page_messages(error)));
+            page(status, &ClaimPage { chrome: Chrome::new(&visit, "orders"), email, form_state })
         }
         Err(error) => Err(error),
     }

@@ -128,7 +128,7 @@ struct Results {
 struct HomePage {
     chrome: Chrome,
     search: Search,
-    sheet: FormState,
+    form_state: FormState,
     results: Results,
 }
 
@@ -161,20 +161,20 @@ impl HomePage {
 /// `GET /`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let Query(search) = Query::<Search>::try_from_uri(&uri).unwrap_or_default();
-    let mut sheet = FormState::of(&search.filters());
+    let mut form_state = FormState::of(&search.filters());
     match results(&visit, &search).await {
         Ok(Results { only_show: Some(id), .. }) => {
             let read = BuyersShow::read(&visit, &id).await?;
             ok(&organised::page_of(&visit, read, 0).await)
         }
         Ok(results) => {
-            ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, sheet, results })
+            ok(&HomePage { chrome: Chrome::new(&visit, "home").paused(results.paused), search, form_state, results })
         }
         Err(error) if error.is_correctable() => {
-            sheet.complain(&error);
+            form_state.add_error(&error);
             page(
                 error.status,
-                &HomePage { chrome: Chrome::new(&visit, "home"), search, sheet, results: Results::default() },
+                &HomePage { chrome: Chrome::new(&visit, "home"), search, form_state, results: Results::default() },
             )
         }
         Err(error) => Err(error),

@@ -21,11 +21,11 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Held, HeldExt};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::receipt::printed;
 use crate::ui::views::{
     Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, SeatExt, Unchanged,
-    decline_words,
+    decline_message,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -63,7 +63,7 @@ struct OrderPage {
     bought: Vec<Held>,
     history: Vec<Change>,
     receipts: Vec<Receipt>,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     notice: &'static str,
     cards: &'static [TestCard],
@@ -241,7 +241,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     let (checkout, refund_rule) = Checkout::of(visit, &order).await;
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
     let (email, name) = (visit.buyer()?.email.as_str(), order.name.as_deref().unwrap_or_default());
-    let sheet = FormState::of(&[("token", TEST_CARDS[0].token), ("email", email), ("name", name)]);
+    let form_state = FormState::of(&[("token", TEST_CARDS[0].token), ("email", email), ("name", name)]);
     Ok(OrderPage {
         is_email_withheld,
         refund_rule,
@@ -252,7 +252,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         bought,
         history,
         receipts: receipts.iter().map(printed).collect(),
-        sheet,
+        form_state,
         alert: String::new(),
         notice,
         cards: &TEST_CARDS,
@@ -308,8 +308,8 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
             let mut order = found(&visit, &id, "").await?;
             // Otherwise the order itself shows what has happened to it in between.
             if order.order.is_payable() {
-                order.alert = refusal_words(&error);
-                order.sheet = form.refused(&error);
+                order.alert = refusal_message(&error);
+                order.form_state = form.refused(&error);
                 // The order no longer has what this rejection has reported.
                 for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
                     if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
@@ -327,11 +327,11 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
 async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let mut order = found(visit, id, "").await?;
     // The visit was opened before the payment stored the address.
-    order.sheet =
+    order.form_state =
         FormState::of(&[("token", TEST_CARDS[0].token), ("email", form.get("email")), ("name", form.get("name"))]);
     if order.decline().is_empty() {
         let code = error.member("declineCode").unwrap_or_default();
-        order.alert = format!("The payment was declined. {}", decline_words(&code));
+        order.alert = format!("The payment was declined. {}", decline_message(&code));
     }
     shown(error.status, &order)
 }
@@ -345,7 +345,7 @@ pub async fn correct_address(visit: Visit, Path(id): Path<String>, form: Form) -
     match corrected {
         Err(error) if error.is_correctable() && error.code() == "invalid" => {
             let mut order = found(&visit, &id, "").await?;
-            order.sheet = form.refused(&error);
+            order.form_state = form.refused(&error);
             shown(error.status, &order)
         }
         corrected => settled(&visit, &id, corrected.map(|_| "address")).await,
@@ -375,10 +375,10 @@ pub async fn ask_refund(visit: Visit, Path(id): Path<String>, form: Form) -> Res
         Ok(()) => Ok(go(&format!("/orders/{}", encoded(&id)))),
         Err(error) if error.is_correctable() => {
             let mut order = found(&visit, &id, "").await?;
-            order.sheet = form.refused(&error);
+            order.form_state = form.refused(&error);
             // An error about the reason is shown next to that field.
-            if order.sheet.error("reason").is_empty() {
-                order.alert = refusal_words(&error);
+            if order.form_state.error("reason").is_empty() {
+                order.alert = refusal_message(&error);
             }
             shown(error.status, &order)
         }
@@ -391,7 +391,7 @@ pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> 
         Ok(done) => Ok(go(&format!("/orders/{}?done={done}", encoded(id)))),
         Err(error) if error.is_correctable() => {
             let mut order = found(visit, id, "").await?;
-            order.alert = refusal_words(&error);
+            order.alert = refusal_message(&error);
             shown(error.status, &order)
         }
         Err(error) => Err(error),

@@ -14,7 +14,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::money::AmountExt;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Order, Ticket};
 use crate::ui::visit::{Visit, go};
 
@@ -79,8 +79,8 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
 
 async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    let (sheet, key) = (form.sheet(), form.key_for(&["offer"]));
-    let chosen = sheet.all("offer").filter_map(|offer| offer.split_once(':'));
+    let (form_state, key) = (form.form_state(), form.key_for(&["offer"]));
+    let chosen = form_state.all("offer").filter_map(|offer| offer.split_once(':'));
     let tickets: Vec<_> = chosen.map(|(ticket, price)| json!({ "ticketId": ticket, "price": price })).collect();
     let locked = match tickets.is_empty() {
         true => Err(PageError::bad("invalid", "Choose at least one ticket.")),
@@ -92,7 +92,7 @@ async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageErro
             let (chrome, resale) = (Chrome::new(&visit, "home"), read(&visit, &id, &[("limit", ON_OWN_PAGE)]).await?);
             page(
                 error.status,
-                &OffersPage { chrome, resale, alert: refusal_words(&error), order: error.member("orderId") },
+                &OffersPage { chrome, resale, alert: refusal_message(&error), order: error.member("orderId") },
             )
         }
         Err(error) => Err(error),

@@ -85,7 +85,7 @@ impl PendingAction {
 #[template(path = "sign.html")]
 pub struct SignPage {
     chrome: Chrome,
-    pub sheet: FormState,
+    pub form_state: FormState,
     next: String,
     /// The visitor signs up, not in.
     is_new: bool,
@@ -102,7 +102,7 @@ impl SignPage {
             None => "signin",
         };
         let (chrome, next) = (Chrome::new(visit, here), safe_next(next).to_string());
-        SignPage { chrome, sheet: FormState::default(), next, is_new, notice: "", wish }
+        SignPage { chrome, form_state: FormState::default(), next, is_new, notice: "", wish }
     }
 
     /// Returns the URL of the other one of the two pages, which leads to the same place.

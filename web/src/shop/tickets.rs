@@ -17,7 +17,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::price::PriceText;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Change, ChangeExt, Order, OrderExt, Place, SeatExt, Show, Standing, Ticket, in_one_line};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -45,8 +45,8 @@ struct TicketPage {
     watching: bool,
     history: Vec<Change>,
     /// The form for the next price, as it was typed.
-    sheet: FormState,
-    said: PriceText,
+    form_state: FormState,
+    price_text: PriceText,
 }
 
 impl TicketPage {
@@ -128,8 +128,8 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         near,
         watching,
         history,
-        sheet: FormState::default(),
-        said: PriceText::default(),
+        form_state: FormState::default(),
+        price_text: PriceText::default(),
     })
 }
 
@@ -167,7 +167,7 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
         }
         "price_changed" => price_changed(&visit, &id, &form, &error).await,
         _ if error.is_correctable() => {
-            let lost = found(&visit, &id, refusal_words(&error), "").await?;
+            let lost = found(&visit, &id, refusal_message(&error), "").await?;
             page(error.status, &lost)
         }
         _ => Err(error),
@@ -225,7 +225,7 @@ pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> 
     match done {
         Ok(done) => Ok(go(&format!("/tickets/{}?done={done}", encoded(id)))),
         Err(error) if error.is_correctable() => {
-            let shown = found(visit, id, refusal_words(&error), "").await?;
+            let shown = found(visit, id, refusal_message(&error), "").await?;
             page(error.status, &shown)
         }
         Err(error) => Err(error),
@@ -233,15 +233,15 @@ pub async fn settled(visit: &Visit, id: &str, done: Result<&str, PageError>) -> 
 }
 
 /// Returns the ticket's page with the next price in words, and the question whether it is right.
-pub async fn asked_price(visit: &Visit, id: &str, form: &Form, said: PriceText) -> Result<Response, PageError> {
+pub async fn asked_price(visit: &Visit, id: &str, form: &Form, price_text: PriceText) -> Result<Response, PageError> {
     let shown = found(visit, id, String::new(), "").await?;
-    ok(&TicketPage { sheet: form.sheet(), said, ..shown })
+    ok(&TicketPage { form_state: form.form_state(), price_text, ..shown })
 }
 
 /// Returns the ticket's page after an invalid next price, with the error next to the field.
 pub async fn refused_price(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
     let mut shown = found(visit, id, String::new(), "").await?;
-    shown.sheet = form.refused(error);
-    shown.alert = shown.sheet.errors_beside(&["price"]).first().map(|error| error.to_string()).unwrap_or_default();
+    shown.form_state = form.refused(error);
+    shown.alert = shown.form_state.errors_beside(&["price"]).first().map(|error| error.to_string()).unwrap_or_default();
     page(error.status, &shown)
 }

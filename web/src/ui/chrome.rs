@@ -271,10 +271,10 @@ fn failure(visit: &Visit, error: &PageError) -> Response {
     if let Some(show) = error.member("showId").filter(|_| error.code() == "pass_required") {
         return go(&format!("/shows/{show}/room"));
     }
-    let (status, title, lead) = words(error);
-    let waits = error.is_pause() && visit.method.is_safe();
+    let (status, title, lead) = message(error);
+    let waits = error.is_unavailable() && visit.method.is_safe();
     let back = (!visit.method.is_safe()).then(|| visit.page());
-    let unsent = if error.is_passing() { unsent(visit) } else { Vec::new() };
+    let unsent = if error.is_transient() { unsent(visit) } else { Vec::new() };
     // The error page already describes the error.
     let chrome = Chrome { paused: false, ..Chrome::new(visit, "") };
     let page_ = FailurePage { chrome, error, title, lead, waits, back, unsent };
@@ -296,7 +296,7 @@ fn unsent(visit: &Visit) -> Vec<(&str, &str)> {
 }
 
 /// Returns the status, the heading and the first sentence of an error page.
-fn words(error: &PageError) -> (StatusCode, &'static str, String) {
+fn message(error: &PageError) -> (StatusCode, &'static str, String) {
     let wait = || error.retry_after_s.map_or("a moment".to_string(), when::duration);
     match (error.status, error.code()) {
         (_, "form_out_of_date") => (

@@ -41,7 +41,7 @@ impl Contacts {
     }
 
     /// Returns the address of help as people read it; empty if there is none.
-    pub fn help_words(&self) -> String {
+    pub fn help_message(&self) -> String {
         let address = self.help_address.as_deref().unwrap_or_default();
         email::shown(address.trim_start_matches("https://"))
     }
@@ -78,10 +78,10 @@ mod tests {
             email.help_with("00F3K9-4").as_deref(),
             Some("mailto:help%2Bme@tickets.example?subject=Order%2000F3K9-4")
         );
-        assert_eq!(email.help_words(), "help+me@tickets.example");
+        assert_eq!(email.help_message(), "help+me@tickets.example");
         let page = contacts("https://tickets.example/@help");
         assert_eq!(page.help_with("00F3K9").as_deref(), Some("https://tickets.example/@help"));
-        assert_eq!(page.help_words(), "tickets.example/@help");
+        assert_eq!(page.help_message(), "tickets.example/@help");
         assert_eq!(Contacts::default().help_with("00F3K9"), None);
     }
 }

@@ -72,18 +72,18 @@ impl<const MAX: usize> Form<MAX> {
     }
 
     /// Returns the form to be shown again, with everything but secrets.
-    pub fn sheet(&self) -> FormState {
+    pub fn form_state(&self) -> FormState {
         let shown = self.0.iter().filter(|(name, _)| !is_secret(name));
-        FormState { values: shown.cloned().collect(), complaints: Vec::new() }
+        FormState { values: shown.cloned().collect(), field_errors: Vec::new() }
     }
 
     /// Returns the form to be shown again, with the field errors of `error`. A field with a card number comes back empty.
     pub fn refused(&self, error: &PageError) -> FormState {
         let has_card =
             |field_error: &FieldError, name: &str| field_error.code == "raw_card_number" && field_error.field == name;
-        let mut sheet = self.sheet();
-        sheet.values.retain(|(name, _)| !error.complaints.iter().any(|field_error| has_card(field_error, name)));
-        FormState { complaints: error.complaints.clone(), ..sheet }
+        let mut form_state = self.form_state();
+        form_state.values.retain(|(name, _)| !error.field_errors.iter().any(|field_error| has_card(field_error, name)));
+        FormState { field_errors: error.field_errors.clone(), ..form_state }
     }
 
     /// Returns the URL of `page` with these fields in it, so that they are there again after a sign-in. Leaves them out
@@ -158,19 +158,19 @@ async fn multipart(request: Request) -> Option<Vec<(String, String)>> {
 #[derive(Clone, Default)]
 pub struct FormState {
     values: Vec<(String, String)>,
-    complaints: Vec<FieldError>,
+    field_errors: Vec<FieldError>,
 }
 
 impl FormState {
     /// Returns the form whose fields are in the page's URL; `None` if there are none.
     pub fn carried(uri: &Uri) -> Option<FormState> {
         let Query(values) = Query::<Vec<(String, String)>>::try_from_uri(uri).ok()?;
-        let complaints = Vec::new();
-        values.iter().any(|(name, _)| name == KEPT).then_some(FormState { values, complaints })
+        let field_errors = Vec::new();
+        values.iter().any(|(name, _)| name == KEPT).then_some(FormState { values, field_errors })
     }
 
     /// Shows the saved value next to each field that differs from it.
-    pub fn complain_of_changes(&mut self, saved: &FormState, fields: &[&str]) {
+    pub fn add_change_errors(&mut self, saved: &FormState, fields: &[&str]) {
         for name in fields {
             if self.value(name) == saved.value(name) {
                 continue;
@@ -179,19 +179,19 @@ impl FormState {
                 "" => "Saved meanwhile: nothing.".to_string(),
                 value => format!("Saved meanwhile: {value}"),
             };
-            self.complaints.push(FieldError { message, field: name.to_string(), code: String::new() });
+            self.field_errors.push(FieldError { message, field: name.to_string(), code: String::new() });
         }
     }
 
     /// Returns a form with these values and no error.
     pub fn of(values: &[(&str, &str)]) -> FormState {
         let values = values.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
-        FormState { values, complaints: Vec::new() }
+        FormState { values, field_errors: Vec::new() }
     }
 
     /// Adds the field errors of `error`.
-    pub fn complain(&mut self, error: &PageError) {
-        self.complaints.extend(error.complaints.iter().cloned());
+    pub fn add_error(&mut self, error: &PageError) {
+        self.field_errors.extend(error.field_errors.iter().cloned());
     }
 
     pub fn value(&self, name: &str) -> &str {
@@ -214,7 +214,7 @@ impl FormState {
 
     /// Returns the error about this field; empty if there is none.
     pub fn error(&self, name: &str) -> &str {
-        self.complaints
+        self.field_errors
             .iter()
             .find(|field_error| field_error.field == name)
             .map_or("", |field_error| &field_error.message)
@@ -222,17 +222,17 @@ impl FormState {
 
     /// Returns whether the error about this field has this code.
     pub fn has_code(&self, name: &str, code: &str) -> bool {
-        self.complaints.iter().any(|error| error.field == name && error.code == code)
+        self.field_errors.iter().any(|error| error.field == name && error.code == code)
     }
 
     /// Returns the errors about everything but these fields.
     pub fn errors_beside(&self, fields: &[&str]) -> Vec<&str> {
         let beside = |error: &&FieldError| !fields.contains(&error.field.as_str());
-        self.complaints.iter().filter(beside).map(|error| error.message.as_str()).collect()
+        self.field_errors.iter().filter(beside).map(|error| error.message.as_str()).collect()
     }
 
     pub fn is_refused(&self) -> bool {
-        !self.complaints.is_empty()
+        !self.field_errors.is_empty()
     }
 }
 

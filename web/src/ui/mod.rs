@@ -13,7 +13,7 @@ pub mod money;
 pub mod next_shows;
 pub mod password;
 pub mod price;
-pub mod refusal_words;
+pub mod refusal_message;
 pub mod reminders;
 mod rights;
 pub mod state;

@@ -22,8 +22,8 @@ pub async fn with_new_password(form: &Form, name: &str, request: ApiCall<'_>) ->
 }
 
 /// Replaces the original application's error messages. Its limit for passwords was lower.
-pub fn with_our_words(mut error: PageError) -> PageError {
-    for field_error in &mut error.complaints {
+pub fn with_page_messages(mut error: PageError) -> PageError {
+    for field_error in &mut error.field_errors {
         if field_error.code == "email_in_use" {
             field_error.message = "There is an account with this address already.".into();
         }

@@ -47,16 +47,16 @@ impl PriceText {
 
     /// Returns the price of a form in words, if it can be read.
     pub fn again(form: &Form, currency: &str) -> PriceText {
-        let said = typed(form, currency).map(PriceText::of).unwrap_or_default();
-        if form.get(SAID) == said.field { said } else { PriceText::default() }
+        let price_text = typed(form, currency).map(PriceText::of).unwrap_or_default();
+        if form.get(SAID) == price_text.field { price_text } else { PriceText::default() }
     }
 
     /// Returns the question whether a price is right, if the seller has not read it in words yet. This happens without
     /// the page's script. There is no question about a price near one of the `usual` ones.
     pub fn question(form: &Form, price: Price, usual: &[Price]) -> Option<PriceText> {
-        let said = PriceText::of(price);
+        let price_text = PriceText::of(price);
         let is_usual = usual.iter().any(|other| is_near(price, *other));
-        (form.get(SAID) != said.field && !is_usual).then_some(PriceText { is_question: true, ..said })
+        (form.get(SAID) != price_text.field && !is_usual).then_some(PriceText { is_question: true, ..price_text })
     }
 }
 
@@ -78,8 +78,8 @@ pub async fn say(uri: Uri) -> Response {
     let currency = typed.currency.parse().unwrap_or(Currency::USD);
     match price::read(&typed.price, Expected::chosen(currency)) {
         Ok(price) => {
-            let said = PriceText::of(price);
-            axum::Json(json!({ "said": said.field, "words": said.words })).into_response()
+            let price_text = PriceText::of(price);
+            axum::Json(json!({ "said": price_text.field, "words": price_text.words })).into_response()
         }
         Err(unread) => axum::Json(json!({ "said": "", "words": unread.message })).into_response(),
     }

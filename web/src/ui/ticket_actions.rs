@@ -1,6 +1,6 @@
 //! What a holder can do with a ticket. `ticket_actions.html` shows it under the ticket's code, for a `ticket`.
 
-use holdfast_api::for_pages::obstacle_words;
+use holdfast_api::for_pages::obstacle_message;
 use holdfast_ledger::outcome::Obstacle;
 
 use super::held::Held;
@@ -21,9 +21,9 @@ const OBSTACLES: [Obstacle; 12] = [
     Obstacle::Migrating,
 ];
 
-fn words(code: &str) -> String {
+fn message(code: &str) -> String {
     match OBSTACLES.into_iter().find(|obstacle| obstacle.code() == code) {
-        Some(obstacle) => format!("{}.", obstacle_words(obstacle)),
+        Some(obstacle) => format!("{}.", obstacle_message(obstacle)),
         None if code == Obstacle::Transferred.code() => "Only the person who paid for a ticket can resell it.".into(),
         None => "This is not available yet.".into(),
     }
@@ -42,11 +42,11 @@ pub trait HeldActionsExt {
 
 impl HeldActionsExt for Held {
     fn why_not_send(&self) -> Option<String> {
-        self.cannot_send.as_deref().map(words)
+        self.cannot_send.as_deref().map(message)
     }
 
     fn why_not_resell(&self) -> Option<String> {
-        self.cannot_resell.as_deref().map(words)
+        self.cannot_resell.as_deref().map(message)
     }
 
     fn offers_resale(&self) -> bool {
@@ -58,6 +58,6 @@ impl HeldActionsExt for Held {
             [Obstacle::Admitted.code(), Obstacle::NothingPaid.code(), "version_too_low"].contains(&code)
                 || self.received
         };
-        self.cannot_resell.as_deref().filter(|code| !self.offers_resale() && !is_plain(code)).map(words)
+        self.cannot_resell.as_deref().filter(|code| !self.offers_resale() && !is_plain(code)).map(message)
     }
 }

@@ -152,7 +152,7 @@ impl Visit {
             _ => match api.get("/api/users/currentuser").json::<Current>().await {
                 Ok(found) => (found.current_user, None),
                 Err(error) => {
-                    let is_ours = error.is_passing() || error.status.is_server_error();
+                    let is_ours = error.is_transient() || error.status.is_server_error();
                     (None, is_ours.then_some(error))
                 }
             },
@@ -203,7 +203,7 @@ impl Visit {
 
     /// Returns the visit of a request that was not admitted. Nothing is known of its sender.
     pub fn stranger(pages: &Pages, method: Method, uri: &Uri) -> Visit {
-        Visit(Arc::new(Inner::of_stranger(pages, Api::of_nobody(pages.api.clone()), method, uri)))
+        Visit(Arc::new(Inner::of_stranger(pages, Api::anonymous(pages.api.clone()), method, uri)))
     }
 
     /// Returns whether the visitor has no session. `false` if the session could not be looked up.
@@ -244,7 +244,7 @@ impl Visit {
 
     /// Returns an anonymous client, for data that all visitors share.
     pub fn public_api(&self) -> Api {
-        Api::of_nobody(self.pages.api.clone())
+        Api::anonymous(self.pages.api.clone())
     }
 
     /// Returns the URL of the sign-in that leads back here: to this page, or to that of the form.

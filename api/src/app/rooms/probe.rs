@@ -2,7 +2,7 @@
 //!
 //! The counts would let one advance call all of them, and the fastest would get the passes in place of the best ranks.
 //! So the leader estimates their density from the people who have come out of the part that it has called. It begins
-//! with a tiny part, and the steps grow for as long as few come. Empty ranks are crossed in about a minute.
+//! with a tiny part, and the steps grow for as long as few come. Empty ranks are crossed in one to three minutes.
 
 use std::collections::VecDeque;
 use std::ops::Range;

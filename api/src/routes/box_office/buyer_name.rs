@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::limits::BUYER_NAME_LETTERS_MAX;
+use holdfast_ledger::limits::BUYER_NAME_CHARS_MAX;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -35,7 +35,7 @@ impl Members for NameBody<'_> {
 /// Reads the member `name`, which may be empty.
 pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     let name = errors.require(fields::text(raw).map(|text| tidy(&text)), "name", "Must be a string")?;
-    errors.check_length(&name, "name", BUYER_NAME_LETTERS_MAX);
+    errors.check_length(&name, "name", BUYER_NAME_CHARS_MAX);
     Some(name)
 }
 

@@ -6,7 +6,7 @@ use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Gate, GateSecret, Permission};
 use holdfast_ledger::id::{GateId, ShowId};
-use holdfast_ledger::limits::GATE_LETTERS_MAX;
+use holdfast_ledger::limits::GATE_CHARS_MAX;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
@@ -17,7 +17,7 @@ use super::staff::{self, Credentials};
 use crate::app::App;
 use crate::extract::acting;
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, idempotency, precondition};
 use crate::wire::error::ApiError;
@@ -96,7 +96,7 @@ pub async fn create(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let mut errors = FieldErrors::default();
-    let name = errors.line(body.parse_known::<GateBody>()?.name, "name", GATE_LETTERS_MAX);
+    let name = errors.line(body.parse_known::<GateBody>()?.name, "name", GATE_CHARS_MAX);
     let (name, show): (String, ShowId) = (errors.settle(name)?, path_id(&id, "id")?);
     precondition::check_untagged(&headers)?;
     // A retry generates another secret, so the secret is not part of the request's hash.
@@ -118,7 +118,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     // A link outlives the membership of whoever has seen it, so the box office does not get them.
     acting::seller_in(&app, &caller, path_id(&id, "id")?, Permission::Shows).await?;

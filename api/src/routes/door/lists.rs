@@ -20,7 +20,7 @@ use super::staff::Credentials;
 use super::view::{DoorTicket, DoorTickets};
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger, Reading};
-use crate::extract::paging::{LONG_PAGE_ROWS_MAX, Listing, LongListing};
+use crate::extract::paging::{LONG_PAGE_ROWS_MAX, LongListing, Paging};
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::routes::signed_ticket::check::Rejection;
 use crate::wire::error::ApiError;
@@ -119,7 +119,7 @@ pub async fn door(
 /// delayed.
 async fn collect<T: Send>(
     app: &App,
-    listing: &Listing,
+    listing: &Paging,
     paging: &PageQuery,
     find: impl Fn(&Ledger, Option<&Cursor>, usize) -> Result<Page<T>, StoreError> + Send + Sync,
 ) -> Result<Reading<Page<T>>, ApiError> {

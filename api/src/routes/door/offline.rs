@@ -18,7 +18,7 @@ use super::scans::{listed_code, scan_id};
 use super::staff::Credentials;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText};
 use crate::model::seat::SeatView;
 use crate::routes::signed_ticket::check::Rejection;
@@ -182,7 +182,7 @@ pub async fn conflicts(
     State(app): State<App>,
     credentials: Credentials,
     PathText(id): PathText,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let door = credentials.check(&app, &id).await?.door;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {

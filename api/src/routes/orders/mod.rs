@@ -19,7 +19,7 @@ use self::body::PlaceBody;
 pub use self::body::seen_price;
 use crate::app::{App, Done, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, address_quota, idempotency};
@@ -157,7 +157,7 @@ pub async fn respond(
 }
 
 /// Responds with a page of orders.
-pub async fn respond_page(app: &App, listing: &Listing, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
+pub async fn respond_page(app: &App, listing: &Paging, seen: &Reading<Page<(OrderId, Order)>>) -> Response {
     let orders: Vec<(OrderId, &Order)> = seen.value.rows.iter().map(|(id, order)| (*id, order)).collect();
     let details = OrderDetails::of(app, &orders).await;
     listing.respond(seen, |(id, order)| OrderView::new(*id, order, seen.now_ms, seen.extensions_max).with(&details))
@@ -213,7 +213,7 @@ pub fn owned(order: Option<Order>, caller: &Caller, log_index: u64) -> Result<Or
     get, path = "/api/orders", tag = "orders", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "The orders", body = Vec<OrderView>))
 )]
-pub async fn list(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+pub async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
     let seen = listing.read_whole(&app, |state, after, limit| query::orders_of_user(state, user, after, limit)).await?;
     Ok(respond_page(&app, &listing, &seen).await)

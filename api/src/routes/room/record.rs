@@ -15,7 +15,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::status::{Lottery, RoomReading};
 use crate::app::{App, Ledger};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
@@ -117,7 +117,7 @@ pub async fn advances(
     State(app): State<App>,
     PathText(id): PathText,
     QueryOf(wanted): QueryOf<DrawQuery>,
-    mut list: Listing,
+    mut list: Paging,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let (_, draw) =
@@ -136,7 +136,7 @@ pub async fn passes(
     State(app): State<App>,
     PathText(id): PathText,
     QueryOf(wanted): QueryOf<DrawQuery>,
-    mut list: Listing,
+    mut list: Paging,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let (_, draw) =

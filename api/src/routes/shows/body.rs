@@ -5,7 +5,7 @@ use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{DateDetails, ShowChange};
 use holdfast_ledger::entities::{Show, ShowDetails};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{DESCRIPTION_LETTERS_MAX, REFUND_RULE_LETTERS_MAX, TEXT_LETTERS_MAX};
+use holdfast_ledger::limits::{DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -174,7 +174,7 @@ impl ShowBody<'_> {
         if self.address.is_some() || is_left(&was.venue, &details.venue) || is_left(&was.city, &details.city) {
             let sent = errors.optional(filled(self.address), fields::text, "address", "Must be a string");
             extras.address = tidy(&sent.unwrap_or_default());
-            errors.check_length(&extras.address, "address", TEXT_LETTERS_MAX);
+            errors.check_length(&extras.address, "address", TEXT_CHARS_MAX);
         }
         let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
         extras.ends_ms = match self.ends_at {
@@ -197,7 +197,7 @@ impl ShowBody<'_> {
     fn applied(&self, mut details: ShowDetails, errors: &mut FieldErrors) -> ShowDetails {
         for (raw, field, text) in [(self.name, "name", &mut details.name), (self.venue, "venue", &mut details.venue)] {
             if raw.is_some() {
-                *text = errors.line(raw, field, TEXT_LETTERS_MAX).unwrap_or_default();
+                *text = errors.line(raw, field, TEXT_CHARS_MAX).unwrap_or_default();
             }
         }
         let short_texts = [
@@ -206,11 +206,11 @@ impl ShowBody<'_> {
         ];
         for (raw, field, text) in short_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
             *text = tidy(&errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default());
-            errors.check_length(text, field, TEXT_LETTERS_MAX);
+            errors.check_length(text, field, TEXT_CHARS_MAX);
         }
         let long_texts = [
-            (self.description, "description", DESCRIPTION_LETTERS_MAX, &mut details.description),
-            (self.refund_rule, "refundRule", REFUND_RULE_LETTERS_MAX, &mut details.refund_rule),
+            (self.description, "description", DESCRIPTION_CHARS_MAX, &mut details.description),
+            (self.refund_rule, "refundRule", REFUND_RULE_CHARS_MAX, &mut details.refund_rule),
         ];
         for (raw, field, characters_max, text) in long_texts.into_iter().filter(|(raw, ..)| raw.is_some()) {
             let sent = errors.optional(filled(raw), fields::text, field, "Must be a string").unwrap_or_default();

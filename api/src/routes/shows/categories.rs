@@ -6,7 +6,7 @@ use holdfast_intake::moment::Zone;
 use holdfast_ledger::command::{Command, NewCategory, PriceTerms, PricedCategory};
 use holdfast_ledger::entities::{PriceRules, Show, TaxRate, TaxRateError};
 use holdfast_ledger::id::{CategoryId, ShowId};
-use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_LETTERS_MAX, NAMED_PRICES_MAX, PRICE_NAME_LETTERS_MAX};
+use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
@@ -116,7 +116,7 @@ impl NamedPriceBody<'_> {
             code: read_code(self.code, errors),
         };
         let previous_name =
-            self.previous_name.and_then(|_| errors.line(self.previous_name, "previousName", PRICE_NAME_LETTERS_MAX));
+            self.previous_name.and_then(|_| errors.line(self.previous_name, "previousName", PRICE_NAME_CHARS_MAX));
         PriceTerms { rules, previous_name }
     }
 }
@@ -134,7 +134,7 @@ impl CategoryBody<'_> {
     fn read(&self, app: &App, show: &Show) -> Result<PricedCategory, ApiError> {
         let (currency, zone) = (show.currency, show.details.zone.as_deref().and_then(|name| Zone::read(name).ok()));
         let mut errors = FieldErrors::default();
-        let name = errors.line(self.name, "name", CATEGORY_NAME_LETTERS_MAX);
+        let name = errors.line(self.name, "name", CATEGORY_NAME_CHARS_MAX);
         let price = price_or_free(app, self.price, currency, &mut errors);
         let capacity = self.capacity.and_then(|_| errors.number(self.capacity, "capacity", 0..=CAPACITY_MAX));
         let is_wheelchair = name.as_deref().is_some_and(holdfast_intake::display::names_wheelchair_spaces);
@@ -144,7 +144,7 @@ impl CategoryBody<'_> {
             errors.add("prices", "invalid", format!("A category has at most {NAMED_PRICES_MAX} named prices"));
         }
         let named = |price: NamedPriceBody, errors: &mut FieldErrors| {
-            let name = errors.line(price.name, "name", PRICE_NAME_LETTERS_MAX);
+            let name = errors.line(price.name, "name", PRICE_NAME_CHARS_MAX);
             let amount = price_or_free(app, price.price, currency, errors);
             let terms = price.terms(zone.as_ref(), errors);
             Some((name.zip(amount)?, terms))

@@ -9,7 +9,7 @@ use holdfast_ledger::command::{Command, MoveTerms, ShowChange};
 use holdfast_ledger::entities::{JobKind, Show, ShowDetails, ShowStatus};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::identity::is_move;
-use holdfast_ledger::limits::MESSAGE_LETTERS_MAX;
+use holdfast_ledger::limits::MESSAGE_CHARS_MAX;
 use holdfast_ledger::outcome::{Closed, Field, Refusal};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::Version;
@@ -128,7 +128,7 @@ impl Members for MessageBody<'_> {
 fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {
     let sent = errors.optional(filled(raw), fields::text, "message", "Must be a string").unwrap_or_default();
     let message = sent.lines().map(tidy).collect::<Vec<_>>().join("\n").trim().to_string();
-    errors.check_length(&message, "message", MESSAGE_LETTERS_MAX);
+    errors.check_length(&message, "message", MESSAGE_CHARS_MAX);
     message
 }
 

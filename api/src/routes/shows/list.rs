@@ -23,7 +23,7 @@ use super::view::StockedShow;
 use super::visibility::check_version;
 use crate::app::{App, Ledger};
 use crate::extract::acting;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf};
 use crate::model::shows::ShowView;
@@ -238,7 +238,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Result<Caller, ApiError>,
     QueryOf(query): QueryOf<ShowsQuery>,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let (wanted, named) = (query.wanted()?, query.source(&app, caller).await?);
     let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;

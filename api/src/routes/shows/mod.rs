@@ -27,6 +27,7 @@ mod view;
 mod visibility;
 mod waiting_list;
 
+pub use details::show;
 pub use visibility::{visible, visible_ticket};
 
 use utoipa_axum::router::OpenApiRouter;

@@ -6,7 +6,7 @@ use holdfast_ledger::query;
 
 use super::visibility::{found, visible};
 use crate::app::App;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::{PageQuery, PathText};
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
@@ -22,7 +22,7 @@ use crate::wire::fields::path_id;
 pub async fn resale_offers(
     State(app): State<App>,
     PathText(id): PathText,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let now_ms = found(listing.read_first(&app, |state| visible(state, id, None)).await?)?.now_ms;

@@ -10,7 +10,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::visibility::{found, visible};
 use crate::app::{App, Ledger};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::model::seat_maps::PositionView;
@@ -86,7 +86,7 @@ pub async fn list(
     identity: Identity,
     PathText(id): PathText,
     QueryOf(query): QueryOf<SeatsQuery>,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let category = query.category_id.map(|id| path_id(&id, "categoryId")).transpose()?;

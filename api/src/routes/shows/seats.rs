@@ -13,7 +13,7 @@ use holdfast_ledger::entities::Placement;
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{
-    BULK_TICKETS_MAX, LABEL_LETTERS_MAX, SEATS_PER_SHOW_MAX, SECTIONS_PER_SHOW_MAX, SEGMENT_SEATS_MAX,
+    BULK_TICKETS_MAX, LABEL_CHARS_MAX, SEATS_PER_SHOW_MAX, SECTIONS_PER_SHOW_MAX, SEGMENT_SEATS_MAX,
 };
 use holdfast_ledger::outcome::{Bound, Refusal, Reply};
 use holdfast_ledger::query;
@@ -87,7 +87,7 @@ impl SegmentBody<'_> {
         let category = errors.require(category, "categoryId", "Must be a seated category of this show");
         let mut label = |raw: Raw<'_>, field| {
             let label = errors.optional(raw, fields::scalar, field, "Must be a string").map(|label| tidy(&label));
-            label.inspect(|label| errors.check_length(label, field, LABEL_LETTERS_MAX)).unwrap_or_default()
+            label.inspect(|label| errors.check_length(label, field, LABEL_CHARS_MAX)).unwrap_or_default()
         };
         let (section, row) = (label(self.section, "section"), label(self.row, "row"));
         let sent = fields::array(self.seats, SEGMENT_SEATS_MAX).unwrap_or_default();

@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 
 use super::visibility::{found, visible};
 use crate::app::App;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText};
 use crate::wire::error::ApiError;
@@ -61,7 +61,7 @@ pub async fn list(
     State(app): State<App>,
     identity: Identity,
     PathText(id): PathText,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
     let seen = found(listing.read_first(&app, |state| visible(state, id, identity.caller())).await?)?;

@@ -11,7 +11,7 @@ use utoipa::IntoParams;
 use super::visibility::{found, visible};
 use crate::app::{App, Ledger};
 use crate::extract::acting;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, QueryOf};
 use crate::model::tickets::TicketView;
@@ -45,7 +45,7 @@ pub async fn list(
     caller: Result<Caller, ApiError>,
     PathText(id): PathText,
     QueryOf(query): QueryOf<TicketsQuery>,
-    mut listing: Listing,
+    mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let (id, reader) = (path_id(&id, "id")?, caller.as_ref().ok().copied());
     let class = match query.status.as_deref() {

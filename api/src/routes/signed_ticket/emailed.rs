@@ -13,7 +13,6 @@ use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -21,7 +20,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::{Completion, code};
 use crate::app::{App, Ledger};
 use crate::extract::roles::ServiceCaller;
-use crate::extract::{PathText, QueryOf};
+use crate::extract::{Fresh, PathText, QueryOf, ReadQuery};
 use crate::model::seat::SeatView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -33,13 +32,13 @@ const OTHER_ORDERS_MAX: usize = 50;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-pub(super) struct TicketsQuery {
+pub struct TicketsQuery {
     /// At most 100 ids of tickets, separated by commas.
-    ids: Option<String>,
+    pub ids: Option<String>,
     /// `true`: in place of `ids`, up to 100 tickets of the user's newest orders whose events are not over.
-    upcoming: Option<bool>,
+    pub upcoming: Option<bool>,
     /// `true`: up to 100 other tickets that the user holds for the same organised shows follow.
-    others: Option<bool>,
+    pub others: Option<bool>,
 }
 
 /// The time after its start for which an event counts as upcoming, in milliseconds.
@@ -159,14 +158,16 @@ impl Pass {
 /// `GET /api/services/users/:id/tickets?ids=`: returns those of the given tickets for which the user currently has a
 /// valid code, with the codes.
 #[utoipa::path(
-    get, path = "/api/services/users/{id}/tickets", tag = "services", security(("service" = [])), params(TicketsQuery),
+    get, path = "/api/services/users/{id}/tickets", tag = "services", security(("service" = [])),
+    params(TicketsQuery, ReadQuery),
     responses((status = 200, description = "The tickets, in the order of `ids`", body = Vec<PassView>))
 )]
-pub(super) async fn emailed(
+pub async fn emailed(
     State(app): State<App>,
     caller: ServiceCaller,
     PathText(id): PathText,
     QueryOf(TicketsQuery { ids, upcoming, others }): QueryOf<TicketsQuery>,
+    Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Notifications)?;
     let user: UserId = path_id(&id, "id")?;
@@ -183,6 +184,6 @@ pub(super) async fn emailed(
         }
         Ok(passes)
     };
-    let seen = app.read(Consistency::Linearizable, read).await?;
+    let seen = app.read(freshness, read).await?;
     Ok(json(StatusCode::OK, &seen.value.iter().map(|pass| pass.view(&app)).collect::<Vec<_>>(), seen.index))
 }

@@ -18,7 +18,7 @@ use http::StatusCode;
 
 use super::{Completion, code, is_paid};
 use crate::app::{App, Ledger};
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery};
 use crate::model::held::{HeldState, HeldView, ResaleView};
@@ -158,7 +158,7 @@ pub(super) async fn of_order(
     get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
     responses((status = 200, description = "The tickets of a page of orders", body = Vec<HeldView>))
 )]
-pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Listing) -> Result<Response, ApiError> {
+pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let Page { rows, next } = query::tickets_held(state, caller.signed_in.user, state.meta().now_ms, after, limit)?;
         Ok(Page { rows: rows.into_iter().map(|held| HeldOrder::read(state, held)).collect::<Result<_, _>>()?, next })

@@ -35,7 +35,7 @@ use serde::{Deserialize, Serialize};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-pub use self::emailed::CalendarKey;
+pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
 pub use self::held::respond_with_held;
 use crate::app::ticket_code;
 use crate::app::token::Purpose;

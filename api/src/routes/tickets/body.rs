@@ -3,7 +3,7 @@
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::NewTicket;
 use holdfast_ledger::entities::TicketDetails;
-use holdfast_ledger::limits::{EXTERNAL_ID_LETTERS_MAX, TEXT_LETTERS_MAX, TITLE_LETTERS_MAX};
+use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -115,8 +115,8 @@ impl TicketBody<'_> {
     pub fn title(&self, errors: &mut FieldErrors) -> Option<String> {
         let title = fields::text(self.title).map(|title| tidy(&title)).filter(|title| !title.is_empty());
         let title = errors.require(title, "title", BAD_TITLE)?;
-        if title.chars().count() > TITLE_LETTERS_MAX {
-            errors.add("title", "too_long", format!("Title may have at most {TITLE_LETTERS_MAX} characters"));
+        if title.chars().count() > TITLE_CHARS_MAX {
+            errors.add("title", "too_long", format!("Title may have at most {TITLE_CHARS_MAX} characters"));
             return None;
         }
         Some(title)
@@ -178,7 +178,7 @@ const BAD_TEXT: &str = "Must be a string, neither empty nor too long";
 
 /// Reads an optional human-readable string.
 fn short_text(errors: &mut FieldErrors, raw: Raw, field: &'static str) -> Option<String> {
-    let fits = |text: &String| (1..=TEXT_LETTERS_MAX).contains(&text.chars().count());
+    let fits = |text: &String| (1..=TEXT_CHARS_MAX).contains(&text.chars().count());
     errors.optional(raw, |raw| fields::text(raw).map(|text| tidy(&text)).filter(fits), field, BAD_TEXT)
 }
 
@@ -186,8 +186,8 @@ fn short_text(errors: &mut FieldErrors, raw: Raw, field: &'static str) -> Option
 fn external_id(errors: &mut FieldErrors, raw: Raw) -> Option<String> {
     let read = |raw| fields::text(raw).map(|text| text.into_owned()).filter(|text| !text.is_empty());
     let id = errors.optional(raw, read, "externalId", BAD_TEXT)?;
-    if id.chars().count() > EXTERNAL_ID_LETTERS_MAX {
-        errors.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_LETTERS_MAX} characters"));
+    if id.chars().count() > EXTERNAL_ID_CHARS_MAX {
+        errors.add("externalId", "invalid", format!("Use at most {EXTERNAL_ID_CHARS_MAX} characters"));
         return None;
     }
     Some(id)

@@ -31,7 +31,7 @@ use crate::extract::acting;
 use crate::extract::body::{BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, QueryOf};
-use crate::wire::error::{ApiError, FieldError, complaint};
+use crate::wire::error::{ApiError, FieldError, field_error};
 use crate::wire::fields::{FieldErrors, unknown_members};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
@@ -177,7 +177,7 @@ async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<Bulk
     let seen = app.read(Consistency::Linearizable, find).await?;
     let views = Views::now(app).await;
     let lines = good.iter().zip(seen.value).map(|(listing, found)| match found {
-        (None, Some(refusal)) => Line::Refused { errors: vec![complaint(&refusal)] },
+        (None, Some(refusal)) => Line::Refused { errors: vec![field_error(&refusal)] },
         (None, None) => {
             let sale_ended = would_have_ended(&views, listing);
             Line::Good { checked: true, id: None, changes: Vec::new(), status: None, sale_ended }
@@ -240,7 +240,7 @@ async fn created(
     let update = Update { app, caller, views: Views::now(app).await, is_second, is_wanted: is_update };
     let lines = good.into_iter().zip(results).zip(known).map(|((listing, result), known)| async move {
         match (result, known) {
-            (Err(refusal), _) => (Line::Refused { errors: vec![complaint(&refusal)] }, 0),
+            (Err(refusal), _) => (Line::Refused { errors: vec![field_error(&refusal)] }, 0),
             (Ok((id, created)), None) => {
                 let sale_ended = would_have_ended(&update.views, &listing);
                 (Line::Created { id, created, changes: Vec::new(), updated: None, status: None, sale_ended }, 0)
@@ -283,8 +283,8 @@ impl Update<'_> {
             let message = "A ticket keeps its currency. Take it off sale and sell it under another id";
             return (Line::Refused { errors: vec![FieldError::on("currency", "currency_differs", message)] }, 0);
         }
-        if let Some(complaint) = outdated_sale_end(&ticket.details, &wanted.details, &wanted.timing) {
-            return (Line::Refused { errors: vec![complaint] }, 0);
+        if let Some(field_error) = outdated_sale_end(&ticket.details, &wanted.details, &wanted.timing) {
+            return (Line::Refused { errors: vec![field_error] }, 0);
         }
         let sale_ended = self.views.would_have_ended(&wanted.details, &wanted.timing).then_some(true);
         let command = wanted.command(id, ticket, self.is_second);
@@ -292,7 +292,7 @@ impl Update<'_> {
             Ok(Ok(done)) => {
                 (Line::Created { id, created: false, changes, updated: Some(true), status, sale_ended }, done.index)
             }
-            Ok(Err(rejected)) => (Line::Refused { errors: vec![complaint(&rejected.refusal)] }, 0),
+            Ok(Err(rejected)) => (Line::Refused { errors: vec![field_error(&rejected.refusal)] }, 0),
             Err(unavailable) => (Line::Refused { errors: vec![unavailable.first().clone()] }, 0),
         }
     }

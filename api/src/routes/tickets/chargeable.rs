@@ -15,8 +15,8 @@ use crate::wire::fields::FieldErrors;
 
 /// Rejects a new ticket whose price cards cannot be charged.
 pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, FieldErrors> {
-    match complaint(app, listing.new.price, listing.new.currency) {
-        Some(complaint) => Err(FieldErrors::one(complaint)),
+    match field_error(app, listing.new.price, listing.new.currency) {
+        Some(field_error) => Err(FieldErrors::one(field_error)),
         None => Ok(listing),
     }
 }
@@ -26,11 +26,11 @@ pub(super) async fn new_price(app: &App, ticket: TicketId, price: Option<Decimal
     let Some(price) = price.filter(|_| app.settings.charges_cards) else { return Ok(()) };
     let seen = app.read(Consistency::Stale, |state| query::ticket(state, ticket)).await?;
     // The ledger rejects a ticket that does not exist.
-    let complaint = seen.value.and_then(|ticket| complaint(app, price, ticket.currency));
-    complaint.map_or(Ok(()), |complaint| Err(FieldErrors::one(complaint).into_error()))
+    let field_error = seen.value.and_then(|ticket| field_error(app, price, ticket.currency));
+    field_error.map_or(Ok(()), |field_error| Err(FieldErrors::one(field_error).into_error()))
 }
 
-pub fn complaint(app: &App, price: Decimal, currency: Currency) -> Option<FieldError> {
+pub fn field_error(app: &App, price: Decimal, currency: Currency) -> Option<FieldError> {
     // The ledger rejects a price that its currency cannot represent.
     let minor = price.to_minor(currency).ok().filter(|_| app.settings.charges_cards)?;
     let reason = card_amounts::check(currency, minor).err()?;

@@ -14,7 +14,7 @@ use super::price::PriceRange;
 use super::view::Views;
 use crate::app::{App, Ledger};
 use crate::extract::acting;
-use crate::extract::paging::Listing;
+use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf};
 use crate::model::tickets::TicketView;
@@ -80,7 +80,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Result<Caller, ApiError>,
     QueryOf(query): QueryOf<ListQuery>,
-    listing: Listing,
+    listing: Paging,
 ) -> Result<Response, ApiError> {
     let reader = caller.as_ref().ok().copied();
     let is_showless = match query.show.as_deref() {

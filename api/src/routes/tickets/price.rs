@@ -29,8 +29,8 @@ pub fn read(
 /// Reads the price of a show's category. It is 0, or cards can be charged with it.
 pub fn price_or_free(app: &App, raw: Raw<'_>, currency: Currency, errors: &mut FieldErrors) -> Option<Decimal> {
     let price = amount(raw, Some(currency), "Price must be 0 or more", errors)?;
-    if let Some(complaint) = chargeable::complaint(app, price, currency).filter(|_| price.digits > 0) {
-        errors.add("price", complaint.code, complaint.message);
+    if let Some(field_error) = chargeable::field_error(app, price, currency).filter(|_| price.digits > 0) {
+        errors.add("price", field_error.code, field_error.message);
     }
     Some(price)
 }
@@ -39,7 +39,7 @@ pub fn price_or_free(app: &App, raw: Raw<'_>, currency: Currency, errors: &mut F
 fn amount(raw: Raw<'_>, currency: Option<Currency>, words: &'static str, errors: &mut FieldErrors) -> Option<Decimal> {
     let plain = fields::decimal(raw);
     if let Some(error) = fields::out_of_range(raw) {
-        complain(error, errors);
+        add_error(error, errors);
         return None;
     }
     let fits = |price: Decimal| currency.is_some_and(|currency| price.to_minor(currency).is_ok());
@@ -58,13 +58,13 @@ fn amount(raw: Raw<'_>, currency: Option<Currency>, words: &'static str, errors:
     match currency.map_or(Ok(0), |currency| price.to_minor(currency)) {
         Ok(minor) if minor <= PRICE_MINOR_MAX => Some(price),
         minor => {
-            complain(minor.err().unwrap_or(MoneyError::TooLarge), errors);
+            add_error(minor.err().unwrap_or(MoneyError::TooLarge), errors);
             None
         }
     }
 }
 
-fn complain(error: MoneyError, errors: &mut FieldErrors) {
+fn add_error(error: MoneyError, errors: &mut FieldErrors) {
     match error {
         MoneyError::TooManyDecimals => {
             errors.add("price", "too_many_decimals", "Price has more decimals than its currency");

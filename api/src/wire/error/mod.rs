@@ -20,8 +20,8 @@ mod show_refusals;
 mod transfer_refusals;
 
 pub use price_refusals::PriceClosed;
-pub use refusals::{complaint, payment_refused, refused};
-pub use transfer_refusals::obstacle_words;
+pub use refusals::{field_error, payment_refused, refused};
+pub use transfer_refusals::obstacle_message;
 use utoipa::ToSchema;
 
 /// The `Retry-After` of a request that found no leader, in seconds.
@@ -58,7 +58,7 @@ pub struct ApiError(Box<ErrorResponse>);
 #[derive(Debug, Clone)]
 struct ErrorResponse {
     status: StatusCode,
-    complaints: Vec<FieldError>,
+    field_errors: Vec<FieldError>,
     detail: Option<Cow<'static, str>>,
     /// Additional members of the body.
     members: Vec<(&'static str, Box<RawValue>)>,
@@ -80,11 +80,11 @@ pub struct RequestFacts<'a> {
 
 impl ApiError {
     /// Creates an error with several field errors. The first one's message is the summary.
-    pub fn new(status: StatusCode, complaints: Vec<FieldError>) -> ApiError {
-        assert!(!complaints.is_empty(), "an error has at least one complaint");
+    pub fn new(status: StatusCode, field_errors: Vec<FieldError>) -> ApiError {
+        assert!(!field_errors.is_empty(), "an error has at least one complaint");
         ApiError(Box::new(ErrorResponse {
             status,
-            complaints,
+            field_errors,
             detail: None,
             members: Vec::new(),
             retry_after_s: None,
@@ -258,13 +258,13 @@ impl ApiError {
 
     /// Returns the first field error, which names the whole.
     pub fn first(&self) -> &FieldError {
-        &self.0.complaints[0]
+        &self.0.field_errors[0]
     }
 
     /// Renders the error as the response to a request.
     pub fn render(self, asked: &RequestFacts) -> Response {
         let mut problem = *self.0;
-        if problem.complaints[0].code == "not_owner" && !is_original(asked.path) {
+        if problem.field_errors[0].code == "not_owner" && !is_original(asked.path) {
             problem.status = StatusCode::FORBIDDEN;
         }
         let body = body(&problem, asked);
@@ -317,14 +317,14 @@ fn body(problem: &ErrorResponse, asked: &RequestFacts) -> Vec<u8> {
     ) -> Result<S::Ok, S::Error> {
         serializer.collect_map(members.iter().map(|(name, value)| (name, value)))
     }
-    let first = &problem.complaints[0];
+    let first = &problem.field_errors[0];
     let body = Body {
         r#type: format!("urn:holdfast:problem:{}", first.code),
         title: problem.status.canonical_reason().unwrap_or("Error"),
         status: problem.status.as_u16(),
         detail: problem.detail.as_ref().unwrap_or(&first.message),
         instance: asked.path,
-        errors: &problem.complaints,
+        errors: &problem.field_errors,
         request_id: asked.request_id,
         members: &problem.members,
     };

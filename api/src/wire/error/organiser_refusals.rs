@@ -5,7 +5,7 @@ use http::StatusCode;
 
 use crate::wire::error::ApiError;
 
-pub(super) fn words(refusal: &OrganiserRefusal) -> (StatusCode, &'static str) {
+pub(super) fn status_and_message(refusal: &OrganiserRefusal) -> (StatusCode, &'static str) {
     use OrganiserRefusal::*;
     let (conflict, forbidden, gone) = (StatusCode::CONFLICT, StatusCode::FORBIDDEN, StatusCode::GONE);
     match refusal {

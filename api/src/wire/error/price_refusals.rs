@@ -31,7 +31,7 @@ impl From<Unavailable> for PriceClosed {
     }
 }
 
-pub(super) fn words(refusal: &PriceRefusal) -> (StatusCode, &'static str) {
+pub(super) fn status_and_message(refusal: &PriceRefusal) -> (StatusCode, &'static str) {
     let (conflict, invalid) = (StatusCode::CONFLICT, StatusCode::BAD_REQUEST);
     match refusal {
         PriceRefusal::NotAvailable(Unavailable::Code) => (conflict, "This price needs a valid code"),

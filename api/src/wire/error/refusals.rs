@@ -9,7 +9,7 @@ use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as sh
 
 /// Returns the status and message of a refusal. Routes of the original application keep its statuses. These are 400 for
 /// its conflicts, 404, and 401 both for a caller who is not signed in and for another user.
-fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
+fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
     use Refusal::*;
     match refusal {
         NotSignedIn | Banned | NotOwner => (StatusCode::UNAUTHORIZED, NOT_AUTHORIZED),
@@ -93,9 +93,9 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         DateRejects { .. } => (StatusCode::CONFLICT, "Another date rejects this change"),
         OrganiserNotApproved => (StatusCode::FORBIDDEN, "An operator has to approve you before you can create shows"),
         CapacityTooLow { .. } => (StatusCode::CONFLICT, "The capacity is below the number of locked and sold tickets"),
-        InvalidSegment { fault, .. } => shows::segment_words(fault),
+        InvalidSegment { fault, .. } => shows::segment_status_and_message(fault),
         ManagedByShow { .. } => (StatusCode::CONFLICT, "This ticket is managed through its show and category"),
-        NotOnSale { reason, .. } => (StatusCode::CONFLICT, shows::closed_words(*reason)),
+        NotOnSale { reason, .. } => (StatusCode::CONFLICT, shows::closed_message(*reason)),
         ShowsNotReady => (StatusCode::CONFLICT, "Existing tickets are still being assigned to their shows"),
         OwnShow => (StatusCode::BAD_REQUEST, "You cannot buy tickets for your own show"),
         AllHeld { .. } => (StatusCode::CONFLICT, "Other buyers hold the remaining tickets; some may be released soon"),
@@ -116,10 +116,10 @@ fn words(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
         NotAGuest => (StatusCode::CONFLICT, "An account is erased by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
-        Organiser(refusal) => super::organiser_refusals::words(refusal),
-        Transfer(refusal) => super::transfer_refusals::words(refusal),
-        Room(refusal) => super::room_refusals::words(refusal),
-        Refusal::Price(refusal) => super::price_refusals::words(refusal),
+        Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
+        Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),
+        Room(refusal) => super::room_refusals::status_and_message(refusal),
+        Refusal::Price(refusal) => super::price_refusals::status_and_message(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
         TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
@@ -212,7 +212,7 @@ fn field_name(field: Field) -> &'static str {
 }
 
 /// Converts a refusal to a field error, for a response or for one line of a bulk response.
-pub fn complaint(refusal: &Refusal) -> FieldError {
+pub fn field_error(refusal: &Refusal) -> FieldError {
     let field = match refusal {
         Refusal::Invalid { field } => Some(field_name(*field).into()),
         Refusal::InvalidSegment { at, fault } => Some(shows::segment_field(*at, fault).into()),
@@ -227,14 +227,14 @@ pub fn complaint(refusal: &Refusal) -> FieldError {
         Refusal::Transfer(refusal) => super::transfer_refusals::field(refusal).map(Into::into),
         _ => None,
     };
-    let message = shows::message(refusal).unwrap_or_else(|| words(refusal).1.into());
+    let message = shows::message(refusal).unwrap_or_else(|| status_and_message(refusal).1.into());
     FieldError { message: message.into(), field, code: refusal.code() }
 }
 
 /// Converts a refusal to an error, with the values that the caller needs next: the retry time, the order, both prices.
 /// `now_ms` is ledger time.
 pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
-    let error = ApiError::new(words(refusal).0, vec![complaint(refusal)]);
+    let error = ApiError::new(status_and_message(refusal).0, vec![field_error(refusal)]);
     let until = |error: ApiError, name: &'static str, at_ms: u64| {
         let seconds = at_ms.saturating_sub(now_ms).div_ceil(1_000);
         error.member(name, &rfc3339(at_ms)).retry_after(seconds.max(1))

@@ -6,7 +6,7 @@ use http::StatusCode;
 
 use crate::wire::error::ApiError;
 
-pub(super) fn words(refusal: &RoomRefusal) -> (StatusCode, &'static str) {
+pub(super) fn status_and_message(refusal: &RoomRefusal) -> (StatusCode, &'static str) {
     let (conflict, forbidden) = (StatusCode::CONFLICT, StatusCode::FORBIDDEN);
     match refusal {
         RoomRefusal::NotFound => (StatusCode::NOT_FOUND, "This show has no waiting room"),

@@ -5,7 +5,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::entities::{Listing, Point};
 use holdfast_ledger::limits::{
-    BULK_TICKETS_MAX, CAPACITY_MAX, LABEL_LETTERS_MAX, NAMED_PRICES_MAX, PARTY_MAX, SEGMENT_SEATS_MAX,
+    BULK_TICKETS_MAX, CAPACITY_MAX, LABEL_CHARS_MAX, NAMED_PRICES_MAX, PARTY_MAX, SEGMENT_SEATS_MAX,
 };
 use holdfast_ledger::outcome::{Bound, Closed, Field, PriceRefusal, Refusal, SegmentFault};
 use http::StatusCode;
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::wire::error::ApiError;
 
-pub(super) fn segment_words(fault: &SegmentFault) -> (StatusCode, &'static str) {
+pub(super) fn segment_status_and_message(fault: &SegmentFault) -> (StatusCode, &'static str) {
     match fault {
         SegmentFault::SeatTaken { .. } => (StatusCode::CONFLICT, "A seat is in the plan twice"),
         SegmentFault::Category => (StatusCode::BAD_REQUEST, "The show has no such seated category"),
@@ -36,7 +36,7 @@ pub(super) fn segment_field(at: u32, fault: &SegmentFault) -> String {
     format!("segments[{at}].{field}")
 }
 
-pub(super) fn closed_words(reason: Closed) -> &'static str {
+pub(super) fn closed_message(reason: Closed) -> &'static str {
     match reason {
         Closed::Draft => "The show is not published",
         Closed::NotStarted { .. } => "The sale has not started",
@@ -61,7 +61,7 @@ pub(super) fn message(refusal: &Refusal) -> Option<String> {
             format!("A segment has 1 to {SEGMENT_SEATS_MAX} seats")
         }
         Refusal::InvalidSegment { fault: SegmentFault::Label, .. } => {
-            format!("Every seat needs a label, and labels have at most {LABEL_LETTERS_MAX} visible characters")
+            format!("Every seat needs a label, and labels have at most {LABEL_CHARS_MAX} visible characters")
         }
         Refusal::InvalidSegment { fault: SegmentFault::Outside { seat }, .. } => {
             format!("Seat {seat} is outside the plan: x and y must be from 0 to {}", Point::SIDE)
@@ -84,7 +84,7 @@ pub(super) fn message(refusal: &Refusal) -> Option<String> {
             let date = zone.show(*starts_ms).map(|it| format!("{}, {}", it.day, it.clock)).unwrap_or_default();
             let cause = match **cause {
                 Refusal::CurrenciesDiffer => "It sells in another currency".into(),
-                _ => super::refusals::complaint(cause).message,
+                _ => super::refusals::field_error(cause).message,
             };
             format!("Nothing was changed, because the date on {date} rejects it: {cause}")
         }

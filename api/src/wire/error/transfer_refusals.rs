@@ -6,7 +6,7 @@ use http::StatusCode;
 
 use crate::wire::error::ApiError;
 
-pub(super) fn words(refusal: &TransferRefusal) -> (StatusCode, &'static str) {
+pub(super) fn status_and_message(refusal: &TransferRefusal) -> (StatusCode, &'static str) {
     let conflict = |message| (StatusCode::CONFLICT, message);
     match refusal {
         TransferRefusal::NotFound => (StatusCode::NOT_FOUND, "This link is incomplete or unknown"),
@@ -16,12 +16,12 @@ pub(super) fn words(refusal: &TransferRefusal) -> (StatusCode, &'static str) {
         TransferRefusal::Own => conflict("These are your own tickets; send the link to your friend"),
         TransferRefusal::ResaleNotFound => (StatusCode::NOT_FOUND, "This ticket is not listed for resale"),
         TransferRefusal::PriceTooHigh { .. } => conflict("You cannot ask for more than you paid"),
-        TransferRefusal::Ticket { obstacle, .. } => conflict(obstacle_words(*obstacle)),
+        TransferRefusal::Ticket { obstacle, .. } => conflict(obstacle_message(*obstacle)),
     }
 }
 
 /// Returns the message about a ticket that cannot be transferred, resold, changed or used.
-pub fn obstacle_words(obstacle: Obstacle) -> &'static str {
+pub fn obstacle_message(obstacle: Obstacle) -> &'static str {
     match obstacle {
         Obstacle::NotHolder => "You do not hold this ticket",
         Obstacle::Admitted => "This ticket has already been used",

@@ -218,8 +218,8 @@ mod tests {
             const KNOWN: &'static [&'static str] = &["currency", "maxPrice"];
         }
         let named = |json: &str| {
-            let complaints = unknown_members::<Body>(json.as_bytes()).into_vec();
-            complaints.into_iter().map(|one| (one.field.unwrap_or_default().into_owned(), one.message.into_owned()))
+            let field_errors = unknown_members::<Body>(json.as_bytes()).into_vec();
+            field_errors.into_iter().map(|one| (one.field.unwrap_or_default().into_owned(), one.message.into_owned()))
         };
         assert_eq!(named(r#"{"currency": 1, "maxPrice": {"x": 2}}"#).count(), 0);
         let meant = |name: &str| format!("There is no such field; {name} may be meant");

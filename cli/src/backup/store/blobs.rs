@@ -106,7 +106,7 @@ impl Store {
     }
 
     fn corrupt(&self, file: &FileView, what: &str) -> Failure {
-        Failure::new(Exit::Damaged, format!("{}: file {} ({}) is damaged: {what}", self.name, file.name, blob(file)))
+        Failure::new(Exit::Damaged, format!("{}: file {} ({}) is corrupt: {what}", self.name, file.name, blob(file)))
     }
 }
 

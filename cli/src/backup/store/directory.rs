@@ -17,15 +17,15 @@ const FSTAB: &str = "/etc/fstab";
 
 /// Opens the directory. Blocks.
 pub(super) fn open(place: &str, create: bool) -> Result<Arc<dyn ObjectStore>, Failure> {
-    let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("{place}: {error}"));
+    let to_failure = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("{place}: {error}"));
     let path = Path::new(place);
     match (path.is_dir(), create) {
         (true, _) => {}
-        (false, true) => make_private(path).map_err(|error| complain(&error))?,
-        (false, false) => return Err(complain(&"no such directory")),
+        (false, true) => make_private(path).map_err(|error| to_failure(&error))?,
+        (false, false) => return Err(to_failure(&"no such directory")),
     }
     ownership::note(path);
-    Ok(Arc::new(LocalFileSystem::new_with_prefix(path).map_err(|error| complain(&error))?.with_fsync(true)))
+    Ok(Arc::new(LocalFileSystem::new_with_prefix(path).map_err(|error| to_failure(&error))?.with_fsync(true)))
 }
 
 /// Fails if `/etc/fstab` puts the directory on a file system that is not mounted. Blocks.

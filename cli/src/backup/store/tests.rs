@@ -59,7 +59,7 @@ async fn keeps_a_long_file(store: &Store) {
     let longer = FileView { bytes: file.bytes + 1, ..file.clone() };
     let cut = store.read_file(&longer, |_| Ok(())).await.unwrap_err();
     assert_eq!(cut.exit, Exit::Damaged);
-    let found = format!("long.sst (blobs/{}) is damaged: it is too short", file.sha256);
+    let found = format!("long.sst (blobs/{}) is corrupt: it is too short", file.sha256);
     assert!(cut.message.contains(&found), "{cut}");
     store.remove(&format!("blobs/{}", file.sha256)).await.unwrap();
     let gone = store.read_file(&file, |_| Ok(())).await.unwrap_err();

@@ -40,8 +40,9 @@ pub struct DrillArgs {
 pub async fn run(args: &DrillArgs) -> Result<(), Failure> {
     let drilled = drill_and_record(args).await;
     if let Some(path) = &args.metrics {
-        let complain = |error: std::io::Error| Failure::cannot_start(format!("--metrics {}: {error}", path.display()));
-        std::fs::write(path, metrics_text(drilled.as_ref().ok())).map_err(complain)?;
+        let to_failure =
+            |error: std::io::Error| Failure::cannot_start(format!("--metrics {}: {error}", path.display()));
+        std::fs::write(path, metrics_text(drilled.as_ref().ok())).map_err(to_failure)?;
     }
     let Drilled { name, unpacked, seconds } = drilled?;
     let (state, entries) = (unpacked.founded.held, unpacked.entries);

@@ -10,7 +10,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_measure::usage;
 use serde_json::json;
 
-use super::prepare::{PATIENCE, in_temp_dir};
+use super::prepare::{TIMEOUT, in_temp_dir};
 use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -35,7 +35,7 @@ pub async fn run(args: AccountsArgs) -> Result<(), Failure> {
 async fn measure(orders: u32, dir: &Path) -> Result<(), Failure> {
     let program = std::env::current_exe().map_err(|error| Failure::cannot_start(format!("own program: {error}")))?;
     let mut cluster = Cluster::start(Plan { program, dir: dir.to_path_buf(), nodes: 1, flags: Vec::new() }).await?;
-    let client = Client::new(&cluster.urls(), PATIENCE)?;
+    let client = Client::new(&cluster.urls(), TIMEOUT)?;
     let organiser = client.account("organiser@holdfast.example", "bench-password", 0).await?;
     say_aside!("selling {} tickets …", orders * ORDER_TICKETS);
     sell(&client, &organiser, orders).await?;

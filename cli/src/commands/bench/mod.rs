@@ -38,7 +38,7 @@ use crate::failure::Failure;
 use crate::testbed::policy::PolicyChange;
 use connection::{Connection, Measured};
 use http::Target;
-use prepare::{PATIENCE, create_tickets, sign_up_users};
+use prepare::{TIMEOUT, create_tickets, sign_up_users};
 
 /// The default rate of locks, a second, for which tickets are prepared.
 const TICKETS_PER_SECOND: u64 = 30_000;
@@ -102,7 +102,7 @@ pub async fn run(command: BenchCommand) -> Result<(), Failure> {
 
 async fn lock(args: LockArgs) -> Result<(), Failure> {
     let targets = args.url.iter().map(|url| Target::parse(url)).collect::<Result<Vec<_>, _>>()?;
-    let client = Client::new(&args.url, PATIENCE)?;
+    let client = Client::new(&args.url, TIMEOUT)?;
     let connections = u64::from(args.connections);
     let recycle = args.operator.is_none();
     let tickets = args.tickets.unwrap_or(match recycle {

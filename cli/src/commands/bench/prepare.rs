@@ -15,7 +15,7 @@ use crate::testbed::sale::Seller;
 /// The price of each ticket, in dollars.
 pub const PRICE: u32 = 20;
 /// How long preparing requests may keep being rejected with 503.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// Bulk requests in flight at the same time while preparing.
 const PREPARING_MAX: usize = 4;
 

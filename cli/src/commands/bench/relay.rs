@@ -12,7 +12,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 
-use super::prepare::{PATIENCE, create_tickets, in_temp_dir};
+use super::prepare::{TIMEOUT, create_tickets, in_temp_dir};
 use crate::client::Client;
 use crate::data_dir::offline;
 use crate::failure::Failure;
@@ -63,7 +63,7 @@ async fn measure(args: &RelayArgs, dir: &Path) -> Result<Measured, Failure> {
     let mut broker = NatsServer::start(&program, &server, dir).await?;
     let flags = vec!["--nats".into(), broker.url()];
     let mut cluster = Cluster::start(Plan { program, dir: dir.to_path_buf(), nodes: NODES, flags }).await?;
-    let client = Client::new(&cluster.urls(), PATIENCE)?;
+    let client = Client::new(&cluster.urls(), TIMEOUT)?;
 
     say_aside!("putting {} tickets on sale while the relay runs …", args.tickets);
     // The stream is made before anything is measured.
@@ -109,14 +109,14 @@ async fn wait_for(broker: &NatsServer, upto: u64) -> Result<u64, Failure> {
 
 /// Measures an event in a stopped node's outbox, and as a message: means over its last rows.
 async fn bytes_an_event(data: &Path) -> Result<(f64, f64), Failure> {
-    let (_folder, inspection) = offline::open(data).await?;
-    let complain =
+    let (_directory, inspection) = offline::open(data).await?;
+    let to_failure =
         |error: &dyn std::fmt::Display| Failure::failed(format!("the outbox of {}: {error}", data.display()));
     let state = inspection.state();
     let mut after = state.meta().event_seq.saturating_sub(ROWS_MAX as u64);
     let (mut rows, mut stored_bytes, mut message_bytes) = (0_u64, 0, 0);
     while rows < ROWS_MAX as u64 {
-        let page = query::events(state, after, ROWS_PAGE).map_err(|error| complain(&error))?;
+        let page = query::events(state, after, ROWS_PAGE).map_err(|error| to_failure(&error))?;
         let Some(last) = page.events.last() else { break };
         after = last.seq;
         for event in &page.events {
@@ -140,7 +140,7 @@ fn print(args: &RelayArgs, measured: &Measured) {
         ("events in each part", args.tickets.to_string()),
         ("ledger: events per second, in bulk, with the relay running", rate(measured.ledger)),
         ("relay: events a second, from the first creation to the last message", rate(measured.relay)),
-        ("relay: events a second, catching up after the broker was away", rate(measured.catch_up)),
+        ("relay: events a second, catching up after an outage of the broker", rate(measured.catch_up)),
         ("bytes an event in the outbox", format!("{:.0}", measured.outbox_bytes)),
         ("bytes an event as a message", format!("{:.0}", measured.message_bytes)),
     ] {

@@ -11,7 +11,7 @@ use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
 use holdfast_measure::usage;
 use serde_json::{Value, json};
 
-use super::prepare::{PATIENCE, create_tickets, in_temp_dir, sign_up_users};
+use super::prepare::{TIMEOUT, create_tickets, in_temp_dir, sign_up_users};
 use crate::client::{Account, ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -58,7 +58,7 @@ async fn measure(args: &ShowsArgs, dir: &Path) -> Result<Vec<(String, u64)>, Fai
     let program = std::env::current_exe().map_err(|error| Failure::cannot_start(format!("own program: {error}")))?;
     let mut cluster = Cluster::start(Plan { program, dir: dir.to_path_buf(), nodes: 1, flags: Vec::new() }).await?;
     PolicyChange::raise_locks_here(&cluster, LOCKS_PER_USER_MAX).await?;
-    let client = Client::new(&cluster.urls(), PATIENCE)?;
+    let client = Client::new(&cluster.urls(), TIMEOUT)?;
     let (seats, requests) = (args.seats / ROW_SEATS * ROW_SEATS, args.seats as usize / 40);
     let bench = Bench {
         pid: cluster.members[0].pid().expect("the node has started"),

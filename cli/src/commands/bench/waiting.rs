@@ -18,7 +18,7 @@ use hyper::{Method, Request};
 use serde_json::json;
 
 use super::http::{Target, error_code};
-use super::prepare::{PATIENCE, in_temp_dir};
+use super::prepare::{TIMEOUT, in_temp_dir};
 use crate::client::{ApiRequest, Client};
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -55,7 +55,7 @@ async fn measure(args: &WaitingArgs, dir: &Path) -> Result<Vec<[String; 5]>, Fai
     let program = std::env::current_exe().map_err(|error| Failure::cannot_start(format!("own program: {error}")))?;
     let mut cluster = Cluster::start(Plan { program, dir: dir.to_path_buf(), nodes: 1, flags: Vec::new() }).await?;
     let (pid, urls) = (cluster.members[0].pid().expect("the node has started"), cluster.urls());
-    let (target, room) = (Target::parse(&urls[0])?, open_room(&Client::new(&urls, PATIENCE)?).await?);
+    let (target, room) = (Target::parse(&urls[0])?, open_room(&Client::new(&urls, TIMEOUT)?).await?);
     let first_index = send(&target, Method::GET, &room, 1).await?.log_index;
     let (mut rows, mut waiting) = (Vec::new(), 0);
     for group in 1..=GROUPS {

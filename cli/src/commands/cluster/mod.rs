@@ -198,14 +198,14 @@ async fn make(operators: &Operators, how: &ChangeOptions, change: Change) -> Res
         return Err(refused(refusal));
     }
     if how.dry_run {
-        return said(how, &plan, false, None);
+        return print_result(how, &plan, false, None);
     }
     if let Change::Remove { node_id } | Change::Replace { node_id, .. } = change {
         drain(operators, how, node_id).await;
     }
     let asked = Asked { change: Some(change), basis: Some(plan.basis) };
     let after: Option<Plan> = operators.request("/cluster/change", &asked).await?;
-    said(how, &plan, true, after)
+    print_result(how, &plan, true, after)
 }
 
 /// Takes a member out of the load balancers, and waits for its drain time. One that is down, or a cluster of an older
@@ -224,7 +224,7 @@ fn refused(refusal: &ChangeRefusal) -> Failure {
 }
 
 /// Prints the plan and its result.
-fn said(how: &ChangeOptions, plan: &Plan, done: bool, after: Option<Plan>) -> Result<(), Failure> {
+fn print_result(how: &ChangeOptions, plan: &Plan, done: bool, after: Option<Plan>) -> Result<(), Failure> {
     if how.reach.json {
         say!("{}", json!({ "plan": plan, "done": done, "cluster": after }));
     } else if done {

@@ -74,8 +74,8 @@ fn named(entry: LogIdRecord) -> String {
 
 /// Returns a sentence for the operator if a restore from the store would get beyond the entry `last`.
 async fn archive_ahead(place: &str, data: &Path, last: LogIdRecord) -> Result<Option<String>, Failure> {
-    let complain = |error: std::io::Error| offline::unreadable(data, &error);
-    let identity = Identity::read(&disk::FsDisk::open(data).map_err(complain)?).map_err(complain)?;
+    let to_failure = |error: std::io::Error| offline::unreadable(data, &error);
+    let identity = Identity::read(&disk::FsDisk::open(data).map_err(to_failure)?).map_err(to_failure)?;
     let Some(member_id) = identity.and_then(|identity| identity.member_id) else { return Ok(None) };
     let (store, cluster) = (Store::open(place, false).await?, format!("{:032x}", member_id.cluster_id));
     let end = Archive { store: &store, catalog: &Catalog::read(&store).await?, cluster: &cluster }.end().await?;
@@ -164,9 +164,9 @@ pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
 /// Makes the directory a new cluster, and returns it with its lineage, which is above the `current` one.
 async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
     let _data_dir = crate::data_dir::DataDir::take_existing(&args.data)?;
-    let complain = |error: std::io::Error| offline::unreadable(&args.data, &error);
-    let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
-    let member_id = Identity::read(&disk).map_err(complain)?.and_then(|identity| identity.member_id);
+    let to_failure = |error: std::io::Error| offline::unreadable(&args.data, &error);
+    let disk = disk::FsDisk::open(&args.data).map_err(to_failure)?;
+    let member_id = Identity::read(&disk).map_err(to_failure)?.and_then(|identity| identity.member_id);
     let store = match &args.backup_to {
         Some(location) => Some(Store::open(location, false).await?),
         None => None,

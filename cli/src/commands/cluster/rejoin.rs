@@ -55,7 +55,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     let plan = planned(&operators, None).await?;
     let join = allowed(&plan, old)?;
     if args.dry_run {
-        return said(args, old, None, None);
+        return print_result(args, old, None, None);
     }
     let newcomer = args.data.join(NEWCOMER);
     let (identity, member_id) = match request_admission(&operators, &newcomer, join).await {
@@ -72,11 +72,11 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
     // The old data is moved from here on, and must stay even if a later step fails.
     leftovers.keep();
     let aside = move_aside(&args.data)?;
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
-    let disk = disk::FsDisk::open(&args.data).map_err(complain)?;
-    identity.join(&disk, member_id).map_err(complain)?;
-    std::fs::remove_dir_all(&newcomer).map_err(complain)?;
-    said(args, old, Some(member_id.node_id), aside)
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", args.data.display()));
+    let disk = disk::FsDisk::open(&args.data).map_err(to_failure)?;
+    identity.join(&disk, member_id).map_err(to_failure)?;
+    std::fs::remove_dir_all(&newcomer).map_err(to_failure)?;
+    print_result(args, old, Some(member_id.node_id), aside)
 }
 
 /// Returns the member that the directory belongs to; `None` if it has no readable identity.
@@ -111,12 +111,12 @@ fn allowed(plan: &Plan, old: u64) -> Result<Join, Failure> {
 /// Moves everything but the keys into another directory. It is inside the data directory, which may be a separate file
 /// system.
 fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let now_ms = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or(Duration::ZERO).as_millis();
     let aside = data.join(format!("aside-{now_ms}"));
     let mut names = Vec::new();
-    for entry in std::fs::read_dir(data).map_err(complain)? {
-        names.push(entry.map_err(complain)?.file_name());
+    for entry in std::fs::read_dir(data).map_err(to_failure)? {
+        names.push(entry.map_err(to_failure)?.file_name());
     }
     let own = |name: &str| name.starts_with("aside-") || [NEWCOMER, LOST_AND_FOUND].contains(&name);
     let stays = |name: &str| KEPT.iter().any(|kept| name.starts_with(kept)) || own(name);
@@ -126,9 +126,9 @@ fn move_aside(data: &Path) -> Result<Option<PathBuf>, Failure> {
     if names.is_empty() {
         return Ok(None);
     }
-    std::fs::create_dir(&aside).map_err(complain)?;
+    std::fs::create_dir(&aside).map_err(to_failure)?;
     for name in names {
-        std::fs::rename(data.join(&name), aside.join(&name)).map_err(complain)?;
+        std::fs::rename(data.join(&name), aside.join(&name)).map_err(to_failure)?;
     }
     Ok(Some(aside))
 }
@@ -140,8 +140,8 @@ async fn request_admission(
     newcomer: &Path,
     join: Join,
 ) -> Result<(Identity, MemberId), Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", newcomer.display()));
-    let identity = Identity::open(&disk::FsDisk::open(newcomer).map_err(complain)?).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", newcomer.display()));
+    let identity = Identity::open(&disk::FsDisk::open(newcomer).map_err(to_failure)?).map_err(to_failure)?;
     let (address, token) = token::fetch(operators).await?;
     let join = Join { instance: format!("{:032x}", identity.instance), token: Some(token.token), ..join };
     let tls = tls::own()?;
@@ -149,7 +149,7 @@ async fn request_admission(
     Ok((identity, member_id))
 }
 
-fn said(args: &RejoinArgs, old: u64, new: Option<u64>, aside: Option<PathBuf>) -> Result<(), Failure> {
+fn print_result(args: &RejoinArgs, old: u64, new: Option<u64>, aside: Option<PathBuf>) -> Result<(), Failure> {
     let data = args.data.display();
     if args.reach.json {
         say!("{}", json!({ "done": new.is_some(), "in_place_of": old, "node_id": new, "aside": aside }));

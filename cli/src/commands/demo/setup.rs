@@ -43,14 +43,14 @@ pub struct Settled {
 impl Demo {
     pub async fn start(plan: Plan) -> Result<Demo, Failure> {
         let dir = plan.dir.clone();
-        let complain = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
-        std::fs::create_dir_all(&dir).map_err(complain)?;
+        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
+        std::fs::create_dir_all(&dir).map_err(to_failure)?;
         let args = ["payments", "sandbox", "--listen", "127.0.0.1:0"];
         let mut bank = Guarded::start(&plan.program, &plan.program, args, &[], &dir.join("bank.log"))?;
         let ready = bank.wait_for_line("ready: ", READY_TIMEOUT).await?;
         let bank_url = ready.trim_start_matches("ready:").trim().to_string();
         let key = dir.join("bank.key");
-        std::fs::write(&key, BANK_KEY).map_err(complain)?;
+        std::fs::write(&key, BANK_KEY).map_err(to_failure)?;
         let mail = dir.join("mail");
         let told = |flag: &str, path: &Path| [flag.to_string(), path.display().to_string()];
         let mut provider: Vec<String> = ["--provider", "stripe", "--stripe-url"].map(str::to_string).to_vec();
@@ -95,8 +95,8 @@ impl Demo {
 
     async fn poll(&self) -> Result<Settled, Failure> {
         let url = format!("{}/sandbox/charges", self.bank_url);
-        let complain = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
-        let charges = self.http.get(&url).send().await.map_err(complain)?.json().await.map_err(complain)?;
+        let to_failure = |error: reqwest::Error| Failure::unreachable(format!("{url}: {error}"));
+        let charges = self.http.get(&url).send().await.map_err(to_failure)?.json().await.map_err(to_failure)?;
         let scan = stream_audit::scan(&self.deployment.broker.url()).await?;
         let names = mail_names(&self.mail);
         let sent = |name: &&String| names.iter().any(|sent| sent.contains(name.as_str()));

@@ -8,7 +8,7 @@ use super::{BrokerArgs, failed, read};
 use crate::failure::{Exit, Failure};
 
 /// Maximum number of letters in one list.
-const LETTERS_MAX: usize = 1_000;
+const CHARS_MAX: usize = 1_000;
 
 #[derive(Debug, Subcommand)]
 pub enum DeadCommand {
@@ -48,7 +48,7 @@ pub async fn run(command: DeadCommand) -> Result<(), Failure> {
 
 async fn list(args: ListArgs) -> Result<(), Failure> {
     let connection = args.nats.connect().await?;
-    let letters = dead::list(&*connection, args.after, LETTERS_MAX).await.map_err(failed)?;
+    let letters = dead::list(&*connection, args.after, CHARS_MAX).await.map_err(failed)?;
     if letters.is_empty() && !args.nats.json {
         say!("There are no dead letters.");
     }

@@ -56,11 +56,11 @@ async fn signed_in(
 
 /// Reads the file, unless it is too large.
 fn bounded(path: &Path) -> Result<Vec<u8>, Failure> {
-    let complain = |error: std::io::Error| Failure::usage(format!("{}: {error}", path.display()));
-    let length = std::fs::metadata(path).map_err(complain)?.len();
+    let to_failure = |error: std::io::Error| Failure::usage(format!("{}: {error}", path.display()));
+    let length = std::fs::metadata(path).map_err(to_failure)?.len();
     if length > Limits::LOCAL.file_bytes as u64 {
         let (is, max) = (length >> 20, Limits::LOCAL.file_bytes >> 20);
         return Err(Failure::usage(format!("{}: {is} MB, and at most {max} MB are read", path.display())));
     }
-    std::fs::read(path).map_err(complain)
+    std::fs::read(path).map_err(to_failure)
 }

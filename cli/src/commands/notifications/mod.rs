@@ -154,9 +154,10 @@ pub fn directory_transport(path: &Path) -> Result<DirectoryTransport, Failure> {
 /// Opens the log of sent names in `data`; without a directory it is in memory.
 pub fn sent_log(data: Option<&Path>) -> Result<SentLog, Failure> {
     let Some(data) = data else { return Ok(SentLog::memory(SENT_NAMES_MAX)) };
-    let complain = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    std::fs::create_dir_all(data).map_err(|error| complain(&error))?;
-    SentLog::open(&data.join("sent"), SENT_NAMES_MAX).map_err(|error| complain(&error))
+    let to_failure =
+        |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
+    std::fs::create_dir_all(data).map_err(|error| to_failure(&error))?;
+    SentLog::open(&data.join("sent"), SENT_NAMES_MAX).map_err(|error| to_failure(&error))
 }
 
 /// Tracks whether the mail server can be reached and accepts the sender.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use holdfast_services::payments::provider::{PaymentProvider, ProviderError};
 use holdfast_services::payments::sandbox::Sandbox;
-use holdfast_services::payments::stripe::{RATE, STRIPE_URL, Stripe};
+use holdfast_services::payments::stripe::{ACCOUNT_RATE, STRIPE_URL, Stripe};
 use tokio::time::timeout;
 
 use crate::failure::Failure;
@@ -44,10 +44,14 @@ pub struct ProviderArgs {
     /// challenge [default: the first URL of --api; with a live key only if it is https://]
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
-    /// Maximum requests per second from this instance to each Stripe endpoint; 0: no limit. Stripe accepts 25 across
-    /// all instances
-    #[arg(long, env = "HOLDFAST_PROVIDER_RATE", default_value_t = RATE, value_name = "N")]
-    pub provider_rate: usize,
+    /// Requests per second that Stripe accepts from the account at each endpoint. The instances that are alive divide
+    /// them equally; 0: no limit
+    #[arg(long, env = "HOLDFAST_PROVIDER_ACCOUNT_RATE", default_value_t = ACCOUNT_RATE, value_name = "N")]
+    pub provider_account_rate: usize,
+    /// Maximum requests per second from this instance to each Stripe endpoint, in place of its part of the account's
+    /// rate; 0: no limit
+    #[arg(long, env = "HOLDFAST_PROVIDER_RATE", value_name = "N")]
+    pub provider_rate: Option<usize>,
 }
 
 /// A configured provider.
@@ -83,7 +87,10 @@ impl ProviderArgs {
             Some(url) => stripe.returning_to(url).map_err(|error| Failure::usage(format!("--public-url: {error}")))?,
             None => stripe,
         };
-        let stripe = Arc::new(stripe.at_most(self.provider_rate));
+        let stripe = Arc::new(match self.provider_rate {
+            Some(rate) => stripe.at_most(rate),
+            None => stripe.sharing(self.provider_account_rate),
+        });
         Ok(Opened { provider: stripe.clone(), sandbox: None, stripe: Some(stripe) })
     }
 }
@@ -129,11 +136,11 @@ impl Opened {
 /// Reads a secret from a file, or from a variable whose value no help text shows.
 pub fn secret(flag: &str, file: Option<&PathBuf>, variable: &str) -> Result<Option<String>, Failure> {
     let Some(path) = file else { return Ok(std::env::var(variable).ok().filter(|secret| !secret.is_empty())) };
-    let complain = |error: &dyn std::fmt::Display| Failure::usage(format!("{flag} {}: {error}", path.display()));
-    let length = std::fs::metadata(path).map_err(|error| complain(&error))?.len();
+    let to_failure = |error: &dyn std::fmt::Display| Failure::usage(format!("{flag} {}: {error}", path.display()));
+    let length = std::fs::metadata(path).map_err(|error| to_failure(&error))?.len();
     if length > SECRET_BYTES_MAX {
-        return Err(complain(&format!("longer than {SECRET_BYTES_MAX} bytes")));
+        return Err(to_failure(&format!("longer than {SECRET_BYTES_MAX} bytes")));
     }
-    let text = std::fs::read_to_string(path).map_err(|error| complain(&error))?;
+    let text = std::fs::read_to_string(path).map_err(|error| to_failure(&error))?;
     Ok(Some(text.trim().to_string()))
 }

@@ -54,8 +54,8 @@ pub async fn run(node: &Node, from: &str, backup: &str, data: &Path) -> Result<b
 /// Runs `holdfast backup drill` as a process of the lowest priority. Returns whether it ran to completion: a node that
 /// becomes the leader stops it, to keep all its CPUs for requests.
 async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> Result<bool, Failure> {
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("the drill: {error}"));
-    std::fs::create_dir(scratch).map_err(complain)?;
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("the drill: {error}"));
+    std::fs::create_dir(scratch).map_err(to_failure)?;
     let child = Command::new(PROGRAM)
         .arg0("holdfast")
         .args(["backup", "drill", "--no-record", "--from", from, "--backup", backup, "--until", "end", "--scratch"])
@@ -65,7 +65,7 @@ async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> R
         .stderr(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
-        .map_err(complain)?;
+        .map_err(to_failure)?;
     if let Some(id) = child.id() {
         // Without permission to do this, the drill runs with the usual priority.
         let _ = setpriority_process(Pid::from_raw(id as i32), LAST);
@@ -81,10 +81,10 @@ async fn drill_apart(node: &Node, from: &str, backup: &str, scratch: &Path) -> R
 /// Fails with [`Exit::Failed`] if the backup did not restore. After [`Exit::CannotStart`], nothing is known about the
 /// backup.
 async fn ended(mut child: Child, limit: Duration, leads: impl Future<Output = ()>) -> Result<bool, Failure> {
-    let (mut stderr, mut said) = (child.stderr.take().expect("it is piped"), Vec::new());
+    let (mut stderr, mut output) = (child.stderr.take().expect("it is piped"), Vec::new());
     let ended = tokio::select! {
         biased;
-        (_, ended) = async { tokio::join!(stderr.read_to_end(&mut said), child.wait()) } => {
+        (_, ended) = async { tokio::join!(stderr.read_to_end(&mut output), child.wait()) } => {
             ended.map_err(|error| Failure::cannot_start(format!("the drill: {error}")))?
         }
         () = tokio::time::sleep(limit) => {
@@ -96,13 +96,13 @@ async fn ended(mut child: Child, limit: Duration, leads: impl Future<Output = ()
             return Ok(false);
         }
     };
-    let said = String::from_utf8_lossy(&said);
+    let output = String::from_utf8_lossy(&output);
     let of_machine =
         [Exit::Usage, Exit::CannotStart, Exit::Unreachable, Exit::Storage, Exit::Newer].map(|exit| exit as i32);
     match ended.code() {
         Some(0) => Ok(true),
-        Some(code) if !of_machine.contains(&code) => Err(Failure::failed(said)),
-        Some(_) => Err(Failure::cannot_start(said)),
+        Some(code) if !of_machine.contains(&code) => Err(Failure::failed(output)),
+        Some(_) => Err(Failure::cannot_start(output)),
         None => Err(Failure::cannot_start("the drill was killed, perhaps because memory ran out")),
     }
 }

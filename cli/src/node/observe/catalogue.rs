@@ -206,6 +206,8 @@ pub const CATALOGUE: &[Metric] = &[
     counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider does not know").of_services(),
     gauge("holdfast_payments_wrong_provider", "1 while the cluster has another provider than this process")
         .of_services(),
+    gauge("holdfast_payments_instances", "The instances that divide the payments and the provider's rate limit")
+        .of_services(),
     gauge("holdfast_payments_reconciling", "1 while charges are compared with a restored ledger").of_services(),
     gauge("holdfast_payments_lost_charges", "Charges that a restore has lost, neither refunded nor kept").of_services(),
     counter("holdfast_mails_total", "Emails, by template and outcome").by(&["template", "outcome"]).of_services(),

@@ -22,10 +22,10 @@ static SHOWN: Mutex<BTreeMap<&str, BTreeSet<String>>> = Mutex::new(BTreeMap::new
 /// Sets all gauges of the node to their current values. `serves` is whether its public listener accepts requests, and
 /// `data` is its data directory.
 pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data: &Path) {
-    let figures = node.figures();
+    let stats = node.stats();
     let status = node.status();
     metrics::gauge!("holdfast_ready").set(f64::from(u8::from(status.ready && serves)));
-    replication(&status, &figures);
+    replication(&status, &stats);
     if let Some((open, max)) = open_files::used() {
         metrics::gauge!("holdfast_open_files").set(open as f64);
         metrics::gauge!("holdfast_open_files_max").set(max as f64);
@@ -35,7 +35,7 @@ pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data
         metrics::gauge!("holdfast_disk_bytes").set(disk.f_blocks as f64 * disk.f_frsize as f64);
     }
     if let Some(overview) = overview {
-        followers(overview, figures.leads).await;
+        followers(overview, stats.leads).await;
     }
     if let Ok(meta) = node.read(Consistency::Stale, |state| Ok(state.meta().clone())).await {
         metrics::gauge!("holdfast_tickets").set(meta.tickets as f64);
@@ -85,29 +85,29 @@ fn each(metric: &'static str, values: BTreeMap<String, f64>, set: impl Fn(String
     values.into_iter().for_each(|(name, value)| set(name, value));
 }
 
-fn replication(status: &Status, figures: &NodeStats) {
+fn replication(status: &Status, stats: &NodeStats) {
     let flag = |holds: bool| f64::from(u8::from(holds));
     let voters = status.members.iter().filter(|(_, _, votes)| *votes).count();
     metrics::gauge!("holdfast_has_leader").set(flag(status.leader.is_some()));
-    metrics::gauge!("holdfast_is_leader").set(flag(figures.leads));
+    metrics::gauge!("holdfast_is_leader").set(flag(stats.leads));
     metrics::gauge!("holdfast_term").set(status.term as f64);
     metrics::gauge!("holdfast_voters").set(voters as f64);
     metrics::gauge!("holdfast_members").set(status.members.len() as f64);
     metrics::gauge!("holdfast_last_log_index").set(status.last_log_index as f64);
     metrics::gauge!("holdfast_committed_index").set(status.committed_index as f64);
     metrics::gauge!("holdfast_applied_index").set(status.applied_index as f64);
-    metrics::gauge!("holdfast_snapshot_index").set(figures.snapshot_index as f64);
-    metrics::gauge!("holdfast_purged_index").set(figures.purged_index as f64);
-    metrics::gauge!("holdfast_fault").set(flag(figures.fault.is_some()));
-    metrics::gauge!("holdfast_clock_agreed").set(flag(figures.clock_agreed));
-    metrics::gauge!("holdfast_lock_expiry_lag_seconds").set(figures.expiry_lag_ms as f64 / 1_000.0);
+    metrics::gauge!("holdfast_snapshot_index").set(stats.snapshot_index as f64);
+    metrics::gauge!("holdfast_purged_index").set(stats.purged_index as f64);
+    metrics::gauge!("holdfast_fault").set(flag(stats.fault.is_some()));
+    metrics::gauge!("holdfast_clock_agreed").set(flag(stats.clock_agreed));
+    metrics::gauge!("holdfast_lock_expiry_lag_seconds").set(stats.expiry_lag_ms as f64 / 1_000.0);
     let peers = || status.members.iter().map(|(id, _, _)| *id).filter(|id| *id != status.node_id);
     // Only the leader knows its peers' lag. Other nodes report NaN, so that a former leader shows no stale values.
-    let lag = |id: u64| figures.lag_entries.get(&id).map_or(f64::NAN, |lag| *lag as f64);
+    let lag = |id: u64| stats.lag_entries.get(&id).map_or(f64::NAN, |lag| *lag as f64);
     each("lag", peers().map(|id| (id.to_string(), lag(id))).collect(), |peer, entries| {
         metrics::gauge!("holdfast_peer_lag_entries", "peer" => peer).set(entries);
     });
-    let offset = |id: u64| Some((id.to_string(), *figures.clock_offset_ms.get(&id)? as f64 / 1_000.0));
+    let offset = |id: u64| Some((id.to_string(), *stats.clock_offset_ms.get(&id)? as f64 / 1_000.0));
     each("offset", peers().filter_map(offset).collect(), |peer, seconds| {
         metrics::gauge!("holdfast_clock_offset_seconds", "peer" => peer).set(seconds);
     });

@@ -26,12 +26,12 @@ const HELD_MAX: usize = 2;
 const IDLE_MAX: Duration = Duration::from_secs(600);
 
 #[derive(Clone)]
-struct Held {
+struct KeptSnapshot {
     node: Node,
     snapshots: Arc<Mutex<BTreeMap<u64, (Instant, Backup)>>>,
 }
 
-impl Held {
+impl KeptSnapshot {
     fn snapshots(&self) -> MutexGuard<'_, BTreeMap<u64, (Instant, Backup)>> {
         self.snapshots.lock().expect("nothing panics while it holds the snapshots")
     }
@@ -43,11 +43,11 @@ pub fn backup_routes(node: Node) -> Router {
         .route("/backup", post(hold))
         .route("/backup/{id}/{file}", get(piece))
         .route("/backup/{id}/release", post(release))
-        .with_state(Held { node, snapshots: Arc::default() })
+        .with_state(KeptSnapshot { node, snapshots: Arc::default() })
 }
 
 /// `POST /backup`: makes a snapshot and keeps it.
-async fn hold(State(held): State<Held>, by: AuditActor) -> Result<Json<HeldView>, ErrorResponse> {
+async fn hold(State(held): State<KeptSnapshot>, by: AuditActor) -> Result<Json<HeldView>, ErrorResponse> {
     {
         let mut snapshots = held.snapshots();
         snapshots.retain(|_, (used, _)| used.elapsed() < IDLE_MAX);
@@ -74,7 +74,7 @@ struct PieceQuery {
 
 /// `GET /backup/ID/NUMBER?offset=N`: returns a chunk of a file, which is empty at its end.
 async fn piece(
-    State(held): State<Held>,
+    State(held): State<KeptSnapshot>,
     Path((id, file)): Path<(u64, usize)>,
     Query(query): Query<PieceQuery>,
 ) -> Result<Bytes, ErrorResponse> {
@@ -90,6 +90,6 @@ async fn piece(
 }
 
 /// `POST /backup/ID/release`.
-async fn release(State(held): State<Held>, Path(id): Path<u64>) -> Json<Value> {
+async fn release(State(held): State<KeptSnapshot>, Path(id): Path<u64>) -> Json<Value> {
     Json(json!({ "released": held.snapshots().remove(&id).is_some() }))
 }

@@ -60,15 +60,15 @@ pub async fn wait(
 ) -> Result<Order, Failure> {
     let (orders, mut ordered) = mpsc::channel(1);
     let (stop, stopping) = watch::channel(false);
-    let complain = |error: std::io::Error| Failure::cannot_start(format!("waiting to join a cluster: {error}"));
+    let to_failure = |error: std::io::Error| Failure::cannot_start(format!("waiting to join a cluster: {error}"));
     let operator = server::serve_members(
         public.limits,
         tls,
-        shared(operator).map_err(complain)?,
+        shared(operator).map_err(to_failure)?,
         operator_routes(Waiting { view, orders }),
         raised(stopping.clone()),
     );
-    let public = public.shared().map_err(complain)?.serve(public_routes(), raised(stopping));
+    let public = public.shared().map_err(to_failure)?.serve(public_routes(), raised(stopping));
     let served = tokio::spawn(async move { tokio::join!(operator, public) });
     let order = ordered.recv().await;
     stop.send_replace(true);

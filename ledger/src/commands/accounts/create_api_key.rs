@@ -10,7 +10,7 @@ use crate::entities::{ApiKey, Scopes};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::ApiKeyId;
-use crate::limits::{API_KEYS_PER_USER_MAX, KEY_NAME_LETTERS_MAX};
+use crate::limits::{API_KEYS_PER_USER_MAX, KEY_NAME_CHARS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
@@ -26,7 +26,7 @@ pub(crate) fn run<S: Write>(
     token_hash: &[u8; 32],
 ) -> Decided {
     let (user, _) = caller.session()?;
-    if name.trim().is_empty() || !is_text(name, KEY_NAME_LETTERS_MAX) {
+    if name.trim().is_empty() || !is_text(name, KEY_NAME_CHARS_MAX) {
         return Err(Refusal::Invalid { field: Field::Name }.into());
     }
     if entry.state.keys(Table::ApiKeys, user.as_bytes(), API_KEYS_PER_USER_MAX)?.len() >= API_KEYS_PER_USER_MAX {

@@ -6,7 +6,7 @@
 use crate::entities::{Branding, BrandingChange, LogoInfo};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::Id;
-use crate::limits::{PICTURE_SMALL_BYTES_MAX, SHOP_NAME_LETTERS_MAX};
+use crate::limits::{PICTURE_SMALL_BYTES_MAX, SHOP_NAME_CHARS_MAX};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -19,7 +19,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, change: &Bran
     branding.version = entry.next_version(Id::default(), branding.version);
     match change {
         BrandingChange::NameAndColour { name, colour } => {
-            if name.as_ref().is_some_and(|name| !is_name(name, SHOP_NAME_LETTERS_MAX)) {
+            if name.as_ref().is_some_and(|name| !is_name(name, SHOP_NAME_CHARS_MAX)) {
                 return Err(Refusal::Invalid { field: Field::Name }.into());
             }
             if (&branding.name, &branding.colour) == (name, colour) {

@@ -9,7 +9,7 @@ use crate::entities::{TestEmail, TestEmailResult};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::RequestId;
-use crate::limits::TEXT_LETTERS_MAX;
+use crate::limits::TEXT_CHARS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -32,7 +32,7 @@ pub(crate) fn record<S: Write>(
     result: &TestEmailResult,
 ) -> Decided {
     caller.operator_or_notifications()?;
-    if matches!(result, TestEmailResult::Failed(why) if !is_text(why, TEXT_LETTERS_MAX)) {
+    if matches!(result, TestEmailResult::Failed(why) if !is_text(why, TEXT_CHARS_MAX)) {
         return Err(Refusal::Invalid { field: Field::Failure }.into());
     }
     let last: Option<TestEmail> = entry.state.row(Table::TestEmail, &[])?;

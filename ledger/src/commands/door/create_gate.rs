@@ -8,7 +8,7 @@
 use crate::entities::{Gate, GateSecret, Permission};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{GateId, ShowId};
-use crate::limits::{GATE_LETTERS_MAX, GATES_PER_DOOR_MAX};
+use crate::limits::{GATE_CHARS_MAX, GATES_PER_DOOR_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -22,7 +22,7 @@ pub(crate) fn run<S: Write>(
     secret: GateSecret,
 ) -> Decided {
     let door = entry.own_door(caller, show, Permission::Shows)?;
-    if !is_name(name, GATE_LETTERS_MAX) {
+    if !is_name(name, GATE_CHARS_MAX) {
         return Err(Refusal::Invalid { field: Field::Name }.into());
     }
     if entry.state.door_counts(door)?.gates >= GATES_PER_DOOR_MAX {

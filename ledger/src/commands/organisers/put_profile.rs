@@ -11,7 +11,7 @@ use crate::entities::{ContactRequest, Permission, Personal, Profile, ProfileDeta
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::{RequestId, UserId};
-use crate::limits::{INVITATION_TTL_MS, POSTAL_ADDRESS_LETTERS_MAX, TEXT_LETTERS_MAX, URL_BYTES_MAX};
+use crate::limits::{INVITATION_TTL_MS, POSTAL_ADDRESS_CHARS_MAX, TEXT_CHARS_MAX, URL_BYTES_MAX};
 use crate::outcome::{OrganiserRefusal, ProfileField, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -59,10 +59,10 @@ fn is_verified_address<S: Write>(entry: &mut Entry<S>, user: UserId, folded: &st
 
 fn check(details: &ProfileDetails) -> Result<(), OrganiserRefusal> {
     let checks = [
-        (is_name(&details.name, TEXT_LETTERS_MAX), ProfileField::Name),
-        (is_text(&details.legal_name, TEXT_LETTERS_MAX), ProfileField::LegalName),
-        (is_prose(&details.address, POSTAL_ADDRESS_LETTERS_MAX), ProfileField::Address),
-        (is_text(&details.tax_number, TEXT_LETTERS_MAX), ProfileField::TaxNumber),
+        (is_name(&details.name, TEXT_CHARS_MAX), ProfileField::Name),
+        (is_text(&details.legal_name, TEXT_CHARS_MAX), ProfileField::LegalName),
+        (is_prose(&details.address, POSTAL_ADDRESS_CHARS_MAX), ProfileField::Address),
+        (is_text(&details.tax_number, TEXT_CHARS_MAX), ProfileField::TaxNumber),
         (details.contact_email.is_empty() || email::is_plausible(&details.contact_email), ProfileField::ContactEmail),
         (is_link_or_empty(&details.terms_url), ProfileField::TermsUrl),
         (is_link_or_empty(&details.privacy_url), ProfileField::PrivacyUrl),

@@ -9,14 +9,14 @@
 use crate::entities::{Permission, RefundReason, TicketAnswer};
 use crate::entry::{Caller, Decided, Entry, settle};
 use crate::id::{OrderId, TicketId};
-use crate::limits::REASON_LETTERS_MAX;
+use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::in_one_line;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, grant: bool, reason: &str) -> Decided {
     let user = caller.user().map(Some).or_else(|_| caller.operator().map(|()| None))?;
-    let reason = in_one_line(reason, REASON_LETTERS_MAX)?;
+    let reason = in_one_line(reason, REASON_CHARS_MAX)?;
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     let request = entry.state.refund_request(order.user, id)?;
     let named = || request.iter().flat_map(|request| &request.tickets);

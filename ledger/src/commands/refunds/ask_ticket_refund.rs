@@ -15,7 +15,7 @@ use crate::entities::{
 };
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{OrderId, TicketId};
-use crate::limits::REASON_LETTERS_MAX;
+use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Obstacle, Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::in_one_line;
@@ -28,7 +28,7 @@ pub(crate) fn run<S: Write>(
     reason: &str,
 ) -> Decided {
     let user = caller.user()?;
-    let reason = in_one_line(reason, REASON_LETTERS_MAX)?;
+    let reason = in_one_line(reason, REASON_CHARS_MAX)?;
     tickets.map(check_tickets).transpose()?;
     let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     if order.user != user {

@@ -16,7 +16,7 @@ use crate::limits::ROOM_EXPIRIES_PER_ADVANCE_MAX;
 use crate::outcome::{Field, Refusal, Reply, RoomRefusal};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -55,7 +55,7 @@ fn uncount_passes<S: Write>(entry: &mut Entry<S>, id: ShowId, upto_ms: u64) -> R
     let (table, to) = (Table::PassesUnused, keys::unused_pass(id, upto_ms + 1, UserId::default()));
     let max = ROOM_EXPIRIES_PER_ADVANCE_MAX;
     for (key, _) in entry.state.store.range(table, id.as_bytes(), Some(&to), Direction::Ascending, max)? {
-        let user = keys::id_at(&key, ID_BYTES + 8).ok_or_else(|| damaged(table, &key, "short key"))?;
+        let user = keys::id_at(&key, ID_BYTES + 8).ok_or_else(|| corrupt(table, &key, "short key"))?;
         entry.uncount_pass(id, UserId(user))?;
     }
     Ok(())

@@ -16,7 +16,7 @@ use crate::entry::shows::venue_map::points_fault;
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{ShowId, TicketId};
 use crate::identity::{Digest, digest};
-use crate::limits::{BULK_TICKETS_MAX, LABEL_LETTERS_MAX, SEATS_PER_SHOW_MAX, SEGMENT_SEATS_MAX};
+use crate::limits::{BULK_TICKETS_MAX, LABEL_CHARS_MAX, SEATS_PER_SHOW_MAX, SEGMENT_SEATS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply, SegmentFault};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
@@ -77,8 +77,8 @@ fn fault<S: Write>(
     segment: &NewSegment,
 ) -> Result<Option<SegmentFault>, StoreError> {
     let NewSegment { category, section, row, seats, best, .. } = segment;
-    let labels_fit = [section, row].into_iter().all(|label| is_text(label, LABEL_LETTERS_MAX))
-        && seats.iter().all(|label| is_name(label, LABEL_LETTERS_MAX));
+    let labels_fit = [section, row].into_iter().all(|label| is_text(label, LABEL_CHARS_MAX))
+        && seats.iter().all(|label| is_name(label, LABEL_CHARS_MAX));
     Ok(if !(1..=SEGMENT_SEATS_MAX).contains(&seats.len()) {
         Some(SegmentFault::Length)
     } else if !show.categories.contains(category) || entry.category_required(*category)?.capacity().is_some() {

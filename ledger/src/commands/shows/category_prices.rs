@@ -8,7 +8,7 @@
 use crate::command::{PriceTerms, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceId, TaxRate};
 use crate::identity::normalised;
-use crate::limits::{PRICE_CODE_LETTERS_MAX, TIME_MS_MAX};
+use crate::limits::{PRICE_CODE_CHARS_MAX, TIME_MS_MAX};
 use crate::outcome::{Field, PriceRefusal, Refusal};
 use crate::validate::is_name;
 
@@ -71,7 +71,7 @@ fn check_rules(at: u32, price: &CategoryPrice) -> Result<(), PriceRefusal> {
     if is_reversed || rules.from_ms.max(rules.until_ms) > Some(TIME_MS_MAX) {
         return Err(PriceRefusal::InvalidPeriod { at });
     }
-    if rules.code.as_deref().is_some_and(|code| !is_name(code, PRICE_CODE_LETTERS_MAX)) {
+    if rules.code.as_deref().is_some_and(|code| !is_name(code, PRICE_CODE_CHARS_MAX)) {
         return Err(PriceRefusal::InvalidCode { at });
     }
     if rules.limit.is_some_and(|limit| limit < price.taken) {

@@ -15,7 +15,7 @@ use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{CategoryId, ShowId};
 use crate::identity::normalised;
 use crate::limits::{
-    CAPACITY_MAX, CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_LETTERS_MAX, NAMED_PRICES_MAX, PRICE_NAME_LETTERS_MAX,
+    CAPACITY_MAX, CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
@@ -116,14 +116,14 @@ fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
 fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Category, Refusal> {
     let invalid = |field| Refusal::Invalid { field };
     let minor = |price: Decimal| price.to_minor(currency).ok().filter(|minor| *minor <= PRICE_MINOR_MAX);
-    if !is_name(&new.name, CATEGORY_NAME_LETTERS_MAX) {
+    if !is_name(&new.name, CATEGORY_NAME_CHARS_MAX) {
         return Err(invalid(Field::Name));
     }
     let price_minor = minor(new.price).ok_or(invalid(Field::Price))?;
     let mut prices: Vec<CategoryPrice> = Vec::new();
     for (name, price) in &new.prices {
         let fits = prices.len() < NAMED_PRICES_MAX
-            && is_name(name, PRICE_NAME_LETTERS_MAX)
+            && is_name(name, PRICE_NAME_CHARS_MAX)
             && prices.iter().all(|other| normalised(&other.name) != normalised(name));
         let price_minor = minor(*price).filter(|_| fits).ok_or(invalid(Field::Prices))?;
         prices.push(CategoryPrice {

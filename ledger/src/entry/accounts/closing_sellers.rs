@@ -8,7 +8,7 @@ use crate::entry::Entry;
 use crate::id::{ID_BYTES, TicketId, UserId};
 use crate::limits::CLOSING_TICKETS_MAX;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -32,7 +32,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         for key in self.state.keys(Table::SellersClosing, &[], 1)? {
-            let seller = UserId(keys::id_at(&key, 0).ok_or_else(|| damaged(Table::SellersClosing, &key, "short key"))?);
+            let seller = UserId(keys::id_at(&key, 0).ok_or_else(|| corrupt(Table::SellersClosing, &key, "short key"))?);
             let after = self.state.row_required(Table::SellersClosing, &key)?;
             let is_back = self.user_required(seller)?.in_good_standing();
             match if is_back { None } else { self.end_locks_after(seller, after)? } {
@@ -64,7 +64,7 @@ impl<S: Write> Entry<'_, S> {
         let (table, mut last) = (Table::TicketsBySeller, after);
         let rows = self.state.store.range(table, &from, to.as_deref(), Direction::Ascending, CLOSING_TICKETS_MAX)?;
         for (key, _) in &rows {
-            last = TicketId(keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(table, key, "short key"))?);
+            last = TicketId(keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(table, key, "short key"))?);
             if let Some(Holding::Locked { order: id }) = self.ticket_seen(last)?.map(|ticket| ticket.holding) {
                 let mut order = self.order_required(id)?;
                 self.cancel_order(id, &mut order, CancelReason::Withdrawn)?;

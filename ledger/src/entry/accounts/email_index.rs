@@ -12,7 +12,7 @@ use crate::id::UserId;
 use crate::limits::EMAILS_INDEXED_PER_ENTRY_MAX;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -60,7 +60,7 @@ impl<S: Write> Entry<'_, S> {
         let rows = self.state.store.range(Table::Personal, &from, None, Direction::Ascending, limit)?;
         let mut last = upto;
         for (key, row) in &rows {
-            last = UserId(keys::id_at(key, 0).ok_or_else(|| damaged(Table::Personal, key, "short key"))?);
+            last = UserId(keys::id_at(key, 0).ok_or_else(|| corrupt(Table::Personal, key, "short key"))?);
             let personal: Personal = decode(Table::Personal, key, row)?;
             index_keys(last, &personal.email)
                 .iter()

@@ -10,7 +10,7 @@ use crate::id::{Id, OrderId, TicketId, UserId};
 use crate::limits::{EMAILS_INDEXED_PER_ENTRY_MAX, GUEST_ORDERS_MAX, GUEST_RECEIVED_MAX, GUESTS_PER_ADDRESS_MAX};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -31,7 +31,7 @@ impl<S: Read> State<S> {
     fn newest_under(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Id>, StoreError> {
         let rows = self.store.range(table, prefix, prefix_end(prefix).as_deref(), Direction::Descending, limit)?;
         let id =
-            |key: &[u8]| key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| damaged(table, key, "short key"));
+            |key: &[u8]| key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| corrupt(table, key, "short key"));
         rows.iter().map(|(key, _)| id(key)).collect()
     }
 
@@ -77,7 +77,7 @@ impl<S: Write> Entry<'_, S> {
         let (from, limit) = ([upto.as_bytes(), &[0][..]].concat(), EMAILS_INDEXED_PER_ENTRY_MAX);
         let rows = self.state.store.range(Table::Personal, &from, None, Direction::Ascending, limit)?;
         for (key, row) in &rows {
-            let id = UserId(keys::id_at(key, 0).ok_or_else(|| damaged(Table::Personal, key, "short key"))?);
+            let id = UserId(keys::id_at(key, 0).ok_or_else(|| corrupt(Table::Personal, key, "short key"))?);
             self.meta().guests_upto = Some(id);
             if let User { guest: Some(_), .. } = self.user_required(id)? {
                 self.index_guest(id, "", &decode::<Personal>(Table::Personal, key, row)?.email)?;

@@ -9,7 +9,7 @@ use crate::limits::{GUEST_ORDERS_MAX, GUEST_TTL_MS, LEASES_PER_SWEEP_MAX};
 use crate::outcome::{Bound, Refusal};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -82,9 +82,9 @@ impl<S: Write> Entry<'_, S> {
         }
         let (to, max) = ((self.now_ms() + 1).to_be_bytes(), max.min(LEASES_PER_SWEEP_MAX));
         for (key, _) in self.state.store.range(Table::GuestsByEnd, &[], Some(&to), Direction::Ascending, max)? {
-            let id = UserId(keys::id_at(&key, 8).ok_or_else(|| damaged(Table::GuestsByEnd, &key, "short key"))?);
+            let id = UserId(keys::id_at(&key, 8).ok_or_else(|| corrupt(Table::GuestsByEnd, &key, "short key"))?);
             let mut user = self.user_required(id)?;
-            let mut guest = user.guest.ok_or_else(|| damaged(Table::GuestsByEnd, &key, "not a guest"))?;
+            let mut guest = user.guest.ok_or_else(|| corrupt(Table::GuestsByEnd, &key, "not a guest"))?;
             // Idempotency records refer to their user, so the guest outlives them.
             let later_ms = (user.idempotency_records > 0).then(|| self.now_ms() + GUEST_TTL_MS);
             self.set_guest_end(id, &mut guest, later_ms)?;

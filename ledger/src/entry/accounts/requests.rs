@@ -11,7 +11,7 @@ use crate::limits::{REQUESTS_PER_PURPOSE_MAX, TICKET_REQUEST_TTL_MS};
 use crate::outcome::{Bound, Refusal};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 
@@ -27,7 +27,7 @@ impl<S: Read> State<S> {
         let limit = user.requests as usize;
         let rows = self.store.range(Table::Requests, id.as_bytes(), to.as_deref(), Order::Ascending, limit)?;
         let requests = rows.iter().map(|(key, row)| {
-            let request = keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(Table::Requests, key, "short key"))?;
+            let request = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(Table::Requests, key, "short key"))?;
             Ok((RequestId(request), decode(Table::Requests, key, row)?))
         });
         requests.collect()
@@ -102,7 +102,7 @@ impl<S: Write> Entry<'_, S> {
         let due = self.state.store.range(Table::RequestsByEnd, &[], Some(&to), Order::Ascending, max)?;
         for (key, _) in &due {
             let user = keys::id_at(key, size_of::<u64>());
-            let id = UserId(user.ok_or_else(|| damaged(Table::RequestsByEnd, key, "short key"))?);
+            let id = UserId(user.ok_or_else(|| corrupt(Table::RequestsByEnd, key, "short key"))?);
             self.state.remove(Table::Requests, &key[size_of::<u64>()..])?;
             self.state.unmark(Table::RequestsByEnd, key)?;
             let mut user = self.user_required(id)?;

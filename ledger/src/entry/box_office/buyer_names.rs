@@ -9,7 +9,7 @@ use crate::entities::Order;
 use crate::entry::Entry;
 use crate::folding::folded;
 use crate::id::{OrderId, ShowId, UserId};
-use crate::limits::{BUYER_NAME_LETTERS_MAX, NAMES_PER_USER_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX};
+use crate::limits::{BUYER_NAME_CHARS_MAX, NAMES_PER_USER_MAX, WORD_BYTES_MAX, WORDS_PER_NAME_MAX};
 use crate::outcome::{Field, Refusal};
 use crate::state::State;
 use crate::storage::keys;
@@ -19,7 +19,7 @@ use crate::validate::in_one_line;
 
 /// Returns a typed name in one line. It may be empty.
 pub(crate) fn checked_name(name: &str) -> Result<String, Refusal> {
-    in_one_line(name, BUYER_NAME_LETTERS_MAX).map_err(|_| Refusal::Invalid { field: Field::Name })
+    in_one_line(name, BUYER_NAME_CHARS_MAX).map_err(|_| Refusal::Invalid { field: Field::Name })
 }
 
 /// Returns the words by which a name is found. `O'Brien-Müller` has `obrien` and `muller`.

@@ -7,7 +7,7 @@ use crate::entities::{Admission, Door, Gate, Holding, LastScan, Permission, Show
 use crate::entry::door::guest_lists::expected_at;
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{GateId, ShowId, TicketId, UserId};
-use crate::limits::GATE_LETTERS_MAX;
+use crate::limits::GATE_CHARS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
@@ -106,7 +106,7 @@ impl<S: Write> Entry<'_, S> {
             seller,
             account: seller.map(|_| *caller),
             gate: None,
-            name: in_one_line(name, GATE_LETTERS_MAX)?,
+            name: in_one_line(name, GATE_CHARS_MAX)?,
         })
     }
 

@@ -13,7 +13,7 @@ use crate::outcome::Refusal;
 use crate::planted::{self, Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -230,5 +230,5 @@ impl<S: Write> Entry<'_, S> {
 }
 
 fn order_at(table: Table, key: &[u8], at: usize) -> Result<OrderId, StoreError> {
-    keys::id_at(key, at).map(OrderId).ok_or_else(|| damaged(table, key, "short key"))
+    keys::id_at(key, at).map(OrderId).ok_or_else(|| corrupt(table, key, "short key"))
 }

@@ -12,7 +12,7 @@ use crate::identity::{self, normalised};
 use crate::outcome::Refusal;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -158,7 +158,7 @@ impl<S: Write> Entry<'_, S> {
         let mut abandoned = 0;
         for key in self.state.keys(Table::Lots, id.as_bytes(), ABANDONED_LOTS_MAX)? {
             let (seller, sale_ends_ms) =
-                keys::lot_parts(&key).ok_or_else(|| damaged(Table::Lots, &key, "short key"))?;
+                keys::lot_parts(&key).ok_or_else(|| corrupt(Table::Lots, &key, "short key"))?;
             if !self.user_required(seller)?.in_good_standing() {
                 let lot: Option<&Stock> = self.cached.lots.get(self.state, keys::lot(id, seller, sale_ends_ms))?;
                 abandoned += lot.map_or(0, |lot| lot.free);

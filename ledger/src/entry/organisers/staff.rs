@@ -10,7 +10,7 @@ use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::forms::Versioned;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -57,7 +57,7 @@ impl<S: Read> State<S> {
         let to = prefix_end(user.as_bytes());
         let rows = self.store.range(table, user.as_bytes(), to.as_deref(), Order::Ascending, max as usize)?;
         let rows = rows.iter().map(|(key, row)| {
-            let id = keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(table, key, "short key"))?;
+            let id = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(table, key, "short key"))?;
             Ok((typed(id), decode(table, key, row)?))
         });
         rows.collect()
@@ -115,7 +115,7 @@ impl<S: Write> Entry<'_, S> {
         let (table, from, to) = (Table::ShowsBySeller, organiser.as_bytes(), prefix_end(organiser.as_bytes()));
         let now_ms = self.now_ms();
         for (key, _) in self.state.store.range(table, from, to.as_deref(), Order::Descending, ERASURE_SHOWS_MAX)? {
-            let id = keys::id_at(&key, ID_BYTES + size_of::<u64>()).ok_or_else(|| damaged(table, &key, "short key"))?;
+            let id = keys::id_at(&key, ID_BYTES + size_of::<u64>()).ok_or_else(|| corrupt(table, &key, "short key"))?;
             let show = self.show_required(ShowId(id))?;
             if show.status != ShowStatus::Published || show.lasts_until_ms() <= now_ms {
                 continue;

@@ -9,7 +9,7 @@ use crate::id::UserId;
 use crate::limits::LEASES_PER_SWEEP_MAX;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -91,7 +91,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let (to, max) = ((self.now_ms() + 1).to_be_bytes(), max.min(LEASES_PER_SWEEP_MAX));
         for (key, _) in self.state.store.range(Table::SummariesByEnd, &[], Some(&to), Direction::Ascending, max)? {
-            let seller = UserId(keys::id_at(&key, 8).ok_or_else(|| damaged(Table::SummariesByEnd, &key, "short key"))?);
+            let seller = UserId(keys::id_at(&key, 8).ok_or_else(|| corrupt(Table::SummariesByEnd, &key, "short key"))?);
             let mut choice: SummaryChoice = self.state.row_required(Table::SummaryChoices, seller.as_bytes())?;
             self.close_summary(seller, &mut choice)?;
             self.state.put(Table::SummaryChoices, seller.as_bytes(), &choice)?;

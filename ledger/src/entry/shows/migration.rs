@@ -17,7 +17,7 @@ use crate::meta::Migration;
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -46,7 +46,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn rows_after(&self, table: Table, upto: Id, limit: usize) -> Result<Vec<(Id, Bytes)>, StoreError> {
         let rows =
             self.state.store.range(table, &[upto.as_bytes(), &[0][..]].concat(), None, Direction::Ascending, limit)?;
-        let id = |key: &[u8]| keys::id_at(key, 0).ok_or_else(|| damaged(table, key, "short key"));
+        let id = |key: &[u8]| keys::id_at(key, 0).ok_or_else(|| corrupt(table, key, "short key"));
         rows.into_iter().map(|(key, row)| Ok((id(&key)?, row))).collect()
     }
 

@@ -26,7 +26,7 @@ use crate::identity::{self, ShowKey};
 use crate::outcome::{Closed, Refusal};
 use crate::state::State;
 use crate::storage::keys::{self, LotKey};
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -88,7 +88,7 @@ impl<S: Write> Entry<'_, S> {
 
     /// Returns a category that another row refers to.
     pub fn category_required(&mut self, id: CategoryId) -> Result<&Category, StoreError> {
-        self.category(id)?.ok_or_else(|| damaged(Table::Categories, id.as_bytes(), "missing"))
+        self.category(id)?.ok_or_else(|| corrupt(Table::Categories, id.as_bytes(), "missing"))
     }
 
     /// Returns a category, to change its counters.
@@ -204,7 +204,7 @@ impl<S: Write> Entry<'_, S> {
 
     /// Lists an open show for the seller of a new or deleted lot, as long as they have any lot in it.
     fn list_seller(&mut self, lot: &LotKey) -> Result<(), StoreError> {
-        let (show, (seller, _)) = keys::id_at(lot, 0).zip(keys::lot_parts(lot)).expect("the key of a lot");
+        let (show, (seller, _)) = keys::id_at(lot, 0).zip(keys::lot_parts(lot)).expect("a lot has a show and seller");
         let key = keys::show_of_seller(seller, self.show_required(ShowId(show))?.details.starts_ms, ShowId(show));
         let sells = !self.state.keys(Table::Lots, &keys::pair(show, seller.0), 1)?.is_empty();
         self.state.set_mark(Table::ShowsBySeller, &key, sells).map(drop)

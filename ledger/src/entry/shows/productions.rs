@@ -13,7 +13,7 @@ use crate::limits::{CATEGORIES_PER_SHOW_MAX, DATES_PER_CHANGE_MAX, MIGRATED_PER_
 use crate::outcome::{Bound, Refusal};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -79,7 +79,7 @@ impl<S: Write> Entry<'_, S> {
             self.state.store.range(Table::ShowsByProduction, &from, to.as_deref(), Direction::Ascending, limit)?;
         let id = |key: &[u8]| {
             let id = key.last_chunk().map(|bytes| ShowId(crate::id::Id::from_bytes(*bytes)));
-            id.ok_or_else(|| damaged(Table::ShowsByProduction, key, "short key"))
+            id.ok_or_else(|| corrupt(Table::ShowsByProduction, key, "short key"))
         };
         rows.iter().map(|(key, _)| id(key)).collect()
     }

@@ -12,7 +12,7 @@ use crate::limits::RUN_CLASSES;
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys::{self, RunPlace};
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 
@@ -70,7 +70,7 @@ impl<S: Write> Entry<'_, S> {
     fn run_classes(&mut self, id: CategoryId) -> Result<&mut [RunClass; RUN_CLASSES], StoreError> {
         match &mut self.category_counters(id)?.kind {
             CategoryKind::Seated { runs, .. } => Ok(runs),
-            CategoryKind::Standing { .. } => Err(damaged(Table::Categories, id.as_bytes(), "standing, with seats")),
+            CategoryKind::Standing { .. } => Err(corrupt(Table::Categories, id.as_bytes(), "standing, with seats")),
         }
     }
 
@@ -111,7 +111,7 @@ impl<S: Write> Entry<'_, S> {
         let now_ms = self.now_ms();
         let category = self.cached.categories.required(self.state, *id.as_bytes())?;
         let show = self.cached.shows.required(self.state, *category.show.as_bytes())?;
-        let seller = show.organiser.ok_or_else(|| damaged(Table::Categories, id.as_bytes(), "of an open show"))?;
+        let seller = show.organiser.ok_or_else(|| corrupt(Table::Categories, id.as_bytes(), "of an open show"))?;
         let mut ticket = Ticket::new(seller, title(show, category, None), category.price_minor, show.currency, now_ms);
         describe(&mut ticket, show);
         ticket.show = Some(category.show);
@@ -122,7 +122,7 @@ impl<S: Write> Entry<'_, S> {
     /// Returns the best adjacent seats, with at most one seek for each length class.
     fn best_seats(&mut self, show: ShowId, id: CategoryId, quantity: usize) -> Result<Vec<TicketId>, StoreError> {
         let best = choose_run(quantity, |class| self.first_run(id, class))?;
-        let missing = || damaged(Table::FreeRuns, id.as_bytes(), "the counted run is missing");
+        let missing = || corrupt(Table::FreeRuns, id.as_bytes(), "the counted run is missing");
         let ((_, number), start) = best.ok_or_else(missing)?;
         let (state, cached) = (&*self.state, &mut self.cached.segments);
         let seats = party_seats(

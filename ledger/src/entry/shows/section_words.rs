@@ -10,7 +10,7 @@ use crate::entry::tickets::search_words::section_index_words;
 use crate::id::{ID_BYTES, ShowId};
 use crate::limits::{CATEGORIES_PER_SHOW_MAX, WORDS_PER_SECTION_MAX};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -72,7 +72,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let limit = CATEGORIES_PER_SHOW_MAX * WORDS_PER_SECTION_MAX;
         for key in self.state.keys(Table::SectionWords, show.as_bytes(), limit)? {
-            let word = key.get(ID_BYTES..).ok_or_else(|| damaged(Table::SectionWords, &key, "short key"))?;
+            let word = key.get(ID_BYTES..).ok_or_else(|| corrupt(Table::SectionWords, &key, "short key"))?;
             self.state.unmark(Table::ShowsBySection, &keys::show_word(word, was_ms, show))?;
             self.state.mark(Table::ShowsBySection, &keys::show_word(word, starts_ms, show))?;
         }

@@ -17,7 +17,7 @@ use crate::outcome::{Bound, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 
@@ -71,7 +71,7 @@ impl<S: Read> State<S> {
         let (table, to) = (Table::ShowJobs, prefix_end(show.as_bytes()));
         let mut jobs = Vec::new();
         for (key, row) in self.store.range(table, show.as_bytes(), to.as_deref(), Direction::Ascending, usize::MAX)? {
-            let id = keys::id_at(&key, ID_BYTES).ok_or_else(|| damaged(table, &key, "short key"))?;
+            let id = keys::id_at(&key, ID_BYTES).ok_or_else(|| corrupt(table, &key, "short key"))?;
             jobs.push((JobId(id), decode(table, &key, &row)?));
         }
         Ok(jobs)
@@ -120,7 +120,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let due = self.state.keys(Table::ShowJobsDue, &[], 1)?.pop().unwrap_or_default();
         let ids = keys::id_at(&due, 1).zip(keys::id_at(&due, 1 + ID_BYTES));
-        let (id, show) = ids.ok_or_else(|| damaged(Table::ShowJobsDue, &due, "no job is due"))?;
+        let (id, show) = ids.ok_or_else(|| corrupt(Table::ShowJobsDue, &due, "no job is due"))?;
         let key = keys::pair(show, id);
         let row = self.state.row_required(Table::ShowJobs, &key)?;
         let mut job = RunningJob { show: ShowId(show), id: JobId(id), row };
@@ -187,7 +187,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<Vec<TicketId>, StoreError> {
         let (table, prefix) = (Table::TicketsByShow, keys::show_tickets(job.show, class));
         let ticket = |key: bytes::Bytes| {
-            keys::ShowTicketKey::parse(&key).map(|it| it.ticket).ok_or_else(|| damaged(table, &key, "malformed key"))
+            keys::ShowTicketKey::parse(&key).map(|it| it.ticket).ok_or_else(|| corrupt(table, &key, "malformed key"))
         };
         self.next_keys(job, table, &prefix, limit)?.into_iter().map(ticket).collect()
     }
@@ -261,7 +261,7 @@ impl<S: Write> Entry<'_, S> {
         let (table, id) = (Table::JobRecipients, job.id);
         let found = self.next_keys(job, table, id.as_bytes(), limit)?;
         for key in &found {
-            let user = UserId(keys::id_at(key, ID_BYTES).ok_or_else(|| damaged(table, key, "short key"))?);
+            let user = UserId(keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(table, key, "short key"))?);
             let recipient = self.state.row_required(table, key)?;
             self.state.remove(table, key)?;
             if !is_superseded {

@@ -10,7 +10,7 @@ use crate::id::{JobId, ShowId};
 use crate::limits::JOB_ROWS_PER_ENTRY_MAX;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -29,7 +29,7 @@ impl<S: Write> Entry<'_, S> {
             }
             let key = self.state.keys(Table::ShowReminders, &[], 1)?.pop().unwrap_or_default();
             let id = keys::id_at(&key, size_of::<u64>());
-            let id = ShowId(id.ok_or_else(|| damaged(Table::ShowReminders, &key, "no reminder is due"))?);
+            let id = ShowId(id.ok_or_else(|| corrupt(Table::ShowReminders, &key, "no reminder is due"))?);
             let show = self.show_counters(id)?;
             let before = index_keys(id, show);
             show.reminder_ms = None;

@@ -14,7 +14,7 @@ use crate::outcome::Reply;
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -64,7 +64,7 @@ impl<S: Write> Entry<'_, S> {
                 break;
             }
             let id = self.state.ids_under(Table::WaitingDue, &[], 1)?.pop();
-            let id = CategoryId(id.ok_or_else(|| damaged(Table::WaitingDue, &[], "no category is due"))?);
+            let id = CategoryId(id.ok_or_else(|| corrupt(Table::WaitingDue, &[], "no category is due"))?);
             if let Some(user) = self.oldest_fitting(id)? {
                 self.serve(user, id)?;
             }

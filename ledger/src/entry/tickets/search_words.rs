@@ -24,7 +24,7 @@ use crate::limits::{
 use crate::meta::WordIndex;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::{damaged, decode};
+use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -61,7 +61,7 @@ impl<S: Write> Entry<'_, S> {
         let (from, limit) = ([upto.as_bytes(), &[0][..]].concat(), max.min(FOLDED_PER_ENTRY_MAX));
         let rows = self.state.store.range(Table::Tickets, &from, None, Order::Ascending, limit)?;
         for (key, row) in &rows {
-            let id = TicketId(keys::id_at(key, 0).ok_or_else(|| damaged(Table::Tickets, key, "short key"))?);
+            let id = TicketId(keys::id_at(key, 0).ok_or_else(|| corrupt(Table::Tickets, key, "short key"))?);
             let ticket: Ticket = decode(Table::Tickets, key, row)?;
             if is_listed(&ticket) && ticket.allocation.is_none() {
                 let before = ticket_words(&ticket.title, &ticket.details);

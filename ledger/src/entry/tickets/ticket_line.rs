@@ -18,7 +18,7 @@ use crate::event::EventType;
 use crate::id::{ID_BYTES, OrderId, PlaceId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -30,7 +30,7 @@ impl<S: Read> State<S> {
 
     fn first_in_line(&self, ticket: TicketId) -> Result<PlaceId, StoreError> {
         let keys = self.keys(Table::LineByTicket, ticket.as_bytes(), 1)?;
-        let key = keys.first().ok_or_else(|| damaged(Table::LineByTicket, ticket.as_bytes(), "no first place"))?;
+        let key = keys.first().ok_or_else(|| corrupt(Table::LineByTicket, ticket.as_bytes(), "no first place"))?;
         place_at(key)
     }
 }
@@ -134,7 +134,7 @@ impl<S: Write> Entry<'_, S> {
         let keys = self.state.keys(Table::PlacesByUser, user.as_bytes(), places as usize)?;
         let tickets = keys.iter().map(|key| {
             let ticket = keys::id_at(key, ID_BYTES);
-            ticket.map(TicketId).ok_or_else(|| damaged(Table::PlacesByUser, key, "short key"))
+            ticket.map(TicketId).ok_or_else(|| corrupt(Table::PlacesByUser, key, "short key"))
         });
         tickets.collect()
     }
@@ -168,7 +168,7 @@ impl<S: Write> Entry<'_, S> {
         while left > 0 && self.state.line_is_closing() {
             let keys = self.state.keys(Table::LinesClosing, &[], 1)?;
             let id = keys.first().and_then(|key| keys::id_at(key, 0));
-            let id = TicketId(id.ok_or_else(|| damaged(Table::LinesClosing, &[], "no line is closing"))?);
+            let id = TicketId(id.ok_or_else(|| corrupt(Table::LinesClosing, &[], "no line is closing"))?);
             let mut ticket = self.ticket_required(id)?;
             let places = self.state.keys(Table::LineByTicket, id.as_bytes(), left)?;
             for key in &places {
@@ -206,5 +206,5 @@ fn release(ticket: &mut Ticket, holding: Holding) {
 }
 
 fn place_at(key: &[u8]) -> Result<PlaceId, StoreError> {
-    keys::id_at(key, ID_BYTES).map(PlaceId).ok_or_else(|| damaged(Table::LineByTicket, key, "short key"))
+    keys::id_at(key, ID_BYTES).map(PlaceId).ok_or_else(|| corrupt(Table::LineByTicket, key, "short key"))
 }

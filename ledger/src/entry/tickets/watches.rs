@@ -5,7 +5,7 @@ use crate::entities::Ticket;
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, TicketId, UserId};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
@@ -27,7 +27,7 @@ impl<S: Write> Entry<'_, S> {
         let watches = self.user_required(user)?.watches;
         for key in self.state.keys(Table::WatchesByUser, user.as_bytes(), watches as usize)? {
             let ticket = keys::id_at(&key, ID_BYTES);
-            self.unwatch(user, TicketId(ticket.ok_or_else(|| damaged(Table::WatchesByUser, &key, "short key"))?))?;
+            self.unwatch(user, TicketId(ticket.ok_or_else(|| corrupt(Table::WatchesByUser, &key, "short key"))?))?;
         }
         Ok(())
     }

@@ -10,7 +10,7 @@ use crate::limits::{OFFERS_PER_SWEEP_MAX, OFFERS_PER_USER_MAX};
 use crate::outcome::{Bound, Obstacle, Refusal};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validity::{Code, Purchase, Validity, Void};
@@ -168,7 +168,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let (to, max) = ((self.now_ms() + 1).to_be_bytes(), max.min(OFFERS_PER_SWEEP_MAX));
         for (key, _) in self.state.store.range(Table::OffersByEnd, &[], Some(&to), Direction::Ascending, max)? {
-            let id = keys::id_at(&key, 8).ok_or_else(|| damaged(Table::OffersByEnd, &key, "short key"))?;
+            let id = keys::id_at(&key, 8).ok_or_else(|| corrupt(Table::OffersByEnd, &key, "short key"))?;
             self.expire_offer(self.state.offer(id)?)?;
         }
         self.state.read_offer_front()

@@ -10,7 +10,7 @@ use crate::id::{ResaleId, ShowId, TicketId};
 use crate::limits::OFFERS_PER_SWEEP_MAX;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validity::{Code, Void, resale_end_ms};
@@ -83,7 +83,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let first = self.state.keys(Table::ResalesClosing, &[], 1)?.pop();
         if let Some(key) = first.filter(|key| keys::time_ms(key).is_some_and(|at_ms| at_ms <= self.now_ms())) {
-            let show = keys::id_at(&key, 8).ok_or_else(|| damaged(Table::ResalesClosing, &key, "short key"))?;
+            let show = keys::id_at(&key, 8).ok_or_else(|| corrupt(Table::ResalesClosing, &key, "short key"))?;
             let max = max.min(OFFERS_PER_SWEEP_MAX);
             let listings = self.state.ids_under(Table::ResaleOffers, show.as_bytes(), max)?;
             listings.iter().try_for_each(|id| self.close_listing(TicketId(*id)))?;

@@ -15,7 +15,7 @@ use crate::event::{EventBody, EventType, More};
 use crate::id::{OrderId, ResaleId, TicketId, UserId};
 use crate::outcome::{Obstacle, Refusal};
 use crate::storage::keys;
-use crate::storage::rows::damaged;
+use crate::storage::rows::corrupt;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validity::{Purchase, resale_end_ms};
@@ -193,7 +193,7 @@ impl<S: Write> Entry<'_, S> {
         let key = keys::segment(show, seat.segment);
         let mut seats: SegmentSeats = self.state.row_required(Table::Seats, &key)?;
         let place = seats.seats.get_mut(usize::from(seat.position));
-        place.ok_or_else(|| damaged(Table::Seats, &key, "no such position"))?.1 = resale.listing;
+        place.ok_or_else(|| corrupt(Table::Seats, &key, "no such position"))?.1 = resale.listing;
         self.state.put(Table::Seats, &key, &seats)
     }
 

@@ -50,7 +50,7 @@ use super::{Fallible, Story};
 pub const PASSWORD_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA";
 
 /// One line of a story with a command to the ledger.
-pub struct Line {
+pub struct StoryLine {
     /// The name of the command in the story.
     pub name: String,
     pub command: Command,
@@ -59,7 +59,7 @@ pub struct Line {
 }
 
 /// Reads one line. `who` is its prefix.
-pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &Story<S>) -> Fallible<Line> {
+pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &Story<S>) -> Fallible<StoryLine> {
     let mut arguments = line.consume_args();
     let request = arguments.take_key("request").map(str::parse).transpose()?;
     let key = arguments.take_key("key").map(|key| (key.to_string(), request));
@@ -113,7 +113,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         },
     };
     arguments.reject_next()?;
-    Ok(Line { name: line.to_string(), command, key })
+    Ok(StoryLine { name: line.to_string(), command, key })
 }
 
 fn user<S: Write>(

@@ -67,7 +67,7 @@ use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
 use arguments::{Arguments, clock, duration};
-use command::Line;
+use command::StoryLine;
 use names::Names;
 
 /// Midnight of 1 January 2026, UTC. Every story begins on this day, at noon.
@@ -88,9 +88,9 @@ pub fn events_after<S: Read>(state: &State<S>, mut seq: u64) -> Result<Vec<Event
 }
 
 /// Returns the story files of `folder`, in the order of their names.
-pub fn stories(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
+pub fn stories(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
     let mut files: Vec<PathBuf> =
-        std::fs::read_dir(folder)?.map(|file| Ok(file?.path())).collect::<std::io::Result<_>>()?;
+        std::fs::read_dir(directory)?.map(|file| Ok(file?.path())).collect::<std::io::Result<_>>()?;
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
     Ok(files)
@@ -117,7 +117,7 @@ pub struct Story<S: Write> {
     clock_ms: u64,
     names: Names,
     /// Lines that wait for `commit`, with their callers.
-    entry: Option<Vec<(Line, Option<String>)>>,
+    entry: Option<Vec<(StoryLine, Option<String>)>>,
 }
 
 impl<S: Write> Story<S> {
@@ -146,7 +146,7 @@ impl<S: Write> Story<S> {
     }
 
     /// Proposes `lines` as one entry, and returns the ledger's outcomes and events.
-    fn apply(&mut self, lines: Vec<(Line, Option<String>)>) -> Fallible<String> {
+    fn apply(&mut self, lines: Vec<(StoryLine, Option<String>)>) -> Fallible<String> {
         let mut commands = Vec::with_capacity(lines.len());
         for (line, who) in &lines {
             let actor = match line.command {
@@ -185,7 +185,7 @@ impl<S: Write> Story<S> {
     }
 
     /// Names the new entity in an outcome.
-    fn name(&mut self, line: &Line, who: Option<&str>, outcome: &Outcome) -> Fallible<()> {
+    fn name(&mut self, line: &StoryLine, who: Option<&str>, outcome: &Outcome) -> Fallible<()> {
         match &outcome.settled {
             Ok(Reply::SignedIn { user, session, epoch }) => {
                 let who = who.ok_or("who signs in? prefix the line with a name")?;

@@ -19,7 +19,7 @@ fn io_error(path: &Path, error: &io::Error) -> EngineError {
 }
 
 fn missing(path: &Path) -> EngineError {
-    EngineError::Damaged(format!("{} is missing", path.display()))
+    EngineError::Corrupt(format!("{} is missing", path.display()))
 }
 
 /// Returns whether the directory has a database. Fails if it has rows but no `CURRENT`: RocksDB would create a new
@@ -56,7 +56,7 @@ pub fn check_tables(db: &DB) -> Result<u64, EngineError> {
         let (path, bytes) = (db.path().join(table.name.trim_start_matches('/')), table.size as u64);
         let problem = match fs::metadata(&path) {
             Ok(found) if found.len() == bytes => None,
-            Ok(found) => Some(EngineError::Damaged(format!("{} has {} of {bytes} bytes", path.display(), found.len()))),
+            Ok(found) => Some(EngineError::Corrupt(format!("{} has {} of {bytes} bytes", path.display(), found.len()))),
             Err(error) if error.kind() == ErrorKind::NotFound => Some(missing(&path)),
             Err(error) => return Err(io_error(&path, &error)),
         };

@@ -56,7 +56,7 @@ impl std::fmt::Debug for RocksEngine {
 
 fn convert(doing: &'static str, error: &rocksdb::Error) -> EngineError {
     match error.kind() {
-        rocksdb::ErrorKind::Corruption => EngineError::Damaged(error.to_string()),
+        rocksdb::ErrorKind::Corruption => EngineError::Corrupt(error.to_string()),
         _ => EngineError::Io { doing, reason: error.to_string() },
     }
 }
@@ -99,7 +99,7 @@ impl RocksEngine {
     fn failed(&self, doing: &'static str) -> impl Fn(rocksdb::Error) -> EngineError {
         move |error| {
             let error = convert(doing, &error);
-            if let EngineError::Damaged(reason) = &error
+            if let EngineError::Corrupt(reason) = &error
                 && self.corruption.set(reason.clone()).is_ok()
                 && self.location.is_some()
                 && let Err(error) = std::fs::write(self.db.path().join(SUSPECT), reason)
@@ -272,7 +272,7 @@ impl Engine for RocksEngine {
 
     fn check_health(&self) -> Result<(), EngineError> {
         self.check_location()?;
-        self.corruption.get().map_or(Ok(()), |reason| Err(EngineError::Damaged(reason.clone())))
+        self.corruption.get().map_or(Ok(()), |reason| Err(EngineError::Corrupt(reason.clone())))
     }
 
     fn report_caches(&self) {

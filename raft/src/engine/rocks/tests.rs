@@ -44,7 +44,7 @@ fn a_database_without_one_of_its_files_never_loses_rows_silently() {
                 let is_whole = rows.iter().zip(0..).all(|((key, _), number)| key[..] == [number]);
                 assert!(is_whole && rows.len() == 3, "{gone} was missing, and {rows:?} were left");
             }
-            Err(EngineError::Damaged(_)) => rejected.push(gone),
+            Err(EngineError::Corrupt(_)) => rejected.push(gone),
             Err(error) => panic!("{gone} was missing, and the error was {error}"),
         }
     }
@@ -96,9 +96,9 @@ fn every_table_file_is_checked_under_a_limit_on_open_files() {
     for table in tables {
         let content = std::fs::read(&table).expect("reads");
         std::fs::remove_file(&table).expect("removed");
-        assert!(matches!(open(), Err(EngineError::Damaged(_))), "{table:?} is missing");
+        assert!(matches!(open(), Err(EngineError::Corrupt(_))), "{table:?} is missing");
         std::fs::write(&table, &content[..content.len() / 2]).expect("written");
-        assert!(matches!(open(), Err(EngineError::Damaged(_))), "{table:?} is truncated");
+        assert!(matches!(open(), Err(EngineError::Corrupt(_))), "{table:?} is truncated");
         std::fs::write(&table, content).expect("written");
     }
     open().expect("all files are back");
@@ -113,17 +113,17 @@ fn a_bad_block_found_by_a_read_is_found_again_after_a_restart() {
     std::fs::write(&table, content).expect("written");
     let open = || RocksEngine::open(root.path(), "db", Purpose::State, EngineLimits::default()).expect("opens");
     let engine = open();
-    assert!(matches!(engine.scrub(), Err(EngineError::Damaged(_))), "a small database is always read");
+    assert!(matches!(engine.scrub(), Err(EngineError::Corrupt(_))), "a small database is always read");
     drop(engine);
     std::fs::remove_file(root.path().join("db").join(SUSPECT)).expect("the scrub has left it");
 
     let large = || RocksEngine { table_bytes: u64::MAX, ..open() };
     let engine = large();
     assert_eq!((engine.scrub(), engine.check_health()), (Ok(()), Ok(())));
-    assert!(matches!(engine.get(1, &[0]), Err(EngineError::Damaged(_))));
+    assert!(matches!(engine.get(1, &[0]), Err(EngineError::Corrupt(_))));
     assert!(engine.check_health().is_err());
     drop(engine);
-    assert!(matches!(large().scrub(), Err(EngineError::Damaged(_))));
+    assert!(matches!(large().scrub(), Err(EngineError::Corrupt(_))));
 }
 
 #[test]

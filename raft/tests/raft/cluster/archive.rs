@@ -151,9 +151,10 @@ async fn a_replay_stops_at_any_entry_or_time() {
     store.content().is_unavailable = true;
     let mut states = Vec::new();
     for number in 0..3 {
-        tokio::time::sleep(Duration::from_millis(5)).await;
         let time_ms = put(cluster.node(0), &format!("user-{number}")).await.time_ms;
         states.push((time_ms, hash(cluster.node(0)).await));
+        // A replay until a time includes every entry of that millisecond, so the next write needs a later one.
+        tokio::time::sleep(Duration::from_millis(5)).await;
     }
     eventually("it is behind", || ready(archiving.status.failure().is_some() && !archiving.status.lag().is_zero()))
         .await;

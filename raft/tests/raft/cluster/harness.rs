@@ -28,7 +28,7 @@ use tokio::runtime::Handle;
 use super::filtered::FilteredNetwork;
 
 /// Time limit for a condition that must become true. It is long, because a busy machine is slow.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK: Duration = Duration::from_millis(10);
 
 /// Waits until `condition` holds.
@@ -38,7 +38,7 @@ pub async fn eventually<F: Future<Output = bool>>(what: &str, mut condition: imp
             tokio::time::sleep(LOOK).await;
         }
     };
-    assert!(tokio::time::timeout(PATIENCE, waiting).await.is_ok(), "waited for {PATIENCE:?}: {what}");
+    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "waited for {TIMEOUT:?}: {what}");
 }
 
 /// The storage and transport of the test's nodes.

@@ -65,7 +65,7 @@ async fn purged(network: &FilteredNetwork) -> Cluster {
         let users = (0..60).map(|n| sign_up(&format!("user-{batch}-{n}"))).collect();
         cluster.node(0).propose_many(users).await.unwrap();
     }
-    eventually("the log is purged", || async { cluster.node(0).figures().purged_index >= 6 }).await;
+    eventually("the log is purged", || async { cluster.node(0).stats().purged_index >= 6 }).await;
     cluster
 }
 

@@ -264,8 +264,8 @@ async fn an_entry_that_fails_halfway_is_undone() {
     let engine = disk.open_engine("state-0", Purpose::State).expect("opens");
     let users = Table::Users as u8;
     let (key, _) = engine.range(users, b"", None, Order::Ascending, 1).expect("reads").remove(0);
-    let damaged = TableChange::Put { table: users, key, row: bytes::Bytes::from_static(b"damaged") };
-    engine.write(vec![damaged], Durability::Synced).expect("written");
+    let corrupt = TableChange::Put { table: users, key, row: bytes::Bytes::from_static(b"damaged") };
+    engine.write(vec![corrupt], Durability::Synced).expect("written");
     let mut storage = drive::open(&disk).await;
     let hash = storage.state.with_state(|state| state.state_hash());
     let user = UserId(Id::mint(0, 1, 0));

@@ -14,16 +14,16 @@ use openraft::storage::{RaftLogReader, RaftLogStorage, RaftStateMachine};
 use super::drive;
 use super::script::{self, Step};
 
-fn folder(root: &Path) -> SharedDisk {
+fn directory(root: &Path) -> SharedDisk {
     Arc::new(FsDisk::open(root).expect("opens"))
 }
 
 async fn open(root: &Path) -> Storage {
-    Storage::open(folder(root), drive::small()).await.unwrap_or_else(|fault| panic!("does not open: {fault}"))
+    Storage::open(directory(root), drive::small()).await.unwrap_or_else(|fault| panic!("does not open: {fault}"))
 }
 
 async fn fault(root: &Path) -> StorageFault {
-    match Storage::open(folder(root), drive::small()).await {
+    match Storage::open(directory(root), drive::small()).await {
         Ok(_) => panic!("it opens"),
         Err(fault) => fault,
     }
@@ -56,7 +56,7 @@ async fn a_life_with_restarts() {
         if number % 25 == 24 {
             let (log, hash) = (drive::log(&mut storage).await, drive::check(&storage));
             drive::close(storage).await;
-            let inspection = Inspection::open(folder(root.path())).await.expect("sound");
+            let inspection = Inspection::open(directory(root.path())).await.expect("sound");
             assert_eq!(inspection.state().state_hash(), hash);
             drop(inspection);
             storage = open(root.path()).await;
@@ -122,7 +122,7 @@ async fn a_corrupt_write_ahead_log_is_noticed_and_left_as_it_is() {
     fs::write(&path, &content).expect("written");
     let found = fault(root.path()).await;
     assert!(matches!(found, StorageFault::Corruption(_)), "{found}");
-    assert_eq!(Inspection::open(folder(root.path())).await.err(), Some(found));
+    assert_eq!(Inspection::open(directory(root.path())).await.err(), Some(found));
 
     // What follows the corrupt record is still there.
     content[middle] ^= 4;

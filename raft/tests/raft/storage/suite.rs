@@ -27,7 +27,7 @@ struct Guard<D> {
     #[cfg_attr(madsim, expect(dead_code, reason = "a simulated disk has nothing to wait for"))]
     released: Vec<WatchReceiver<()>>,
     _all_synced: WatchSender<u64>,
-    _folder: D,
+    _directory: D,
 }
 
 impl<D> Drop for Guard<D> {
@@ -56,7 +56,7 @@ impl<D: Send + Sync + 'static> StoreBuilder<TypeConfig, LogStore, StateMachine, 
             state::open(disk, settings.state, Fatal::default(), state::LogLink::empty(synced_end, unbounded)).await;
         let (machine, handle) = opened.expect("a new folder opens");
         let released = [log.released(), handle.released()].into_iter().flatten().collect();
-        Ok((Guard { released, _all_synced: all_synced, _folder: dir }, log, machine))
+        Ok((Guard { released, _all_synced: all_synced, _directory: dir }, log, machine))
     }
 }
 

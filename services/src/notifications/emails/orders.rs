@@ -23,6 +23,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     let is_restored = about.entity.lineage() < received.message.envelope.lineage;
     match (event_type, body.reason) {
         (EventType::OrderCompleted | EventType::OrderReinstated, _) => {
+            let mailer = &mailer.confirming(id).await?;
             let Some(order) = mailer.order(id).await? else { return Ok(()) };
             let confirmed = confirm(mailer, about, &order).await;
             if order.is_issued {

@@ -27,7 +27,7 @@ const GONE_REASON: &str = "The receiver answered 410 Gone";
 const DISABLED_PAUSE: Duration = Duration::from_secs(2 * LIST_PAUSE.as_secs());
 /// Maximum number of dead letters that one instance creates for a webhook. Further events are dropped, so that a dead
 /// receiver cannot fill the disk.
-const LETTERS_MAX: u64 = 10_000;
+const CHARS_MAX: u64 = 10_000;
 
 /// Posts events to one webhook.
 pub(super) struct Deliverer {
@@ -204,7 +204,7 @@ impl Handler for Deliverer {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         async move {
             match self.deliver(&received.message).await {
-                Err(HandlerError::Hopeless(_)) if self.letters.fetch_add(1, Ordering::Relaxed) >= LETTERS_MAX => Ok(()),
+                Err(HandlerError::Hopeless(_)) if self.letters.fetch_add(1, Ordering::Relaxed) >= CHARS_MAX => Ok(()),
                 delivered => delivered,
             }
         }

@@ -67,7 +67,7 @@ impl LastResponse {
 
 impl LastResponses {
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.state.lock().expect("no panic while answers are noted")
+        self.0.state.lock().expect("no panic while responses are recorded")
     }
 
     /// Records a status, or the reason why there was none. Logs when a receiver starts to reject events, and when it

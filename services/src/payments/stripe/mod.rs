@@ -39,8 +39,8 @@ pub const STRIPE_URL: &str = "https://api.stripe.com";
 /// The version of the API that this client is written for. Without it, the account's own version would count, and that
 /// of an old account has other names for statuses (<https://docs.stripe.com/upgrades>).
 const API_VERSION: &str = "2025-08-27.basil";
-/// Requests a second to one endpoint: two instances of the service stay below the 25 that Stripe takes.
-pub const RATE: usize = 10;
+/// The requests a second that Stripe accepts from an account at one endpoint (<https://docs.stripe.com/rate-limits>).
+pub const ACCOUNT_RATE: usize = 25;
 /// With a key of live mode, all endpoints together may get this many times the requests of one. In test mode they may
 /// get only as many as one.
 const RATE_ALL_LIVE: usize = 4;
@@ -106,7 +106,7 @@ impl Stripe {
         let url = url.trim_end_matches('/').to_string();
         let (secret_key, hides_disputes) = (secret_key.to_string(), AtomicBool::new(false));
         let stripe = Stripe { http, url, secret_key, return_url: None, pace: Pace::new(0, 0), hides_disputes };
-        Ok(stripe.at_most(RATE))
+        Ok(stripe.sharing(ACCOUNT_RATE))
     }
 
     /// Redirects buyers to `{public_url}/orders/{order}` after a 3-D Secure challenge. Without it, Stripe declines
@@ -132,6 +132,12 @@ impl Stripe {
     pub fn at_most(self, rate: usize) -> Stripe {
         let all = if self.is_live() { rate * RATE_ALL_LIVE } else { rate };
         Stripe { pace: Pace::new(rate, all), ..self }
+    }
+
+    /// Like [`Stripe::at_most`], for all instances of the service together.
+    pub fn sharing(self, rate: usize) -> Stripe {
+        let own = self.at_most(rate);
+        Stripe { pace: own.pace.shared(), ..own }
     }
 
     /// Returns whether the key moves money.
@@ -250,6 +256,10 @@ impl PaymentProvider for Stripe {
 
     fn payments_per_s(&self) -> u32 {
         self.pace.payments_per_s()
+    }
+
+    fn share_rate(&self, instances: usize) {
+        self.pace.divide_by(instances);
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {

@@ -3,6 +3,7 @@
 //! Stripe counts requests to each endpoint and to the account, and responds with 429 beyond its limits
 //! (<https://docs.stripe.com/rate-limits>). Requests wait here in their order instead. After a 429, which another
 //! instance or another client on the same account may have caused, all of them back off, twice as long each time.
+//! Instances that share the account's limits each keep to an equal part of them.
 //!
 //! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one. So it
 //! is with captures, for which no buyer waits either: the order is complete with its authorisation. But they yield only
@@ -10,6 +11,7 @@
 
 use std::collections::VecDeque;
 use std::sync::Mutex as Lock;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
@@ -21,6 +23,11 @@ use tokio::time::{Instant, sleep_until, timeout};
 const WINDOW: Duration = Duration::from_millis(1_100);
 /// The longest time for which a capture lets buyers' requests go first.
 const CAPTURE_YIELD_MAX: Duration = Duration::from_secs(3);
+/// The number of instances that are assumed to share the limits until the cluster has told it.
+const INSTANCES_ASSUMED: usize = 2;
+/// The part of shared limits that is reported as usable. The instances' parts are rounded down, and their payments are
+/// not quite evenly divided.
+const SHARED_PART_USABLE: f64 = 0.9;
 const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(16);
 
@@ -52,14 +59,12 @@ impl Window {
         Window { max, times: Mutex::default() }
     }
 
-    /// Waits for a free place. Others wait in their order meanwhile.
-    async fn enter(&self) {
+    /// Waits for a free place in the part of one of `instances`. Others wait in their order meanwhile.
+    async fn enter(&self, instances: usize) {
         let mut times = self.times.lock().await;
-        if times.len() >= self.max
-            && let Some(oldest) = times.front().copied()
-        {
+        while times.len() >= (self.max / instances).max(1) {
             // The place is taken after the wait, because a caller may give up meanwhile.
-            sleep_until(oldest + WINDOW).await;
+            sleep_until(times[0] + WINDOW).await;
             times.pop_front();
         }
         times.push_back(Instant::now());
@@ -70,6 +75,8 @@ impl Window {
 pub struct Pace {
     /// `None`: no limits.
     windows: Option<([Window; ENDPOINTS], Window)>,
+    /// The number of instances that share the limits. `None`: they are this client's own.
+    instances: Option<AtomicUsize>,
     pause: Lock<Pause>,
     refunds: Mutex<()>,
     captures: Mutex<()>,
@@ -85,7 +92,19 @@ impl Pace {
     /// Allows at most `endpoint` requests a second to each endpoint, and `all` in total. 0 means no limit.
     pub fn new(endpoint: usize, all: usize) -> Pace {
         let windows = (endpoint > 0).then(|| (std::array::from_fn(|_| Window::new(endpoint)), Window::new(all)));
-        Pace { windows, pause: Lock::default(), refunds: Mutex::default(), captures: Mutex::default() }
+        Pace { windows, instances: None, pause: Lock::default(), refunds: Mutex::default(), captures: Mutex::default() }
+    }
+
+    /// Makes the limits those of all instances together.
+    pub fn shared(self) -> Pace {
+        Pace { instances: Some(AtomicUsize::new(INSTANCES_ASSUMED)), ..self }
+    }
+
+    /// Sets the number of instances, if they share the limits.
+    pub fn divide_by(&self, instances: usize) {
+        if let Some(known) = &self.instances {
+            known.store(instances.max(1), Ordering::Relaxed);
+        }
     }
 
     /// Returns how many whole payments per second the limits allow, but at least 1; 0 if there are no limits.
@@ -93,19 +112,21 @@ impl Pace {
         let Some((endpoints, all)) = &self.windows else { return 0 };
         let per_window =
             (endpoints[Endpoint::Confirm as usize].max as f64).min(all.max as f64 / REQUESTS_PER_PAYMENT as f64);
-        ((per_window / WINDOW.as_secs_f64()) as u32).max(1)
+        let usable = if self.instances.is_some() { SHARED_PART_USABLE } else { 1.0 };
+        ((usable * per_window / WINDOW.as_secs_f64()) as u32).max(1)
     }
 
     /// Waits until a request may be sent.
     pub async fn enter(&self, endpoint: Endpoint) {
         if let Some((endpoints, all)) = &self.windows {
-            endpoints[endpoint as usize].enter().await;
+            let instances = self.instances.as_ref().map_or(1, |known| known.load(Ordering::Relaxed));
+            endpoints[endpoint as usize].enter(instances).await;
             let _turn = match endpoint {
                 Endpoint::Refund | Endpoint::Refunds => Some(self.refunds.lock().await),
                 Endpoint::Capture => timeout(CAPTURE_YIELD_MAX, self.captures.lock()).await.ok(),
                 _ => None,
             };
-            all.enter().await;
+            all.enter(instances).await;
         }
         let until = self.pause().until;
         if let Some(until) = until {
@@ -165,6 +186,25 @@ mod tests {
             );
         }
         assert_eq!([Pace::new(0, 0), Pace::new(1, 1)].map(|pace| pace.payments_per_s()), [0, 1]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn shared_limits_follow_the_number_of_instances() {
+        let (shared, own) = (Pace::new(25, 100).shared(), Pace::new(25, 100));
+        let in_one_window = async |pace: &Pace, instances: usize| {
+            tokio::time::sleep(WINDOW).await;
+            pace.divide_by(instances);
+            let mut sent = 0;
+            while timeout(WINDOW / 2, pace.enter(Endpoint::Confirm)).await.is_ok() {
+                sent += 1;
+            }
+            sent
+        };
+        for (instances, part) in [(1, 25), (3, 8), (2, 12), (40, 1), (1, 25)] {
+            assert_eq!(in_one_window(&shared, instances).await, part, "{instances}");
+        }
+        assert_eq!(in_one_window(&own, 3).await, 25);
+        assert_eq!([shared, Pace::new(25, 25).shared()].map(|pace| pace.payments_per_s()), [20, 6]);
     }
 
     #[tokio::test(start_paused = true)]

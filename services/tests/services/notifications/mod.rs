@@ -38,7 +38,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 /// Longer than anything here takes.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const TIME_MS: u64 = 1_700_000_000_000;
 /// The operator's words about a refund that the buyer does not get.
 const REFUSAL: &str = "The concert takes place.";
@@ -211,7 +211,7 @@ impl Running {
 
     async fn end(self) {
         self.stop.send_replace(true);
-        tokio::time::timeout(PATIENCE, self.task).await.expect("it stops").expect("it did not panic");
+        tokio::time::timeout(TIMEOUT, self.task).await.expect("it stops").expect("it did not panic");
     }
 }
 
@@ -254,7 +254,7 @@ impl Running {
 
 /// Waits until `holds`.
 async fn until(what: &str, holds: impl Fn() -> bool) {
-    let waited = tokio::time::timeout(PATIENCE, async {
+    let waited = tokio::time::timeout(TIMEOUT, async {
         while !holds() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }

@@ -207,10 +207,10 @@ async fn a_silent_server_is_left_in_time() {
     let mut running = Running::start(&Routes::with_buyer("Floor"), post, SentLog::memory(100), false).await;
     running.publish(&locked()).await;
     for attempt in 1..=2 {
-        let accepted = tokio::time::timeout(PATIENCE, listener.accept()).await;
+        let accepted = tokio::time::timeout(TIMEOUT, listener.accept()).await;
         let (mut connection, _) = accepted.unwrap_or_else(|_| panic!("no attempt {attempt}")).expect("a connection");
         let mut nothing = [0; 16];
-        let read = tokio::time::timeout(PATIENCE, connection.read(&mut nothing)).await.expect("it is closed");
+        let read = tokio::time::timeout(TIMEOUT, connection.read(&mut nothing)).await.expect("it is closed");
         assert_eq!(read.unwrap_or_default(), 0, "the client waits for the greeting, then closes");
     }
     running.end().await;
@@ -221,7 +221,7 @@ async fn a_silent_server_is_left_in_time() {
 async fn a_server_that_does_not_greet_is_reported_during_the_first_attempt() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let url = format!("smtp://{}", listener.local_addr().expect("an address"));
-    let smtp = Arc::new(Smtp::with_timeout(&url, PATIENCE + Duration::from_secs(10)).expect("a URL"));
+    let smtp = Arc::new(Smtp::with_timeout(&url, TIMEOUT + Duration::from_secs(10)).expect("a URL"));
     let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
     running.publish(&locked()).await;
     until("an operator can see it", || smtp.is_blocked()).await;
@@ -235,7 +235,7 @@ async fn a_silent_server_does_not_hold_up_the_end() {
     let post = Arc::new(Smtp::new(&url).expect("a URL"));
     let mut running = Running::start(&Routes::with_buyer("Floor"), post, SentLog::memory(100), false).await;
     running.publish(&locked()).await;
-    let accepted = tokio::time::timeout(PATIENCE, listener.accept()).await;
+    let accepted = tokio::time::timeout(TIMEOUT, listener.accept()).await;
     let _connection = accepted.expect("the mail is tried").expect("a connection");
     running.end().await;
 }

@@ -67,8 +67,8 @@ async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     tokio::spawn(acknowledge_alone(outbox.clone(), Duration::from_millis(1)));
     world.order().await;
     world.order().await;
-    let figures = outbox.figures().await.expect("figures");
-    assert!(figures.last > 0 && figures.acked == 0, "{figures:?}");
+    let stats = outbox.stats().await.expect("figures");
+    assert!(stats.last > 0 && stats.acked == 0, "{stats:?}");
 
     let mut operator = world.person().await;
     let account = operator.get("/api/users/currentuser").await["currentUser"].clone();
@@ -78,7 +78,7 @@ async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
     operator.send("PUT", "/api/operator/deployment", Some(json!({ "relaysEvents": false }))).await.is(200);
     let acknowledged = async {
-        while outbox.figures().await.expect("figures").acked < figures.last {
+        while outbox.stats().await.expect("figures").acked < stats.last {
             sleep(Duration::from_millis(10)).await;
         }
     };

@@ -39,8 +39,8 @@ async fn a_card_number_is_rejected_and_stands_nowhere() {
     world.node.shutdown().await;
     let (mut orders, mut cards) = (Vec::new(), Vec::new());
     let id: holdfast_ledger::id::OrderId = order.parse().unwrap();
-    files_with(world.folder.path(), id.as_bytes(), &mut orders);
-    files_with(world.folder.path(), CARD.as_bytes(), &mut cards);
+    files_with(world.directory.path(), id.as_bytes(), &mut orders);
+    files_with(world.directory.path(), CARD.as_bytes(), &mut cards);
     assert!(!orders.is_empty(), "the search finds what is there");
     assert_eq!(cards, Vec::<String>::new());
 }

@@ -30,7 +30,7 @@ const SEED: [u8; 32] = [7; 32];
 /// The interval between two polls of a payment.
 const REST: Duration = Duration::from_millis(50);
 /// How long a test waits for what must come.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns the default rules of new clusters.
 pub fn usual() -> Policy {
@@ -41,7 +41,7 @@ pub fn usual() -> Policy {
 pub struct World {
     pub node: Node,
     pub router: Router,
-    pub folder: tempfile::TempDir,
+    pub directory: tempfile::TempDir,
 }
 
 impl World {
@@ -51,10 +51,10 @@ impl World {
 
     /// Starts a node that knows no version above this one.
     pub async fn at_version(policy: Policy, version: Version) -> World {
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         let versions = Versions { max: version, ..Versions::SHIPPED };
         let options = Options {
-            disk: Arc::new(FsDisk::open(folder.path().join("data")).unwrap()),
+            disk: Arc::new(FsDisk::open(directory.path().join("data")).unwrap()),
             transport: Arc::new(Grpc::default()),
             clock: Arc::new(SystemClock),
             peer_listen: "127.0.0.1:0".into(),
@@ -68,7 +68,7 @@ impl World {
         let register = SigningKey::from_seed(&SEED).register();
         // The tests poll for payments rather than wait inside one request.
         let router = router(&node, Settings { payment_wait: Duration::from_millis(50), ..Settings::default() });
-        let world = World { node, router, folder };
+        let world = World { node, router, directory };
         // A new cluster raises its version by itself, and with it the rules that nobody has set.
         world.reaches(version).await;
         for command in [Command::SetPolicy(policy), register, key(Service::Payments).register()] {
@@ -106,7 +106,7 @@ impl World {
 
     /// Waits until the payments service sees a payment as wanted.
     pub async fn payment_until(&self, id: &str, wanted: impl Fn(&Value) -> bool) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let payment = self.payment(id).await;
             if wanted(&payment) {
@@ -317,7 +317,7 @@ impl Person {
 
     /// Waits until the payment has this status.
     pub async fn settled(&mut self, payment: &str, status: &str) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let body = self.get(&format!("/api/payments/{payment}")).await;
             if body["status"] == status {

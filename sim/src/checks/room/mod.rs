@@ -5,6 +5,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_ledger::lineage::is_before_restore;
 use sha2::{Digest, Sha256};
 
 use super::evidence::Evidence;
@@ -51,25 +52,21 @@ pub fn passes(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns whether no restore lies between two log indexes. A lineage's indexes begin at its number times 2^32.
-fn is_same_lineage(one: u64, other: u64) -> bool {
-    one >> 32 == other >> 32
-}
-
 /// Checks that only a restore takes a frontier back, and that no pass is beyond it.
 pub fn frontier(evidence: &Evidence) -> Vec<String> {
     let rooms = &evidence.rooms;
     let mut statuses: Vec<&Status> = rooms.statuses.iter().collect();
     statuses.sort_by_key(|status| (&status.show, status.index));
     let mut wrong = Vec::new();
-    let is_one_room = |pair: &&[&Status]| pair[0].show == pair[1].show && is_same_lineage(pair[0].index, pair[1].index);
+    let is_one_room =
+        |pair: &&[&Status]| pair[0].show == pair[1].show && !is_before_restore(pair[0].index, pair[1].index);
     for pair in statuses.windows(2).filter(is_one_room).filter(|pair| pair[0].frontier > pair[1].frontier) {
         wrong.push(format!("the frontier of show {} has gone back by index {}", pair[1].show, pair[1].index));
     }
     for (entry, rank, index) in rooms.passes() {
         let next = statuses.iter().find(|status| status.show == entry.token.show && status.index >= index);
         if let Some(status) =
-            next.filter(|status| is_same_lineage(status.index, index) && rank >= status.frontier.as_str())
+            next.filter(|status| !is_before_restore(index, status.index) && rank >= status.frontier.as_str())
         {
             wrong.push(format!("rank {rank} had a pass at index {index}, beyond the frontier {}", status.frontier));
         }

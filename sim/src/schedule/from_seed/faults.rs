@@ -164,8 +164,6 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
 
 /// Restores the cluster once or twice, from a backup or from its log archive.
 fn add_disasters(rng: &mut SmallRng, schedule: &mut Schedule) {
-    // A restored room can fail the check `room progress`, which is a known gap.
-    schedule.workload.shows.iter_mut().for_each(|shows| shows.room = None);
     let third_ms = schedule.duration_ms / 3;
     let (at_ms, for_ms) = (rng.random_range(third_ms / 3..third_ms), rng.random_range(1..third_ms / 2));
     let (lost_ms, again_ms) = (at_ms + for_ms, rng.random_range(2 * third_ms..third_ms * 5 / 2));

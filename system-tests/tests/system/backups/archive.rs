@@ -9,7 +9,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{leader_metric, said, sell, str_of};
+use super::{leader_metric, output_of, sell, str_of};
 use crate::support::{WAIT, assert_verified, cluster, holdfast, plan, text, until};
 
 /// One node with a store.
@@ -44,7 +44,7 @@ impl Shop {
     }
 
     fn backup(&self, args: &[&str], code: i32) -> Value {
-        said(&[&["backup"], args, &["--from", str_of(&self.store)]].concat(), code)
+        output_of(&[&["backup"], args, &["--from", str_of(&self.store)]].concat(), code)
     }
 
     /// Restores into the first node's directory of a new cluster with this name.
@@ -191,9 +191,9 @@ async fn a_clean_stop_archives_everything_and_recover_compares_the_archive() {
     let hint = holdfast(&["cluster", "recover", "--data", str_of(&older)]);
     assert!(text(&hint.stdout).contains(&format!("--backup-to {}", str_of(&shop.store))), "{hint:?}");
     let recover = ["cluster", "recover", "--backup-to", str_of(&shop.store), "--data"];
-    assert_mentions(&said(&[&recover[..], &[str_of(&older)]].concat(), 7), &["is ahead", "backup restore"]);
+    assert_mentions(&output_of(&[&recover[..], &[str_of(&older)]].concat(), 7), &["is ahead", "backup restore"]);
     for (data, is_ahead) in [(&older, true), (&data, false)] {
-        let recovered = said(&[&recover[..], &[str_of(data), "--yes-lose-what-is-missing"]].concat(), 0);
+        let recovered = output_of(&[&recover[..], &[str_of(data), "--yes-lose-what-is-missing"]].concat(), 0);
         assert_eq!(recovered["archive_ahead"], is_ahead);
     }
 }
@@ -204,7 +204,7 @@ async fn a_store_of_an_earlier_release_is_restored_and_gets_an_archive() {
     let fixture = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/store-0.2.0.tar.gz");
     assert!(Command::new("tar").args(["-xzf", fixture, "-C"]).arg(dir.path()).status().expect("tar").success());
     let (store, data) = (dir.path().join("backups"), dir.path().join("node-1"));
-    let restored = said(&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], 0);
+    let restored = output_of(&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], 0);
     assert_eq!((&restored["backup"], &restored["replayed_entries"]), (&json!("0000-00000000007b"), &json!(0)));
     assert_eq!(restored["state_hash"], "e046cbeb518ab71e9d90e41a7a1d2bc5");
 

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::task::JoinSet;
 
-use super::{leader_metric, said_with, str_of};
+use super::{leader_metric, output_with, str_of};
 use crate::support::people::People;
 use crate::support::s3::S3;
 use crate::support::stripe::{Intent, Stripe};
@@ -158,7 +158,7 @@ impl Shop {
     }
 
     fn backup(&self, args: &[&str]) -> Value {
-        said_with(&[&["backup"], args, &["--from", STORE]].concat(), &self.s3.variables(), 0)
+        output_with(&[&["backup"], args, &["--from", STORE]].concat(), &self.s3.variables(), 0)
     }
 
     /// Waits until `count` more tickets have been bought and given away.

@@ -10,7 +10,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use super::{said, str_of};
+use super::{output_of, str_of};
 use crate::room::set_sale_start;
 use crate::support::{WAIT, assert_verified, cluster, holdfast, http, plan, stream_until, text, until};
 
@@ -40,14 +40,14 @@ impl Shop {
     }
 
     fn back_up(&self) {
-        said(&["backup", "create", "--operator", &self.operator(), "--to", &self.path("store")], 0);
+        output_of(&["backup", "create", "--operator", &self.operator(), "--to", &self.path("store")], 0);
     }
 
     /// Loses the node, and continues with the backup on `nodes` new ones.
     async fn restore(&mut self, nodes: usize, flags: &[&str]) {
         self.cluster.kill(0);
         let (store, data) = (self.path("store"), self.path("restored/node-1"));
-        said(&[&["backup", "restore", "--from", &store, "--data", &data], flags].concat(), 0);
+        output_of(&[&["backup", "restore", "--from", &store, "--data", &data], flags].concat(), 0);
         self.cluster = Cluster::start(plan(&self.dir.path().join("restored"), nodes)).await.expect("it forms");
         self.client = Client::new(&self.cluster.urls(), WAIT).expect("a client");
     }
@@ -222,14 +222,14 @@ async fn a_high_lineage_keeps_node_ids_exact_and_later_restores_possible() {
     let last = holdfast(&["backup", "restore", "--from", &store, "--data", &data, "--lineage", "65535"]);
     assert!(last.status.code() == Some(2) && text(&last.stderr).contains("The next free one is 1"), "{last:?}");
     shop.restore(2, &["--lineage", "700"]).await;
-    let status = said(&["cluster", "status", "--operator", &shop.operator()], 0);
+    let status = output_of(&["cluster", "status", "--operator", &shop.operator()], 0);
     let ids: Vec<_> = status["members"].as_array().expect("members").iter().map(|it| it["node_id"].as_u64()).collect();
     assert!(ids.len() == 2 && ids.iter().all(|id| id.is_some_and(|id| id < 1 << 53)), "{status}");
 
     // An earlier release could take the last lineage. A drill then fails like a restore.
-    said(&["backup", "drill", "--from", &store], 0);
+    output_of(&["backup", "drill", "--from", &store], 0);
     std::fs::write(format!("{store}/lineages/ffff-0.json"), "{}").expect("written");
-    let drill = said(&["backup", "drill", "--from", &store], 6);
+    let drill = output_of(&["backup", "drill", "--from", &store], 6);
     assert!(drill["error"]["message"].as_str().is_some_and(|it| it.contains("all lineages are taken")), "{drill}");
 }
 
@@ -242,7 +242,7 @@ async fn a_recovered_log_continues_beyond_all_lost_indexes() {
     shop.send(ApiRequest::put(format!("/api/tickets/{id}"), json!({ "title": "Seat", "price": 60 })).by(&shop.seller))
         .await;
     shop.cluster.kill(0);
-    said(&["cluster", "recover", "--data", &shop.path("lost/node-1"), "--yes-lose-what-is-missing"], 0);
+    output_of(&["cluster", "recover", "--data", &shop.path("lost/node-1"), "--yes-lose-what-is-missing"], 0);
     shop.cluster = Cluster::start(plan(&shop.dir.path().join("lost"), 2)).await.expect("a node joins it");
     let url = format!("{}/api/tickets/{id}", shop.cluster.urls()[1]);
     let response = http(WAIT).get(url).send().await.expect("a response");

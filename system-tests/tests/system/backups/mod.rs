@@ -21,11 +21,11 @@ use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
 
 /// Runs a command with `--json`, which must end with this exit code. Returns its output.
-pub fn said(args: &[&str], code: i32) -> Value {
-    said_with(args, &[], code)
+pub fn output_of(args: &[&str], code: i32) -> Value {
+    output_with(args, &[], code)
 }
 
-fn said_with(args: &[&str], variables: &[(&str, &str)], code: i32) -> Value {
+fn output_with(args: &[&str], variables: &[(&str, &str)], code: i32) -> Value {
     let output = holdfast_with(&[args, &["--json"]].concat(), variables);
     let (out, err) = (text(&output.stdout), text(&output.stderr));
     assert_eq!(output.status.code(), Some(code), "{args:?}: {out}{err}");
@@ -66,11 +66,11 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
     let leader = from.wait_for_leader().await.expect("a leader");
     let follower = from.members[(leader + 1) % 3].operator.to_string();
     let create = ["backup", "create", "--operator", &follower, "--to", str_of(&store)];
-    let first = said(&create, 0);
+    let first = output_of(&create, 0);
     let mode = fs::metadata(&store).expect("a directory").permissions().mode();
     assert_eq!(mode & 0o777, 0o700, "only its owner can read the ledger");
     load.wait_for(10).await;
-    let second = said(&create, 0);
+    let second = output_of(&create, 0);
     assert!(second["manifest"]["index"].as_u64() > first["manifest"]["index"].as_u64());
     load.end(&from).await;
     // Little has changed since, so most files are in the store already.
@@ -80,19 +80,19 @@ async fn a_backup_under_load_is_restored_with_the_same_hash() {
     from.stop_all();
 
     let from_store = ["--from", str_of(&store)];
-    let listed = said(&[&["backup", "list"][..], &from_store].concat(), 0);
+    let listed = output_of(&[&["backup", "list"][..], &from_store].concat(), 0);
     assert_eq!(listed["backups"].as_array().expect("names").len(), 2);
-    said(&[&["backup", "verify"][..], &from_store].concat(), 0);
-    let drilled = said(&[&["backup", "drill"][..], &from_store].concat(), 0);
+    output_of(&[&["backup", "verify"][..], &from_store].concat(), 0);
+    let drilled = output_of(&[&["backup", "drill"][..], &from_store].concat(), 0);
     assert_eq!(drilled["state_hash"], second["manifest"]["state_hash"]);
 
     let data = restored.join("node-1");
     let restore = [&["backup", "restore", "--data", str_of(&data)][..], &from_store].concat();
-    let made = said(&restore, 0);
+    let made = output_of(&restore, 0);
     assert_eq!(made["state_hash"], second["manifest"]["state_hash"]);
     assert_ne!(made["cluster_id"], second["manifest"]["cluster_id"]);
     assert_eq!((&made["lineage"], &second["manifest"]["lineage"]), (&1.into(), &0.into()));
-    assert_eq!(said(&restore, 3)["error"]["code"], "cannot_start", "a folder that is not empty is left alone");
+    assert_eq!(output_of(&restore, 3)["error"]["code"], "cannot_start", "a folder that is not empty is left alone");
 
     // The restored cluster sells, another node joins it, and events continue after the backup's last one, in the next
     // lineage.
@@ -129,7 +129,7 @@ async fn another_node_drills_a_scheduled_backup() {
     };
     // A drill has the lowest priority, so other tests can starve it for minutes.
     tokio::time::timeout(WAIT * 4, drilled).await.expect("a drill is shown");
-    let listed = said(&["backup", "list", "--from", str_of(&store)], 0);
+    let listed = output_of(&["backup", "list", "--from", str_of(&store)], 0);
     assert!(listed["backups"].as_array().is_some_and(|names| !names.is_empty()), "{listed}");
 }
 
@@ -139,11 +139,11 @@ async fn a_corrupt_backup_is_not_restored() {
     let store = dir.path().join("store");
     let cluster = cluster(&dir.path().join("from"), 1).await;
     fs::create_dir(&store).expect("a directory");
-    said(&["backup", "verify", "--from", str_of(&store)], 3);
+    output_of(&["backup", "verify", "--from", str_of(&store)], 3);
     let load = Load::start(&cluster, 1, 50).await;
     load.wait_for(2).await;
     let operator = cluster.members[0].operator.to_string();
-    said(&["backup", "create", "--operator", &operator, "--to", str_of(&store)], 0);
+    output_of(&["backup", "create", "--operator", &operator, "--to", str_of(&store)], 0);
     load.end(&cluster).await;
     let blobs = fs::read_dir(store.join("blobs")).expect("blobs").flatten().map(|blob| blob.path());
     let largest = blobs.max_by_key(|blob| fs::metadata(blob).expect("a file").len()).expect("a blob");
@@ -154,18 +154,18 @@ async fn a_corrupt_backup_is_not_restored() {
     let data = dir.path().join("restored");
     let name = largest.file_name().expect("a name").to_string_lossy().into_owned();
     for command in ["verify", "drill"] {
-        let error = said(&["backup", command, "--from", str_of(&store)], 6)["error"].clone();
+        let error = output_of(&["backup", command, "--from", str_of(&store)], 6)["error"].clone();
         assert_eq!(error["code"], "damaged", "{command}");
         assert!(error["message"].as_str().is_some_and(|message| message.contains(&name)), "{command}: {error}");
     }
-    said(&["backup", "restore", "--data", str_of(&data), "--from", str_of(&store)], 6);
+    output_of(&["backup", "restore", "--data", str_of(&data), "--from", str_of(&store)], 6);
     assert!(!data.join("identity").exists(), "what was not restored is no node");
-    said(&["backup", "verify", "--backup", "another", "--from", str_of(&store)], 3);
+    output_of(&["backup", "verify", "--backup", "another", "--from", str_of(&store)], 3);
     fs::remove_file(&largest).expect("removed");
-    said(&["backup", "verify", "--from", str_of(&store)], 6);
-    said(&["backup", "verify", "--from", str_of(&dir.path().join("nowhere"))], 3);
+    output_of(&["backup", "verify", "--from", str_of(&store)], 6);
+    output_of(&["backup", "verify", "--from", str_of(&dir.path().join("nowhere"))], 3);
     let fresh = dir.path().join("fresh");
-    said(&["backup", "create", "--operator", "127.0.0.1:1", "--to", str_of(&fresh)], 4);
+    output_of(&["backup", "create", "--operator", "127.0.0.1:1", "--to", str_of(&fresh)], 4);
     assert!(!fresh.exists(), "a backup that was not made leaves no folder behind");
 }
 
@@ -181,10 +181,10 @@ async fn a_lost_quorum_is_recovered_from_one_member() {
     cluster.kill(leader);
     let data = cluster.members[leader].data.clone();
     let recover = ["cluster", "recover", "--data", str_of(&data)];
-    assert_eq!(said(&recover, 7)["error"]["code"], "not_confirmed");
+    assert_eq!(output_of(&recover, 7)["error"]["code"], "not_confirmed");
     // The leader has everything that was acknowledged, so no other log goes farther.
     let other = str_of(&cluster.members[lost[0]].data).to_string();
-    let recovered = said(&[&recover[..], &["--other", &other, "--yes-lose-what-is-missing"]].concat(), 0);
+    let recovered = output_of(&[&recover[..], &["--other", &other, "--yes-lose-what-is-missing"]].concat(), 0);
     assert_eq!(recovered["lineage"], 1);
     cluster.restart(leader).expect("starts");
     cluster
@@ -223,8 +223,8 @@ async fn a_directory_that_has_less_than_another_is_not_recovered() {
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
 
     let recover = |from: &Path, other: &Path, code| {
-        let folders = ["--data", str_of(from), "--other", str_of(other)];
-        said(&[&["cluster", "recover", "--yes-lose-what-is-missing"][..], &folders].concat(), code)
+        let directories = ["--data", str_of(from), "--other", str_of(other)];
+        output_of(&[&["cluster", "recover", "--yes-lose-what-is-missing"][..], &directories].concat(), code)
     };
     let error = recover(&older, &data, 7)["error"].clone();
     assert_eq!(error["code"], "another_is_farther", "{error}");
@@ -244,14 +244,14 @@ async fn backups_in_a_store_that_speaks_s3_are_made_checked_restored_and_pruned(
     let operator = cluster.members[0].operator.to_string();
     let store = "s3://backups/some/prefix";
     let create = ["backup", "create", "--operator", &operator, "--to", store];
-    let first = said_with(&create, &s3.variables(), 0);
+    let first = output_with(&create, &s3.variables(), 0);
     load.wait_for(3).await;
     load.end(&cluster).await;
-    let second = said_with(&create, &s3.variables(), 0);
+    let second = output_with(&create, &s3.variables(), 0);
     let files = second["manifest"]["files"].as_array().expect("files");
     assert!(second["copied_files"].as_u64() < Some(files.len() as u64), "{second}");
 
-    let of_store = |args: &[&str], code| said_with(&[args, &["--from", store]].concat(), &s3.variables(), code);
+    let of_store = |args: &[&str], code| output_with(&[args, &["--from", store]].concat(), &s3.variables(), code);
     assert_eq!(of_store(&["backup", "list"], 0)["backups"], serde_json::json!([first["backup"], second["backup"]]));
     of_store(&["backup", "verify"], 0);
     assert_eq!(of_store(&["backup", "drill"], 0)["state_hash"], second["manifest"]["state_hash"]);
@@ -281,5 +281,5 @@ async fn backups_in_a_store_that_speaks_s3_are_made_checked_restored_and_pruned(
         .into_iter()
         .map(|it| if it.0 == "AWS_ENDPOINT" { (it.0, "http://127.0.0.1:1") } else { it })
         .collect();
-    said_with(&["backup", "list", "--from", store], &away, 4);
+    output_with(&["backup", "list", "--from", store], &away, 4);
 }

@@ -6,12 +6,12 @@ use std::path::Path;
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::Value;
 
-use super::{leader_metric, said, sell, str_of, until};
+use super::{leader_metric, output_of, sell, str_of, until};
 use crate::support::{cluster, holdfast, plan, text};
 
 /// Returns the names of a cluster's backups.
 fn backups_of(store: &Path, cluster: &str) -> Vec<Value> {
-    let listed = said(&["backup", "list", "--from", str_of(store)], 0);
+    let listed = output_of(&["backup", "list", "--from", str_of(store)], 0);
     let details = listed["details"].as_array().expect("details").iter();
     details.filter(|backup| backup["cluster_id"] == cluster).map(|backup| backup["name"].clone()).collect()
 }
@@ -33,7 +33,7 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     };
     let restore = |data: &str, more: &[&str], code| {
         let data = dir.path().join(data);
-        said(&[&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], more].concat(), code)
+        output_of(&[&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], more].concat(), code)
     };
     let mut real = start("real").await;
     until("the first backup", async || made(&real) > 0).await;
@@ -67,13 +67,13 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
     assert!([real_id, copy_id, "--cluster"].iter().all(|part| asked.contains(part)), "{asked}");
     assert!(!dir.path().join("again").exists());
     let prune = ["backup", "prune", "--from", str_of(&store), "--keep"];
-    said(&[&prune[..], &["1"]].concat(), 2);
+    output_of(&[&prune[..], &["1"]].concat(), 2);
     assert_eq!(restore("again", &["--cluster", &real_id[..8]], 0)["from_cluster_id"], real_id);
 
     let of_real = backups_of(&store, real_id);
-    said(&[&prune[..], &["0", "--cluster", copy_id]].concat(), 0);
+    output_of(&[&prune[..], &["0", "--cluster", copy_id]].concat(), 0);
     assert_eq!((backups_of(&store, real_id), backups_of(&store, copy_id)), (of_real, Vec::new()));
-    assert_eq!(said(&["backup", "verify", "--from", str_of(&store)], 0)["holds"], true);
+    assert_eq!(output_of(&["backup", "verify", "--from", str_of(&store)], 0)["holds"], true);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -81,11 +81,11 @@ async fn two_restores_of_one_backup_never_share_a_lineage() {
     let dir = tempfile::tempdir().expect("a directory");
     let store = dir.path().join("store");
     let mut lost = cluster(&dir.path().join("lost"), 1).await;
-    said(&["backup", "create", "--to", str_of(&store), "--operator", &lost.members[0].operator.to_string()], 0);
+    output_of(&["backup", "create", "--to", str_of(&store), "--operator", &lost.members[0].operator.to_string()], 0);
     lost.stop_all();
     let restore = |name: &str, more: &[&str], code| {
         let data = dir.path().join(name).join("node-1");
-        said(&[&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], more].concat(), code)
+        output_of(&[&["backup", "restore", "--from", str_of(&store), "--data", str_of(&data)], more].concat(), code)
     };
 
     // Neither cluster makes a backup.
@@ -95,7 +95,7 @@ async fn two_restores_of_one_backup_never_share_a_lineage() {
         assert!(ticket.starts_with(&format!("{lineage:04x}")), "{ticket}");
     }
     let recover = ["cluster", "recover", "--yes-lose-what-is-missing", "--backup-to", str_of(&store), "--data"];
-    assert_eq!(said(&[&recover[..], &[str_of(&lost.members[0].data)]].concat(), 0)["lineage"], 3);
+    assert_eq!(output_of(&[&recover[..], &[str_of(&lost.members[0].data)]].concat(), 0)["lineage"], 3);
     restore("taken", &["--lineage", "3"], 2);
 
     // Root can write despite permissions, but not into a file in place of a directory.
@@ -117,8 +117,9 @@ async fn the_list_shows_time_cluster_size_and_last_drill() {
     assert!(empty.status.success() && text(&empty.stderr).contains(&format!("no backups in {store}")), "{empty:?}");
 
     let cluster = cluster(&dir.path().join("nodes"), 1).await;
-    let created = said(&["backup", "create", "--to", store, "--operator", &cluster.members[0].operator.to_string()], 0);
-    let listed = || said(&["backup", "list", "--from", store], 0)["details"][0].clone();
+    let created =
+        output_of(&["backup", "create", "--to", store, "--operator", &cluster.members[0].operator.to_string()], 0);
+    let listed = || output_of(&["backup", "list", "--from", store], 0)["details"][0].clone();
     let (backup, manifest) = (listed(), &created["manifest"]);
     let bytes = manifest["files"].as_array().expect("files").iter().filter_map(|file| file["bytes"].as_u64());
     assert_eq!((&backup["cluster_id"], backup["bytes"].as_u64()), (&manifest["cluster_id"], Some(bytes.sum())));
@@ -126,7 +127,7 @@ async fn the_list_shows_time_cluster_size_and_last_drill() {
     let ledger_time = holdfast_events::wire::time::rfc3339(manifest["ledger_ms"].as_u64().expect("a time"));
     assert_eq!((&time[..19], &backup["drill"]), (&ledger_time.as_str()[..19], &Value::Null));
 
-    said(&["backup", "drill", "--from", store], 0);
+    output_of(&["backup", "drill", "--from", store], 0);
     assert_eq!(listed()["drill"]["holds"], true);
     let line = text(&holdfast(&["backup", "list", "--from", store]).stdout);
     let [name, cluster_id] = [&backup["name"], &backup["cluster_id"]].map(|part| part.as_str().expect("text"));

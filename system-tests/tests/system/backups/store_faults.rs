@@ -5,7 +5,7 @@ use std::net::TcpListener;
 
 use holdfast_cli::testbed::cluster::Cluster;
 
-use super::{leader_metric, said_with, str_of, until};
+use super::{leader_metric, output_with, str_of, until};
 use crate::support::s3::S3;
 use crate::support::{cluster, holdfast, holdfast_with, plan, text};
 
@@ -72,7 +72,7 @@ async fn mistakes_in_the_settings_of_a_bucket_are_named() {
     let dir = tempfile::tempdir().expect("a directory");
     let s3 = S3::start(dir.path()).await;
     let list = |store: &str, variables: &[(&str, &str)], code| {
-        said_with(&["backup", "list", "--from", store], variables, code)["error"]["message"].to_string()
+        output_with(&["backup", "list", "--from", store], variables, code)["error"]["message"].to_string()
     };
     assert!(list("s3://backups", &variables(&s3.url), 2).contains("AWS_ALLOW_HTTP"));
     assert!(list("s3://absent/shop", &s3.variables(), 3).contains("the bucket absent does not exist"));

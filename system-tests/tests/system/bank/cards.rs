@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::WEBHOOK_SECRET;
 use super::webhooks::{post, post_signed};
 use crate::support::people::People;
-use crate::support::{PATIENCE, http, plan, program};
+use crate::support::{TIMEOUT, http, plan, program};
 
 const CARD: &str = "4000056655665556";
 const CARD_IN_GROUPS: &str = "4000 0566 5566 5556";
@@ -47,7 +47,7 @@ fn files_with(dir: &Path, end: &str, text: &str) -> Vec<PathBuf> {
 
 /// Returns requests with card numbers in places where a careless client may write them.
 fn attempts(node: &str, order: &str, buyer: &Account) -> Vec<RequestBuilder> {
-    let http = http(PATIENCE);
+    let http = http(TIMEOUT);
     let ask =
         |method: Method, path: &str| http.request(method, format!("{node}{path}")).header("cookie", buyer.cookie());
     let pay = |body: Value| ask(Method::POST, "/api/payments").json(&body);
@@ -119,7 +119,7 @@ async fn card_numbers_are_rejected_and_stored_nowhere() {
     bought.settled("captured").await;
     let started = std::time::Instant::now();
     while files_with(&emails, ".eml", MARK).is_empty() {
-        assert!(started.elapsed() < PATIENCE, "no mail");
+        assert!(started.elapsed() < TIMEOUT, "no mail");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
     deployment.stop();

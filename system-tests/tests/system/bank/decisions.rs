@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{Money, Shop};
 use crate::support::stripe::Stripe;
-use crate::support::{PATIENCE, http};
+use crate::support::{TIMEOUT, http};
 
 /// The buyer has time to begin to pay.
 const LOCK_MS: u64 = 6_000;
@@ -58,7 +58,7 @@ async fn a_slow_bank_inside_the_grace_does_not_cost_the_ticket() {
     let url = waits["nextAction"]["url"].as_str().expect("where the bank asks").to_string();
     tokio::time::sleep_until(lock_is_over).await;
     assert_eq!(asked.shown().await["status"], "awaiting:payment", "the grace keeps the ticket");
-    let response = http(PATIENCE).post(&url).form(&[("answer", "yes")]).send().await.expect("the bank answers");
+    let response = http(TIMEOUT).post(&url).form(&[("answer", "yes")]).send().await.expect("the bank answers");
     assert!(response.status().is_success(), "{url}: {}", response.status());
     asked.until("complete").await;
     asked.settled("captured").await;

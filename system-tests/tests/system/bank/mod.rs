@@ -97,8 +97,8 @@ impl Shop {
         let whom = ["payments", "reconcile", "--json", "--api", &api, "--key", &service, "--provider", "stripe"];
         let whose = ["--stripe-url", &self.stripe.url, "--stripe-key-file", &key];
         let output = holdfast_beside(&[&whom[..], &whose[..]].concat()).await;
-        let (report, said) = (text(&output.stdout), text(&output.stderr));
-        assert!(output.status.success(), "{report}{said}");
+        let (report, printed) = (text(&output.stdout), text(&output.stderr));
+        assert!(output.status.success(), "{report}{printed}");
         serde_json::from_str(&report).expect("a report")
     }
 

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::{Money, Shop, WEBHOOK_SECRET};
 use crate::support::people::Locked;
 use crate::support::stripe::Stripe;
-use crate::support::{PATIENCE, http};
+use crate::support::{TIMEOUT, http};
 
 fn now_s() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs()
@@ -17,11 +17,11 @@ fn now_s() -> u64 {
 
 /// Posts a body to the worker's listener.
 pub async fn post(url: &str, body: &str, signature: &str) -> (u16, String) {
-    let request = http(PATIENCE).post(format!("{url}/webhooks/stripe")).header("stripe-signature", signature);
+    let request = http(TIMEOUT).post(format!("{url}/webhooks/stripe")).header("stripe-signature", signature);
     let response = request.body(body.to_string()).send().await.expect("the worker answers");
     let status = response.status().as_u16();
-    let said: Value = response.json().await.expect("JSON");
-    (status, said["result"].as_str().unwrap_or_default().to_string())
+    let output: Value = response.json().await.expect("JSON");
+    (status, output["result"].as_str().unwrap_or_default().to_string())
 }
 
 /// Posts a body that the provider has signed at `time_s`.
@@ -59,10 +59,10 @@ async fn repeated_late_and_forged_webhooks_are_harmless() {
         ("evt_2", "payment_intent.amount_capturable_updated"),
         ("evt_1", "payment_intent.created"),
     ];
-    for said in ["taken", "seen before"] {
+    for output in ["taken", "seen before"] {
         for (id, event_type) in told {
             let response = post_signed(&url, &event(id, event_type, &paid), now_s()).await;
-            assert_eq!(response, (200, said.to_string()), "{id}");
+            assert_eq!(response, (200, output.to_string()), "{id}");
         }
     }
     // This webhook claims more than has happened.

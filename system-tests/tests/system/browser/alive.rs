@@ -146,7 +146,7 @@ async fn a_page_waits_through_an_outage_and_goes_on() {
     browser.wait_for("What you typed is still here").await;
     shop.cluster.restart(0).expect("the node starts");
     shop.cluster.wait_for_leader().await.expect("a leader");
-    browser.wait_until("the page goes on", |said| !said.contains("This page continues by itself")).await;
+    browser.wait_until("the page goes on", |output| !output.contains("This page continues by itself")).await;
     assert_eq!(browser.run("return window.isSamePage").await, true, "the page was loaded again");
     browser.css("#pay").await.click().await.expect("a click");
     browser.wait_for("The ticket is yours").await;
@@ -178,7 +178,7 @@ async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
     // A visitor who comes back to the page does not wait for its next retry.
     browser.second_tab(DESK).await;
     browser.first_tab().await;
-    browser.wait_until("the page comes", |said| !said.contains(WAITS)).await;
+    browser.wait_until("the page comes", |output| !output.contains(WAITS)).await;
     assert_eq!(browser.run("return window.isSamePage").await, true, "the page was loaded again");
     browser.close().await;
 }
@@ -237,7 +237,7 @@ async fn a_list_is_up_to_date_after_back_and_after_sleep() {
         browser.wait_for("Waiting for payment").await;
         shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
         browser.run(returns).await;
-        browser.wait_until("the order is over", |said| !said.contains("Waiting for payment")).await;
+        browser.wait_until("the order is over", |output| !output.contains("Waiting for payment")).await;
     }
     browser.close().await;
 }
@@ -256,7 +256,7 @@ async fn the_response_to_a_form_outlives_a_change() {
     browser.wait_for("You hold").await;
     shop.ask(ApiRequest::new(Method::DELETE, format!("/api/orders/{order}")).by(&account), 204).await;
     browser.run(RESTORE).await;
-    browser.wait_until("the page is asked for again", |said| !said.contains("You hold")).await;
+    browser.wait_until("the page is asked for again", |output| !output.contains("You hold")).await;
     assert!(browser.has("#import-confirm").await, "{}", browser.words().await);
     browser.close().await;
 }
@@ -272,7 +272,7 @@ async fn a_changed_list_holds_the_seat_that_it_names() {
     let taken = seats.as_array().expect("a list").iter().find(|seat| seat["seat"] == "11").expect("the seat");
     shop.lock(taken["id"].as_str().expect("an id"), &shop.account("faster@shop.example").await).await;
     browser.run(RESTORE).await;
-    browser.wait_until("the seat is gone", |said| !said.contains("seat 11")).await;
+    browser.wait_until("the seat is gone", |output| !output.contains("seat 11")).await;
     browser.css("form[action$='/hold'] button").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
     browser.wait_for("seat 12").await;

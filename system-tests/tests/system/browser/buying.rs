@@ -21,7 +21,7 @@ async fn a_newcomer_buys_without_an_account() {
     browser.wait_for("Time left to pay").await;
     // The countdown counts.
     let shown = browser.css("#countdown .count").await.text().await.expect("text");
-    browser.wait_until("the countdown counts", |said| !said.contains(&shown)).await;
+    browser.wait_until("the countdown counts", |output| !output.contains(&shown)).await;
     browser.fill("Email", "newcomer@shop.example").await;
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;
@@ -92,7 +92,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
     assert_eq!(orders, json!([]));
     // A buyer who does not confirm is asked again.
     browser.press("No, thanks").await;
-    browser.wait_until("the dialog closes", |said| !said.contains("The price has changed")).await;
+    browser.wait_until("the dialog closes", |output| !output.contains("The price has changed")).await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.css("#buy-anyway").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;

@@ -101,7 +101,7 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     taps.press("Complimentary", "Issued: 1 ticket · Complimentary").await;
     taps.press("Orders", "Fay Fan").await;
     taps.fill("Name, email or order number", "okafor\n").await;
-    office.wait_until("the search", |said| said.contains("Chidi Okafor") && !said.contains("Fay Fan")).await;
+    office.wait_until("the search", |output| output.contains("Chidi Okafor") && !output.contains("Fay Fan")).await;
     assert_accessible(&office).await;
     taps.press("Chidi Okafor", "Card, online").await;
     taps.press("Refund tickets", "The money goes back to the buyer’s card").await;
@@ -162,7 +162,7 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     ] {
         till.fill("Name, email or order number", &format!("{search}\n")).await;
         till.press(button).await;
-        till.wait_until("the admission", |said| said.contains("Come in") && !said.contains(button)).await;
+        till.wait_until("the admission", |output| output.contains("Come in") && !output.contains(button)).await;
         let parts = "return ['.gate-place', '.gate-price'].map((part) => document.querySelector(part).textContent)";
         assert_eq!(till.run(parts).await, json!(screen));
         till.keys(ESCAPE).await;

@@ -102,7 +102,7 @@ async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
     assert_accessible(&staff).await;
     taps.press("Let in", "Come in").await;
     taps.assert_at_most(3);
-    staff.wait_until("the upload", |said| said.contains("1 of 2 in") && !said.contains("not uploaded")).await;
+    staff.wait_until("the upload", |output| output.contains("1 of 2 in") && !output.contains("not uploaded")).await;
 
     staff.go(link(2)).await;
     staff.wait_for(READY).await;
@@ -112,7 +112,7 @@ async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
     // The result shrinks by itself, which would move the button under a click.
     staff.keys(ESCAPE).await;
     staff.click(".gate-result:not(.full) [data-action]").await;
-    staff.wait_until("the undo", |said| said.contains("Undone") && !said.contains("not uploaded")).await;
+    staff.wait_until("the undo", |output| output.contains("Undone") && !output.contains("not uploaded")).await;
 
     staff.pretend(Device { scripts: false, ..SCREENS[0] }).await;
     staff.go(link(3)).await;
@@ -227,10 +227,12 @@ async fn gates_scan_without_a_network_and_report_a_double_entry_afterwards() {
 
     shop.cluster.restart(0).expect("the node starts");
     shop.cluster.wait_for_leader().await.expect("a leader");
-    browser.wait_until("the upload", |said| said.contains(READY) && !said.contains("not uploaded")).await;
+    browser.wait_until("the upload", |output| output.contains(READY) && !output.contains("not uploaded")).await;
     for page in [north, format!("/sell/shows/{show}/gates")] {
         browser.go(&page).await;
-        browser.wait_until("the report", |said| said.contains("Double entry") && said.contains("2 of 3 in")).await;
+        browser
+            .wait_until("the report", |output| output.contains("Double entry") && output.contains("2 of 3 in"))
+            .await;
         assert!(browser.says(", North; also in at").await, "{}", browser.words().await);
     }
     browser.close().await;

@@ -30,7 +30,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::browser::{Browser, Device, Driver};
-use crate::support::{PATIENCE, WAIT, http, plan};
+use crate::support::{TIMEOUT, WAIT, http, plan};
 
 pub const PASSWORD: &str = "correct horse battery";
 
@@ -55,7 +55,7 @@ impl Shop {
         let mut plan = plan(dir.path(), nodes);
         plan.flags.extend(flags.iter().map(ToString::to_string));
         let cluster = Cluster::start(plan).await.expect("the cluster forms");
-        let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+        let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let seller = client.account("seller@shop.example", PASSWORD, 0).await.expect("a seller");
         let driver = Driver::start(dir.path()).await;
         Shop { cluster, client, seller, driver, visitors: AtomicU64::new(0), _dir: dir }

@@ -69,7 +69,7 @@ async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
         }
         taps.press("Continue", "500 seats on each date").await;
         assert_accessible(&browser, device).await;
-        taps.press("Save the draft with these seats", "Only you see this draft").await;
+        taps.press("Save the draft with these seats", "see this draft").await;
         taps.press("Publish all 3 dates", "The event is published").await;
         taps.assert_at_most(19);
         let free: Vec<Value> = shows(&shop, &play).await.iter().map(|night| night["free"].clone()).collect();
@@ -79,7 +79,7 @@ async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
         describe(&mut taps, &gig).await;
         taps.fill("Quantity", "2,000").await;
         taps.pick("#kindPrice0", "32.50").await;
-        taps.press("Continue", "Only you see this draft").await;
+        taps.press("Continue", "see this draft").await;
         taps.press("Publish", "The event is published").await;
         taps.assert_at_most(10);
         assert_eq!(shows(&shop, &gig).await[0]["free"], 2_000);

@@ -11,7 +11,7 @@ use tokio::process::{Child, ChildStdout, Command};
 use super::taps::{SCREENS, Taps};
 use super::{PASSWORD, sign_in};
 use crate::support::browser::Driver;
-use crate::support::{PATIENCE, program, until};
+use crate::support::{TIMEOUT, program, until};
 
 const ALL_DATES: &str = "input[name=allDates]";
 
@@ -31,7 +31,7 @@ impl Shop {
         let mut output = BufReader::new(child.stdout.take().expect("piped")).lines();
         let line = output.next_line().await.expect("output").expect("a line");
         let url = line.strip_prefix("Holdfast is ready: ").expect("the URL").to_string();
-        let client = Client::new(std::slice::from_ref(&url), PATIENCE).expect("a client");
+        let client = Client::new(std::slice::from_ref(&url), TIMEOUT).expect("a client");
         Shop { url, client, data, _process: (child, output) }
     }
 

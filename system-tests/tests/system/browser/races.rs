@@ -116,15 +116,15 @@ async fn the_leader_is_killed_between_lock_and_pay() {
     pay(&browser, "tok_visa").await;
     // Without a leader the page shows that sales are paused. Sending the form again is safe.
     let shown = ["The ticket is yours", "pause", "Waiting for your bank"];
-    browser.wait_until("a decision or a pause", |said| shown.iter().any(|words| said.contains(words))).await;
+    browser.wait_until("a decision or a pause", |output| shown.iter().any(|words| output.contains(words))).await;
     shop.cluster.wait_for_leader().await.expect("another leader");
     if !browser.says("The ticket is yours").await {
         browser.go(order.split('?').next().unwrap_or_default()).await;
         browser
-            .wait_until("payable, being paid or paid", |said| {
+            .wait_until("payable, being paid or paid", |output| {
                 ["Time left to pay", "Waiting for your bank", "The ticket is yours"]
                     .iter()
-                    .any(|words| said.contains(words))
+                    .any(|words| output.contains(words))
             })
             .await;
         if browser.has("#pay").await {

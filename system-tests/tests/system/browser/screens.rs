@@ -25,7 +25,7 @@ const IN_DOCS: [&str; 8] = [
 ];
 
 /// Returns the directory of a picture.
-fn folder(picture: &str) -> PathBuf {
+fn directory(picture: &str) -> PathBuf {
     if IN_DOCS.contains(&picture) {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/screens")
     } else {
@@ -42,9 +42,9 @@ async fn take(browser: &Browser, name: &str, shape: &str) {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let (name, picture) = (format!("{name}-{shape}"), browser.picture().await.expect("a picture"));
-    let folder = folder(&name);
-    std::fs::create_dir_all(&folder).expect("a directory");
-    std::fs::write(folder.join(name + ".png"), picture).expect("written");
+    let directory = directory(&name);
+    std::fs::create_dir_all(&directory).expect("a directory");
+    std::fs::write(directory.join(name + ".png"), picture).expect("written");
 }
 
 /// Puts a seat of one evening on sale. Returns the ticket's id.
@@ -356,7 +356,8 @@ async fn take_without_a_quorum(device: Device, shape: &str) {
     shop.cluster.kill(2);
     browser.css("#buy").await.click().await.expect("a click");
     // Whether the leader had the request already is chance.
-    let told = |said: &str| said.contains("Sales pause for a moment") || said.contains("We lost sight of your request");
+    let told =
+        |output: &str| output.contains("Sales pause for a moment") || output.contains("We lost sight of your request");
     browser.wait_until("no quorum", told).await;
     take(&browser, "no-quorum", shape).await;
     browser.go("/operator").await;

@@ -66,13 +66,13 @@ fn the_image_has_a_directory_for_each_volume() {
     let image = read("Dockerfile");
     let compose = documents(&deploy().join("compose.yaml")).remove(0);
     let services = compose["services"].as_object().expect("services").values();
-    let mut folders = Vec::new();
+    let mut directories = Vec::new();
     for service in services.filter(|service| service["image"] == "holdfast") {
         let volumes = service["volumes"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        folders.extend(volumes.filter_map(|volume| volume.split(':').nth(1)));
+        directories.extend(volumes.filter_map(|volume| volume.split(':').nth(1)));
     }
-    assert!(folders.contains(&"/data") && folders.contains(&"/keys"), "{folders:?}");
-    for dir in folders {
+    assert!(directories.contains(&"/data") && directories.contains(&"/keys"), "{directories:?}");
+    for dir in directories {
         let owned = format!("COPY --from=build --chown=65532:65532 {dir} {dir}\n");
         assert!(image.contains(&owned), "the image has no folder {dir} of its own user");
     }

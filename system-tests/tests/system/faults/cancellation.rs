@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use super::{Drill, LOOK_INTERVAL, RECENT, client, name_of};
 use crate::support::mail::SmtpServer;
 use crate::support::stripe::{Moment, Step, Stripe};
-use crate::support::{PATIENCE, WAIT, assert_verified, http, plan, program};
+use crate::support::{TIMEOUT, WAIT, assert_verified, http, plan, program};
 
 const PRICE_MINOR: u64 = 20_00;
 /// The number of buyers who act at the same time.
@@ -144,7 +144,7 @@ impl Sale {
         let is_settled = async || {
             let Some(leader) = self.deployment.cluster.leader().await else { return false };
             let url = format!("http://{}/metrics", self.deployment.cluster.members[leader].operator);
-            let Ok(response) = http(PATIENCE).get(url).send().await else { return false };
+            let Ok(response) = http(TIMEOUT).get(url).send().await else { return false };
             let is_idle = response.text().await.unwrap_or_default().lines().any(|it| it == "holdfast_payments_open 0");
             let progress = self.progress().await;
             let is_open = |status: &str| progress["refunds"][0][status]["refunds"].as_u64().unwrap_or(0) > 0;
@@ -213,7 +213,7 @@ async fn drill(orders: usize, rows_per_entry: u32) {
     let dry_run_time = began.elapsed();
     assert_eq!(dry_run["amounts"][0]["amountMinor"], paid_minor - resold_minor);
     let policy = format!("http://{}/cluster/policy", sale.deployment.cluster.members[0].operator);
-    let changed = http(PATIENCE).put(policy).json(&json!({ "sweep_entries_max": rows_per_entry })).send().await;
+    let changed = http(TIMEOUT).put(policy).json(&json!({ "sweep_entries_max": rows_per_entry })).send().await;
     assert!(changed.expect("a response").status().is_success());
 
     let began = Instant::now();

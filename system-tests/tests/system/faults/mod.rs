@@ -31,7 +31,7 @@ use crate::support::gate::Gate;
 use crate::support::mail::SmtpServer;
 use crate::support::people::{PRICE_MINOR, People};
 use crate::support::stripe::{Caught, Moment, Step, Stripe};
-use crate::support::{Load, PATIENCE, WAIT, holdfast_beside, plan, program, text};
+use crate::support::{Load, TIMEOUT, WAIT, holdfast_beside, plan, program, text};
 
 pub const RECENT: &str = "nats-server";
 const BUYERS: usize = 4;
@@ -321,5 +321,5 @@ fn is_open(status: &str) -> bool {
 
 /// Returns a client of a deployment's nodes.
 fn client(deployment: &Deployment) -> Client {
-    Client::new(&deployment.cluster.urls(), PATIENCE).expect("a client")
+    Client::new(&deployment.cluster.urls(), TIMEOUT).expect("a client")
 }

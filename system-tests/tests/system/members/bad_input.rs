@@ -28,11 +28,11 @@ fn not_started(data: &Path, more: &[&str], code: i32, words: &[&str]) {
     let free = "127.0.0.1:0";
     let serve = ["serve", "--data", data, "--http", free, "--peer", free, "--operator", free];
     let output = holdfast(&[&serve[..], more].concat());
-    let said = text(&output.stderr);
-    let lines: Vec<_> = said.lines().filter(|line| line.starts_with("holdfast: ")).collect();
-    assert_eq!((output.status.code(), lines.len()), (Some(code), 1), "{said}");
-    assert!(words.iter().all(|word| lines[0].contains(word)), "{said}");
-    assert!(!said.contains("panicked"), "{said}");
+    let printed = text(&output.stderr);
+    let lines: Vec<_> = printed.lines().filter(|line| line.starts_with("holdfast: ")).collect();
+    assert_eq!((output.status.code(), lines.len()), (Some(code), 1), "{printed}");
+    assert!(words.iter().all(|word| lines[0].contains(word)), "{printed}");
+    assert!(!printed.contains("panicked"), "{printed}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -91,10 +91,10 @@ async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
         (&["events", "dead", "list", "--nats", nats], 4, "the broker is unavailable"),
         (&["events", "dead", "list", "--nats", nats, "--nats-ca", "absent.pem"], 2, "absent.pem"),
     ];
-    for (args, code, said) in cases {
+    for (args, code, output) in cases {
         let ended = holdfast(args);
         let error = text(&ended.stderr);
-        assert!(ended.status.code() == Some(code) && error.contains(said), "{args:?}: {}: {error}", ended.status);
+        assert!(ended.status.code() == Some(code) && error.contains(output), "{args:?}: {}: {error}", ended.status);
     }
     assert!(!key.exists(), "a key that nobody knows is not left behind");
 
@@ -110,8 +110,8 @@ async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
 #[test]
 fn a_directory_that_cannot_be_written_is_named() {
     not_started(Path::new("/proc/holdfast"), &["--bootstrap"], 3, &["--data", "/proc/holdfast"]);
-    let said = holdfast(&["cluster", "promote", "many", "--operator", "127.0.0.1:1"]);
-    assert_eq!(said.status.code(), Some(2));
+    let output = holdfast(&["cluster", "promote", "many", "--operator", "127.0.0.1:1"]);
+    assert_eq!(output.status.code(), Some(2));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -137,9 +137,9 @@ async fn a_read_only_disk_is_reported_in_one_line() {
 
 #[test]
 fn why_a_node_does_not_start_is_json_where_its_log_is() {
-    let said = holdfast(&["serve", "--data", "/proc/holdfast", "--bootstrap", "--log-format", "json"]);
-    assert_eq!(said.status.code(), Some(3));
-    let lines = text(&said.stderr);
+    let output = holdfast(&["serve", "--data", "/proc/holdfast", "--bootstrap", "--log-format", "json"]);
+    assert_eq!(output.status.code(), Some(3));
+    let lines = text(&output.stderr);
     let last: serde_json::Value = serde_json::from_str(lines.lines().last().expect("a line")).expect("JSON");
     assert_eq!((&last["error"]["code"], &last["error"]["exit"]), (&"cannot_start".into(), &3.into()), "{last}");
 }

@@ -9,10 +9,10 @@ use holdfast_cli::testbed::sale::Seller;
 use serde_json::{Value, json};
 
 use super::{SlowSyncs, ask, has_problem, id, log, refused, until};
-use crate::support::{PATIENCE, cluster, plan};
+use crate::support::{TIMEOUT, cluster, plan};
 
 async fn seller(cluster: &Cluster, node: usize) -> Seller {
-    let client = Client::new(&cluster.urls()[node..=node], PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls()[node..=node], TIMEOUT).expect("a client");
     Seller::sign_up(&client, "seller@degraded.example", "password").await.expect("a seller")
 }
 

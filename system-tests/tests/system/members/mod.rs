@@ -24,9 +24,9 @@ use crate::support::{WAIT, holdfast, http, text, until};
 pub fn ask(cluster: &Cluster, index: usize, args: &[&str]) -> (i32, Value) {
     let operator = cluster.members[index].operator.to_string();
     let output = holdfast(&[&["cluster"], args, &["--json", "--operator", &operator]].concat());
-    let said = text(&output.stdout);
-    let json =
-        serde_json::from_str(&said).unwrap_or_else(|error| panic!("{args:?}: {error}: {said}{}", text(&output.stderr)));
+    let printed = text(&output.stdout);
+    let json = serde_json::from_str(&printed)
+        .unwrap_or_else(|error| panic!("{args:?}: {error}: {printed}{}", text(&output.stderr)));
     (output.status.code().unwrap_or(-1), json)
 }
 

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{SlowSyncs, ask, has_problem, id, log, readyz, until};
 use crate::support::small_disk::SmallDisk;
-use crate::support::{Load, PATIENCE, WAIT, cluster, holdfast, http, text};
+use crate::support::{Load, TIMEOUT, WAIT, cluster, holdfast, http, text};
 
 /// Waits until the node's metric counts this many problems of a kind.
 async fn until_counted(cluster: &Cluster, node: usize, kind: &str, count: u32) {
@@ -30,7 +30,7 @@ async fn a_leader_whose_disk_hangs_transfers_leadership_and_counts_as_failed() {
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let (other, leader_id) = ((leader + 1) % 3, id(&cluster, leader).await);
-    let client = Client::new(&cluster.urls()[other..=other], PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls()[other..=other], TIMEOUT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@hung.example", "password").await.expect("a seller");
 
     let hung = SlowSyncs::of(&cluster, leader, Duration::from_secs(600));

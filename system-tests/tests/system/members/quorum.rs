@@ -46,11 +46,11 @@ async fn a_missing_quorum_is_named_and_nothing_is_moved() {
     wait_for_voters(&cluster, 0, 2).await;
     let operator = cluster.members[0].operator.to_string();
     let status = || {
-        let said = holdfast(&["cluster", "status", "--operator", &operator]);
-        (said.status.code(), text(&said.stdout), text(&said.stderr))
+        let output = holdfast(&["cluster", "status", "--operator", &operator]);
+        (output.status.code(), text(&output.stdout), text(&output.stderr))
     };
-    let (code, said, _) = status();
-    assert!(code == Some(0) && said.contains("One failure would stop all changes"), "{said}");
+    let (code, output, _) = status();
+    assert!(code == Some(0) && output.contains("One failure would stop all changes"), "{output}");
     let mut follower = Command::new(program())
         .args(["cluster", "status", "--follow", "--operator", &operator])
         .stdout(Stdio::piped())
@@ -84,8 +84,8 @@ async fn a_missing_quorum_is_named_and_nothing_is_moved() {
     let data = cluster.members[1].data.clone();
     let before = files(&data);
     let rejoin = ["cluster", "rejoin", "--data", data.to_str().expect("text"), "--operator", &operator];
-    let said = holdfast(&rejoin);
-    assert!(matches!(said.status.code(), Some(4 | 7)), "{}{}", text(&said.stdout), text(&said.stderr));
+    let output = holdfast(&rejoin);
+    assert!(matches!(output.status.code(), Some(4 | 7)), "{}{}", text(&output.stdout), text(&output.stderr));
     assert_eq!(files(&data), before, "a healthy node's data stays where it is");
     cluster.restart(1).expect("it starts");
     cluster.wait_for_voters().await.expect("it goes on where it was");

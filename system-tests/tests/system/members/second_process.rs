@@ -22,12 +22,12 @@ async fn the_copy_of_a_running_node_exits_and_names_both_addresses() {
 
     let (data, any) = (copy.to_str().expect("a path of text"), "127.0.0.1:0");
     let second = holdfast_beside(&["serve", "--data", data, "--http", any, "--peer", any, "--operator", any]).await;
-    let said = text(&second.stderr);
-    let line = said.lines().find(|line| line.starts_with("holdfast: ")).unwrap_or_default();
-    assert_eq!(second.status.code(), Some(6), "{said}");
+    let output = text(&second.stderr);
+    let line = output.lines().find(|line| line.starts_with("holdfast: ")).unwrap_or_default();
+    assert_eq!(second.status.code(), Some(6), "{output}");
     assert!(
         line.contains(&format!("started twice: the cluster has it at {original}, and this process at 127.")),
-        "{said}"
+        "{output}"
     );
 
     let load = Load::start(&cluster, 3, 200).await;
@@ -71,8 +71,11 @@ fn assert_two_clusters(cluster: &Cluster) {
         [(&["cluster", "status"][..], 7), (&["cluster", "remove", "1"], 7), (&["top", "--once"], 7), (&["verify"], 1)]
     {
         let output = holdfast(&[command, &["--operator", &all.join(",")]].concat());
-        let said = text(&output.stderr);
-        assert_eq!(output.status.code(), Some(exit), "{command:?}: {said}");
-        assert!(said.contains("different clusters") && all.iter().all(|address| said.contains(address)), "{said}");
+        let printed = text(&output.stderr);
+        assert_eq!(output.status.code(), Some(exit), "{command:?}: {printed}");
+        assert!(
+            printed.contains("different clusters") && all.iter().all(|address| printed.contains(address)),
+            "{printed}"
+        );
     }
 }

@@ -33,7 +33,7 @@ async fn a_join_token_outlives_a_change_of_the_leader_and_not_its_node() {
     let mut serve = vec!["serve", "--data", &data, "--http", free, "--peer", free, "--operator", free];
     serve.extend(args.iter().map(String::as_str));
     let rejected = crate::support::holdfast_beside(&serve).await;
-    let said = text(&rejected.stderr);
-    assert_eq!(rejected.status.code(), Some(7), "{said}");
-    assert!(said.contains("a token of this node") && said.contains("holdfast cluster token"), "{said}");
+    let output = text(&rejected.stderr);
+    assert_eq!(rejected.status.code(), Some(7), "{output}");
+    assert!(output.contains("a token of this node") && output.contains("holdfast cluster token"), "{output}");
 }

@@ -13,7 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use super::{ask, done, has_problem, id, log, until};
-use crate::support::{PATIENCE, cluster, holdfast_beside, plan, text};
+use crate::support::{TIMEOUT, cluster, holdfast_beside, plan, text};
 
 /// The index of the node that runs on the copy.
 const COPY: usize = 3;
@@ -86,7 +86,7 @@ async fn an_original_behind_a_partition_is_in_no_quorum_once_its_copy_has_taken_
     let mut cluster = Cluster::start_on(Net::default(), plan(dir.path(), 3)).await.expect("the cluster forms");
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let [third, original] = [1, 2].map(|next| (leader + next) % 3);
-    let client = Client::new(&cluster.urls()[leader..=leader], PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls()[leader..=leader], TIMEOUT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@twins.example", "password").await.expect("a seller");
     wait_until_at_rest(&cluster).await;
 
@@ -110,7 +110,7 @@ async fn an_original_behind_a_partition_is_in_no_quorum_once_its_copy_has_taken_
 
     cluster.net().heal();
     assert_exits(&mut cluster, original, "was started twice").await;
-    let at_third = Client::new(&cluster.urls()[third..=third], PATIENCE).expect("a client");
+    let at_third = Client::new(&cluster.urls()[third..=third], TIMEOUT).expect("a client");
     let listed = at_third.list("/api/tickets", None, 10).await.expect("tickets");
     assert_eq!(listed.iter().map(|ticket| ticket["id"].as_str()).collect::<Vec<_>>(), [Some(&*tickets[0])]);
 }
@@ -162,7 +162,7 @@ async fn a_node_whose_committed_log_contradicts_the_leaders_exits() {
     (0..3).for_each(|node| cluster.kill(node));
     (0..2).for_each(|node| copy(&cluster.members[node].data, &kept[node]));
     (0..3).for_each(|node| cluster.restart(node).expect("starts"));
-    let client = Client::new(&cluster.urls()[2..], PATIENCE).expect("a client");
+    let client = Client::new(&cluster.urls()[2..], TIMEOUT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@twins.example", "password").await.expect("a seller");
     for _ in 0..20 {
         seller.create(&[json!({ "title": "Seat", "price": 5 })]).await.expect("a ticket");

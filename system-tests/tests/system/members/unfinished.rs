@@ -86,11 +86,11 @@ async fn a_change_that_was_left_half_way_is_undone_or_resumed() {
 async fn end(cluster: &Cluster, asked: usize, flag: &str) {
     let started = Instant::now();
     loop {
-        let (code, said): (i32, Value) = ask(cluster, asked, &["plan", flag]);
+        let (code, output): (i32, Value) = ask(cluster, asked, &["plan", flag]);
         if code == 0 {
             return;
         }
-        assert!(code == 7 && started.elapsed() < WAIT, "{flag}: {said}");
+        assert!(code == 7 && started.elapsed() < WAIT, "{flag}: {output}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }

@@ -34,10 +34,10 @@ impl Site {
     /// Runs a job to its end, which must be a good one.
     fn run_job(&mut self, job: &Value) {
         let name = job["metadata"]["name"].as_str().expect("a name");
-        let folder = self.folder.join(format!("job-{name}"));
-        let plan = self.plan(job, name, &folder).expect("its secrets exist");
+        let directory = self.directory.join(format!("job-{name}"));
+        let plan = self.plan(job, name, &directory).expect("its secrets exist");
         let address = self.network.attach(name);
-        let pod = Pod::start(plan, address, &folder, &self.network.names);
+        let pod = Pod::start(plan, address, &directory, &self.network.names);
         let log = pod.log.clone();
         let code = pod.ended();
         self.network.detach(name);

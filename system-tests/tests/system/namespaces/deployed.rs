@@ -187,8 +187,8 @@ impl Deployed {
 
     /// Returns the members, as the leader knows them; none without a leader.
     fn members(&self) -> Vec<Value> {
-        let said = self.operate("holdfast cluster status --json");
-        let plan: Value = serde_json::from_slice(&said.stdout).unwrap_or_default();
+        let output = self.operate("holdfast cluster status --json");
+        let plan: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
         plan["members"].as_array().cloned().unwrap_or_default()
     }
 
@@ -330,8 +330,8 @@ impl Deployed {
         let reconcile = ["/usr/local/bin/holdfast", "payments", "reconcile"];
         let of_service = ["--api", "http://holdfast-ready", "--key", "/secrets/payments-key"];
         let compared = self.site.pods["payments-0"].exec(&[&reconcile[..], &of_service].concat());
-        let said = format!("{}{}", text(&compared.stdout), text(&compared.stderr));
-        assert_eq!(compared.status.code(), Some(0), "the bank and the ledger differ: {said}");
+        let output = format!("{}{}", text(&compared.stdout), text(&compared.stderr));
+        assert_eq!(compared.status.code(), Some(0), "the bank and the ledger differ: {output}");
         let log = fs::read(&self.site.pods["operator-0"].log).map(|log| text(&log)).expect("the operator's log");
         assert!(log.contains("One more failure would"), "{log}");
         let nodes = self.nodes();
@@ -349,8 +349,8 @@ impl Drop for Deployed {
     fn drop(&mut self) {
         if std::thread::panicking() {
             for pod in self.site.pods.values() {
-                let said = fs::read(&pod.log).map(|said| text(&said)).unwrap_or_default();
-                let lines: Vec<&str> = said.lines().collect();
+                let output = fs::read(&pod.log).map(|output| text(&output)).unwrap_or_default();
+                let lines: Vec<&str> = output.lines().collect();
                 println!("{}:\n{}", pod.plan.name, lines[lines.len().saturating_sub(20)..].join("\n"));
             }
         }

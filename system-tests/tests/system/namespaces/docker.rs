@@ -35,17 +35,17 @@ const STATUS: &str = "docker compose -f deploy/compose.yaml run --rm operator cl
 
 struct Docker {
     network: Network,
-    folder: PathBuf,
+    directory: PathBuf,
     services: Value,
     running: BTreeMap<String, Pod>,
     started: u32,
 }
 
 impl Docker {
-    fn new(folder: &Path) -> Docker {
+    fn new(directory: &Path) -> Docker {
         let services = documents(&deploy().join("compose.yaml")).remove(0)["services"].take();
-        let network = Network::new(folder);
-        Docker { network, folder: folder.to_path_buf(), services, running: BTreeMap::new(), started: 0 }
+        let network = Network::new(directory);
+        Docker { network, directory: directory.to_path_buf(), services, running: BTreeMap::new(), started: 0 }
     }
 
     /// Starts a container with this command.
@@ -73,13 +73,13 @@ impl Docker {
         let address = self.network.attach(name);
         self.network.name(name, address);
         self.started += 1;
-        let folder = self.folder.join(format!("container-{}", self.started));
-        Pod::start(plan, address, &folder, &self.network.names)
+        let directory = self.directory.join(format!("container-{}", self.started));
+        Pod::start(plan, address, &directory, &self.network.names)
     }
 
     /// Makes a volume. It gets the owner of the image's directory, which a test of the `Dockerfile` checks.
     fn mount(&self, volume: &str, at: &str) -> Mount {
-        let from = self.folder.join("volumes").join(volume);
+        let from = self.directory.join("volumes").join(volume);
         fs::create_dir_all(&from).expect("a directory");
         chown(&from, Some(USER), Some(USER)).expect("its owner");
         Mount { from, at: at.into(), read_only: false }
@@ -204,8 +204,8 @@ fn without_tls(service: &mut Value) {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_guide_for_docker_makes_a_node_and_a_cluster() {
     let test = "namespaces::docker::the_guide_for_docker_makes_a_node_and_a_cluster";
-    let Some(folder) = inside::folder(test) else { return };
-    let mut docker = Docker::new(folder);
+    let Some(directory) = inside::directory(test) else { return };
+    let mut docker = Docker::new(directory);
     for block in commands("## Docker") {
         for line in block.lines() {
             docker.follow(line).await;
@@ -229,8 +229,8 @@ async fn the_guide_for_docker_makes_a_node_and_a_cluster() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_of_compose_without_tls_continues_with_it() {
     let test = "namespaces::docker::a_cluster_of_compose_without_tls_continues_with_it";
-    let Some(folder) = inside::folder(test) else { return };
-    let mut docker = Docker::new(folder);
+    let Some(directory) = inside::directory(test) else { return };
+    let mut docker = Docker::new(directory);
     let services = docker.services.clone();
     docker.services.as_object_mut().expect("services").values_mut().for_each(without_tls);
     docker.follow(UP).await;

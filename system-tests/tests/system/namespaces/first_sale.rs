@@ -36,7 +36,7 @@ fn script(settings: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_organisers_page_leads_to_a_paid_ticket() {
     let test = "namespaces::first_sale::the_organisers_page_leads_to_a_paid_ticket";
-    let Some(folder) = inside::folder(test) else { return };
+    let Some(directory) = inside::directory(test) else { return };
     if !has_overlays() {
         return skip("this kernel has no overlay file system");
     }
@@ -45,26 +45,26 @@ async fn the_organisers_page_leads_to_a_paid_ticket() {
     let Some(package) = packages.iter().find(|file| file.extension().is_some_and(|kind| kind == "deb")) else {
         return skip("this system makes no Debian package");
     };
-    let (desk, trust) = (folder.join("desk"), folder.join("trust"));
+    let (desk, trust) = (directory.join("desk"), directory.join("trust"));
     fs::create_dir(&desk).expect("a directory");
     let tool = |name: &str| tools::find(name, &program()).expect("the test tools");
     succeeds(Command::new("cp").arg(package).args([tool("nginx"), tool("nats-server")]).arg(&desk));
     fs::write(desk.join("public.pem"), trusted_pair(DOMAIN, &trust)).expect("written");
 
-    let mut network = Network::new(folder);
+    let mut network = Network::new(directory);
     let address = network.attach(MACHINE);
     network.name(DOMAIN, address);
-    let provider = Provider::start(network.own(bank::NAME), &trust, folder).await;
-    let (store, store_address) = (S3::start(folder).await, network.own("s3.example.org"));
+    let provider = Provider::start(network.own(bank::NAME), &trust, directory).await;
+    let (store, store_address) = (S3::start(directory).await, network.own("s3.example.org"));
     let pair = trusted_pair(&store_address.to_string(), &trust);
-    let _front = Front::start("store", &pair, store_address, store.url.trim_start_matches("http://"), folder).await;
+    let _front = Front::start("store", &pair, store_address, store.url.trim_start_matches("http://"), directory).await;
     let smtp = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/smtp.py");
     let (mails, listen) = (desk.join("mails").display().to_string(), format!("{}:25", network.own("mail.example.org")));
     let (python, args) = (tool("python/bin/python"), [smtp, &mails, "--listen", &listen]);
-    let mut mail = Guarded::start(&program(), &python, args, &[], &folder.join("mail")).expect("it starts");
+    let mut mail = Guarded::start(&program(), &python, args, &[], &directory.join("mail")).expect("it starts");
     mail.wait_for_line("ready:", WAIT).await.expect("the mail server is ready");
 
-    let root = make_root(&folder.join(MACHINE), &desk, &network.names.join("hosts"));
+    let root = make_root(&directory.join(MACHINE), &desk, &network.names.join("hosts"));
     fs::copy(trust.join("ca-certificates.crt"), root.join("etc/ssl/certs/ca-certificates.crt")).expect("copied");
     // This mail server has no TLS, and this store would take the first part of a host's name for the bucket.
     let settings = format!("SMTP=smtp://mail.example.org:25 AWS_ENDPOINT=https://{store_address}");

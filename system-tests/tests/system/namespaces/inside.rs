@@ -22,7 +22,7 @@ const TRY: &str = "mount -t tmpfs tmpfs /run && ip link add pods type bridge && 
 
 /// Returns the directory for the test's files, in the run inside. The run outside starts that one, checks its result,
 /// and gets `None`.
-pub fn folder(test: &str) -> Option<&'static Path> {
+pub fn directory(test: &str) -> Option<&'static Path> {
     if std::env::var_os(INSIDE).is_none() {
         run(test);
         return None;

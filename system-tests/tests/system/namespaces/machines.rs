@@ -43,13 +43,13 @@ fn address(port: &str) -> String {
 #[test]
 fn the_operators_manual_works_on_machines_with_tls() {
     let test = "namespaces::machines::the_operators_manual_works_on_machines_with_tls";
-    let Some(folder) = inside::folder(test) else { return };
-    let mut network = Network::new(folder);
+    let Some(directory) = inside::directory(test) else { return };
+    let mut network = Network::new(directory);
     for (number, machine) in (1..).zip(MACHINES) {
         assert_eq!(network.attach(machine), Ipv4Addr::new(10, 77, 1, number));
         network.add_address(machine, Ipv4Addr::new(10, 77, 2, number));
     }
-    let (desk, programs) = (folder.join("desk"), folder.join("programs"));
+    let (desk, programs) = (directory.join("desk"), directory.join("programs"));
     fs::create_dir(&desk).expect("a directory");
     fs::create_dir(&programs).expect("a directory");
     let wrapper = programs.join("holdfast");

@@ -33,8 +33,8 @@ fn in_network_of(pod: &str) -> [String; 4] {
 #[tokio::test(flavor = "multi_thread")]
 async fn manifests_form_a_cluster_in_namespaces() {
     let test = "namespaces::manifests_form_a_cluster_in_namespaces";
-    let Some(folder) = inside::folder(test) else { return };
-    let mut deployed = Deployed::start(folder).await;
+    let Some(directory) = inside::directory(test) else { return };
+    let mut deployed = Deployed::start(directory).await;
     deployed.follow_the_manual().await;
     deployed.keep_strangers_out();
     deployed.sell("with everything well").await;

@@ -135,6 +135,6 @@ fn link(address: Ipv4Addr) -> String {
 }
 
 fn ip(words: &str) {
-    let said = Command::new("ip").args(words.split_whitespace()).output().expect("ip");
-    assert!(said.status.success(), "ip {words}: {}", text(&said.stderr));
+    let output = Command::new("ip").args(words.split_whitespace()).output().expect("ip");
+    assert!(output.status.success(), "ip {words}: {}", text(&output.stderr));
 }

@@ -98,7 +98,7 @@ impl Site {
 
     /// Makes the directory of a volume as the kubelet does: it belongs to the group, and files of secrets have their
     /// mode.
-    fn volume(&self, workload: &Value, pod: &str, volume: &str, folder: &Path, group: u32) -> Option<PathBuf> {
+    fn volume(&self, workload: &Value, pod: &str, volume: &str, directory: &Path, group: u32) -> Option<PathBuf> {
         let claims = workload["spec"]["volumeClaimTemplates"].as_array().into_iter().flatten();
         if claims.clone().any(|claim| claim["metadata"]["name"] == volume) {
             return Some(shared(self.claim(volume, pod), group));
@@ -106,9 +106,9 @@ impl Site {
         let volumes = workload["spec"]["template"]["spec"]["volumes"].as_array().expect("volumes");
         let source = volumes.iter().find(|it| it["name"] == volume).expect("a volume of this pod");
         if let Some(claim) = source["persistentVolumeClaim"]["claimName"].as_str() {
-            return Some(shared(self.folder.join(format!("claim-{claim}")), group));
+            return Some(shared(self.directory.join(format!("claim-{claim}")), group));
         }
-        let at = folder.join(volume);
+        let at = directory.join(volume);
         if source["emptyDir"].is_object() {
             return Some(shared(at, group));
         }
@@ -130,12 +130,12 @@ impl Site {
 
     /// Returns the directory of the CA certificates that every image trusts.
     pub fn trust(&self) -> PathBuf {
-        self.folder.join("trust")
+        self.directory.join("trust")
     }
 
     /// Returns the directory of a pod's claim.
     pub fn claim(&self, volume: &str, pod: &str) -> PathBuf {
-        self.folder.join(format!("claim-{volume}-{pod}"))
+        self.directory.join(format!("claim-{volume}-{pod}"))
     }
 }
 

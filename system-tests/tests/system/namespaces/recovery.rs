@@ -83,7 +83,7 @@ impl Deployed {
         for line in commands_to("delete everything but the ledger") {
             self.follow(&line).await;
         }
-        for entry in fs::read_dir(&self.site.folder).expect("a directory").flatten() {
+        for entry in fs::read_dir(&self.site.directory).expect("a directory").flatten() {
             if entry.file_name().to_string_lossy().starts_with("claim-") {
                 fs::remove_dir_all(entry.path()).expect("lost");
             }
@@ -112,11 +112,11 @@ impl Deployed {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_guide_restores_a_cluster_whose_claims_are_lost() {
     let test = "namespaces::recovery::the_guide_restores_a_cluster_whose_claims_are_lost";
-    let Some(folder) = inside::folder(test) else { return };
-    let mut deployed = Deployed::start(folder).await;
-    let _store = deployed.equip(folder).await;
+    let Some(directory) = inside::directory(test) else { return };
+    let mut deployed = Deployed::start(directory).await;
+    let _store = deployed.equip(directory).await;
     deployed.follow_the_manual().await;
-    deployed.serve_the_public(folder).await;
+    deployed.serve_the_public(directory).await;
     deployed.replace_the_set_of_the_broker().await;
     deployed.renew_certificates(2).await;
     deployed.lose_all_claims().await;

@@ -11,7 +11,7 @@ use holdfast_ledger::money::Currency;
 use serde_json::json;
 
 use super::Deployed;
-use crate::support::{PATIENCE, WAIT, text};
+use crate::support::{TIMEOUT, WAIT, text};
 
 const PRICE_MINOR: u64 = 20_00;
 
@@ -29,7 +29,7 @@ impl Deployed {
             Some(shop) => shop,
             None => {
                 let url = format!("http://{}", self.site.services["holdfast-ready"]);
-                let client = Client::new(&[url], PATIENCE).expect("a client");
+                let client = Client::new(&[url], TIMEOUT).expect("a client");
                 let seller = Seller::sign_up(&client, "seller@test.example", "password").await.expect("a seller");
                 Shop { client, seller, tally: Tally::default() }
             }

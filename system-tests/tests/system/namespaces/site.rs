@@ -30,7 +30,7 @@ type Endpoints = Arc<Mutex<BTreeMap<String, Vec<(SocketAddr, Arc<AtomicBool>)>>>
 pub struct Site {
     pub network: Network,
     pub pods: BTreeMap<String, Pod>,
-    pub folder: PathBuf,
+    pub directory: PathBuf,
     pub documents: Vec<Value>,
     /// By the names of Deployments and StatefulSets; empty before `kubectl apply`.
     replicas: BTreeMap<String, u64>,
@@ -46,11 +46,11 @@ pub struct Site {
 }
 
 impl Site {
-    pub fn new(folder: &Path, documents: Vec<Value>) -> Site {
+    pub fn new(directory: &Path, documents: Vec<Value>) -> Site {
         Site {
-            network: Network::new(folder),
+            network: Network::new(directory),
             pods: BTreeMap::new(),
-            folder: folder.to_path_buf(),
+            directory: directory.to_path_buf(),
             documents,
             replicas: BTreeMap::new(),
             secrets: BTreeMap::new(),
@@ -224,8 +224,8 @@ impl Site {
 
     /// Starts a pod, unless one of its secrets is missing.
     fn start(&mut self, workload: &Value, name: String) {
-        let folder = self.folder.join(format!("pod-{}", self.started));
-        let Some(plan) = self.plan(workload, &name, &folder) else { return };
+        let directory = self.directory.join(format!("pod-{}", self.started));
+        let Some(plan) = self.plan(workload, &name, &directory) else { return };
         self.started += 1;
         let address = self.network.attach(&name);
         let service = workload["spec"]["serviceName"].as_str();
@@ -233,7 +233,7 @@ impl Site {
             self.network.name(&format!("{name}.{service}"), address);
             self.network.name(service, address);
         }
-        let pod = Pod::start(plan, address, &folder, &self.network.names);
+        let pod = Pod::start(plan, address, &directory, &self.network.names);
         self.pods.insert(name, pod);
         self.connect();
     }

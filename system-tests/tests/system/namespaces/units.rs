@@ -78,16 +78,16 @@ fn unpack(root: &Path, guide: &str) -> String {
 
 #[test]
 fn the_guide_for_systemd_makes_a_cluster() {
-    let Some(folder) = inside::folder("namespaces::units::the_guide_for_systemd_makes_a_cluster") else { return };
+    let Some(directory) = inside::directory("namespaces::units::the_guide_for_systemd_makes_a_cluster") else { return };
     if !has_overlays() {
         return crate::support::skip("this kernel has no overlay file system");
     }
-    let mut network = Network::new(folder);
+    let mut network = Network::new(directory);
     for machine in MACHINES {
         let address = network.attach(machine);
         network.name(&format!("{machine}.internal"), address);
     }
-    let (desk, hosts) = (folder.join("desk"), network.names.join("hosts"));
+    let (desk, hosts) = (directory.join("desk"), network.names.join("hosts"));
     std::fs::create_dir(&desk).expect("a directory");
     succeeds(Command::new("mount").arg("--bind").arg(&hosts).arg("/etc/hosts"));
     let program = program();
@@ -97,7 +97,7 @@ fn the_guide_for_systemd_makes_a_cluster() {
 
     let [on_machines, by_operator] = <[String; 2]>::try_from(commands("## systemd")).expect("two blocks");
     for machine in MACHINES {
-        let root = make_root(&folder.join(machine), &desk, &hosts);
+        let root = make_root(&directory.join(machine), &desk, &hosts);
         let steps = if machine == PACKAGED { unpack(&root, &on_machines) } else { on_machines.clone() };
         succeeds(&mut on_machine(machine, &root, &steps));
         let has_copied = root.join(&UNITS[1..]).join("holdfast.service").exists();

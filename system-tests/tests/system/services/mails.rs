@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
-use crate::support::{PATIENCE, http};
+use crate::support::{TIMEOUT, http};
 
 /// Starts a shop that sends its emails to the server at `smtp`.
 async fn shop(smtp: &StandIn, from: &str) -> Shop {
@@ -38,7 +38,7 @@ async fn emails_wait_until_the_server_accepts_them() {
     wait_for(&mut smtp, "not owned by this account").await;
     let ready = format!("{}/readyz", shop.deployment.notifications[0].url);
     until("an operator can see it", async || {
-        let response = http(PATIENCE).get(&ready).send().await.expect("it answers");
+        let response = http(TIMEOUT).get(&ready).send().await.expect("it answers");
         response.text().await.expect("text").contains("mail")
     })
     .await;

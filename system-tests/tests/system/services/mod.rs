@@ -7,6 +7,7 @@ mod charges;
 mod confirmations;
 mod counters;
 mod holders;
+mod instances;
 mod keys;
 mod mails;
 mod owed;

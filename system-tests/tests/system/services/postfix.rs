@@ -7,7 +7,7 @@ use serde_json::json;
 use super::{Shop, until};
 use crate::support::postfix::Postfix;
 use crate::support::stand_in::StandIn;
-use crate::support::{PATIENCE, WAIT, http, program};
+use crate::support::{TIMEOUT, WAIT, http, program};
 
 const SENDER: &str = "tickets@shop.example";
 
@@ -33,7 +33,7 @@ impl Service {
 
     async fn until_readiness_is(&self, expected: &str) {
         until(expected, async || {
-            let response = http(PATIENCE).get(format!("{}/readyz", self.url)).send().await.expect("a response");
+            let response = http(TIMEOUT).get(format!("{}/readyz", self.url)).send().await.expect("a response");
             response.text().await.expect("text") == expected
         })
         .await;

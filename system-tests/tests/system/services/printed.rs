@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{Shop, until};
 use crate::support::stand_in::StandIn;
-use crate::support::{PATIENCE, holdfast_beside, http, program, skip, text};
+use crate::support::{TIMEOUT, holdfast_beside, http, metric, program, skip, text};
 
 const PASSWORD: &str = "correct horse";
 
@@ -84,7 +84,7 @@ impl Sale {
         shop.deployment.add_service("notifications", 1, &nats, &flags).await.expect("the service starts");
         let organiser = shop.people.client.account("organiser@test.example", PASSWORD, 0).await.expect("an account");
         let buyer = shop.people.client.account("buyer@test.example", PASSWORD, 0).await.expect("an account");
-        let browser = reqwest::Client::builder().no_proxy().tls_certs_only([]).cookie_store(true).timeout(PATIENCE);
+        let browser = reqwest::Client::builder().no_proxy().tls_certs_only([]).cookie_store(true).timeout(TIMEOUT);
         let sale = Sale { shop, organiser, buyer, browser: browser.build().expect("a client"), seen: BTreeSet::new() };
         let login = json!({ "email": sale.buyer.email, "password": PASSWORD });
         let signed_in = sale.browser.post(sale.url("/api/users/signin")).json(&login).send().await;
@@ -203,14 +203,32 @@ async fn tickets_name_city_doors_seller_and_rule_and_their_calendar_entry_follow
     let email = sale.next_email("show-moved.").await;
     let moved = email.calendar("PUBLISH");
     assert!(moved.replaces(&second) && text(&email.body("text/plain")).contains("at Forum, Bath."), "{}", moved.0);
-    let said = text(&email.body("text/plain")).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(said.contains("It was on Tue 3 Feb 2099, 19:30") && said.contains("at Town Hall, Leeds."), "{said}");
+    let output = text(&email.body("text/plain")).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(output.contains("It was on Tue 3 Feb 2099, 19:30") && output.contains("at Town Hall, Leeds."), "{output}");
     assert_eq!((moved.get("LOCATION"), moved.get("DTSTART")), ("Forum, Bath", "20990303T193000Z"));
 
     sale.change(&show, "cancel", json!({})).await;
     let cancelled = sale.next_email("show-cancelled.").await.calendar("CANCEL");
     assert!(cancelled.replaces(&moved) && cancelled.get("SEQUENCE") != moved.get("SEQUENCE"), "{}", cancelled.0);
     assert_eq!(cancelled.get("STATUS"), "CANCELLED");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_confirmation_reads_the_ledger_in_one_request() {
+    let mut sale = Sale::open(&[]).await;
+    let show = sale.show(json!({ "name": "Gala", "venue": "Arena" }), "Stalls", "C").await;
+    sale.buy(&show).await;
+    sale.next_email("sale.").await;
+    for (route, expected) in [
+        ("/api/services/orders/{id}/confirmation", 1.0),
+        ("/api/services/orders/{id}/receipts", 0.0),
+        ("/api/services/users/{id}/tickets", 0.0),
+        ("/api/tickets/{id}", 0.0),
+        ("/api/shows/{id}", 0.0),
+    ] {
+        let series = format!("holdfast_http_requests_total{{method=\"GET\",route=\"{route}\"");
+        assert_eq!(metric(&sale.shop.deployment.cluster, &[0], &series).await, expected, "{route}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -264,10 +282,10 @@ async fn one_click_ends_the_emails_about_a_price() {
         async || sale.send(&sale.buyer, ApiRequest::get(format!("{ticket}/watch"))).await["watching"] == true;
 
     // Scanners open every link, and a provider posts without cookies.
-    let page = http(PATIENCE).get(url).send().await.expect("a response");
+    let page = http(TIMEOUT).get(url).send().await.expect("a response");
     assert!(page.status() == 200 && page.text().await.expect("a page").contains("<form method=\"post\""));
     let click = async |url: &str| {
-        let response = http(PATIENCE).post(url).form(&[("List-Unsubscribe", "One-Click")]).send().await;
+        let response = http(TIMEOUT).post(url).form(&[("List-Unsubscribe", "One-Click")]).send().await;
         response.map(|response| (response.status().as_u16(), response.url().as_str() == url)).expect("a response")
     };
     assert_eq!(click(&url[..url.len() - 9]).await.0, 400, "a link that was cut off");

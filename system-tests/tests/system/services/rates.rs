@@ -9,7 +9,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::{Shop, agree, intent_of, until};
-use crate::support::PATIENCE;
+use crate::support::TIMEOUT;
 use crate::support::stand_in::StandIn;
 
 /// Number of buyers at the same time.
@@ -137,14 +137,14 @@ async fn payments_at_the_bank_are_rarely_checked() {
     assert_eq!(shop.requests(|row| row["endpoint"] == "confirm").await.len(), 13, "nobody is confirmed twice");
 }
 
-/// With a test key, the default of 10 requests per second charges three buyers. A room's own pace begins at 10.
+/// With a test key, Stripe's 25 requests per second charge six buyers. A room's own pace begins at 10.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_waiting_room_lets_in_no_more_people_than_the_provider_can_charge() {
     let shop = Shop::open().await;
     let ceiling = async || shop.people.as_operator(ApiRequest::get("/api/operator/room-ceiling")).await.body;
-    until("the rate is recorded", async || ceiling().await == json!({ "passesPerSecond": 3, "source": "provider" }))
+    until("the rate is recorded", async || ceiling().await == json!({ "passesPerSecond": 6, "source": "provider" }))
         .await;
-    let client = Client::new(&shop.deployment.cluster.urls(), PATIENCE).expect("a client");
+    let client = Client::new(&shop.deployment.cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
     let room = format!("/api/shows/{}/room", STANDING.publish(&client, &organiser).await.expect("a show"));
     let put = ApiRequest::put(room.as_str(), json!({ "mode": "anonymous" })).by(&organiser);
@@ -154,8 +154,8 @@ async fn a_waiting_room_lets_in_no_more_people_than_the_provider_can_charge() {
         client.send(join).await.expect("a response").expect(201, "a token").expect("a token");
         client.send(ApiRequest::get(room.as_str())).await.expect("a response").body["pace"] == pace
     };
-    until("the pace is the provider's", async || join_and_see(3).await).await;
-    let raise = ApiRequest::put("/api/operator/room-ceiling", json!({ "passesPerSecond": 6 }));
+    until("the pace is the provider's", async || join_and_see(6).await).await;
+    let raise = ApiRequest::put("/api/operator/room-ceiling", json!({ "passesPerSecond": 8 }));
     shop.people.as_operator(raise).await.expect(200, "a ceiling").expect("set");
-    until("the pace is the operator's", async || join_and_see(6).await).await;
+    until("the pace is the operator's", async || join_and_see(8).await).await;
 }

@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 use super::{WAIT, program};
 
 /// Timeout for a page to show something.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 const STARTS_MAX: usize = 5;
 
@@ -184,7 +184,7 @@ impl Browser {
             if wanted(&path) {
                 return path;
             }
-            if started.elapsed() > PATIENCE {
+            if started.elapsed() > TIMEOUT {
                 panic!("waited for {what}, still at {path}:\n{}", self.words().await);
             }
             tokio::time::sleep(LOOK_INTERVAL).await;
@@ -201,17 +201,17 @@ impl Browser {
 
     /// Waits until the page contains `words`.
     pub async fn wait_for(&self, words: &str) {
-        self.wait_until(words, |said| said.contains(words)).await;
+        self.wait_until(words, |output| output.contains(words)).await;
     }
 
     pub async fn wait_until(&self, what: &str, reached: impl Fn(&str) -> bool) {
         let started = Instant::now();
         loop {
-            let said = self.words().await;
-            if reached(&said) {
+            let output = self.words().await;
+            if reached(&output) {
                 return;
             }
-            assert!(started.elapsed() < PATIENCE, "waited for {what:?} at {}:\n{said}", self.path().await);
+            assert!(started.elapsed() < TIMEOUT, "waited for {what:?} at {}:\n{output}", self.path().await);
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
     }
@@ -220,7 +220,7 @@ impl Browser {
     pub async fn wait_until_signed_in(&self) {
         let started = Instant::now();
         while !self.has("form[action='/auth/signout']").await {
-            assert!(started.elapsed() < PATIENCE, "not signed in at {}:\n{}", self.path().await, self.words().await);
+            assert!(started.elapsed() < TIMEOUT, "not signed in at {}:\n{}", self.path().await, self.words().await);
             tokio::time::sleep(LOOK_INTERVAL).await;
         }
     }
@@ -239,7 +239,7 @@ impl Browser {
                     return element;
                 }
             }
-            if started.elapsed() > PATIENCE {
+            if started.elapsed() > TIMEOUT {
                 panic!("no {search:?} at {}:\n{}", self.path().await, self.words().await);
             }
             tokio::time::sleep(LOOK_INTERVAL).await;
@@ -275,7 +275,7 @@ impl Browser {
             match element.click().await {
                 Ok(()) => return,
                 // The element was replaced, or another one covered it, between the search and the click.
-                Err(error) => assert!(started.elapsed() < PATIENCE, "{search:?}: {error}"),
+                Err(error) => assert!(started.elapsed() < TIMEOUT, "{search:?}: {error}"),
             }
             // The driver scrolls an element only to the edge of the screen, where a pinned button may cover it.
             let _ = self.client.execute("arguments[0].scrollIntoView({ block: 'center' })", vec![json!(element)]).await;

@@ -59,8 +59,8 @@ impl Gate {
 async fn pass(mut worker: OwnedReadHalf, mut broker: OwnedWriteHalf, gate: Arc<Mutex<Option<oneshot::Sender<Held>>>>) {
     let mut chunk = vec![0; CHUNK_BYTES];
     while let Ok(length @ 1..) = worker.read(&mut chunk).await {
-        let said = &chunk[..length];
-        if said.windows(ACKNOWLEDGED.len()).any(|window| window == ACKNOWLEDGED) {
+        let output = &chunk[..length];
+        if output.windows(ACKNOWLEDGED.len()).any(|window| window == ACKNOWLEDGED) {
             let waiting = gate.lock().expect("nothing panics under the lock").take();
             if let Some(waiting) = waiting {
                 let (go_on, gone_on) = oneshot::channel();
@@ -69,7 +69,7 @@ async fn pass(mut worker: OwnedReadHalf, mut broker: OwnedWriteHalf, gate: Arc<M
                 let _ = gone_on.await;
             }
         }
-        if broker.write_all(said).await.is_err() {
+        if broker.write_all(output).await.is_err() {
             return;
         }
     }

@@ -12,7 +12,7 @@ use super::{WAIT, program};
 pub struct SmtpServer {
     /// The value of the notifications service's `--smtp`.
     pub url: String,
-    folder: PathBuf,
+    directory: PathBuf,
     _process: Guarded,
 }
 
@@ -22,10 +22,10 @@ impl SmtpServer {
     pub async fn start(dir: &Path, refuse: u32, drop: u32) -> SmtpServer {
         let python = tools::find("python/bin/python", &program()).expect("the test tools");
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/smtp.py");
-        let folder = dir.join("mail");
+        let directory = dir.join("mail");
         let args = [
             script.to_string(),
-            folder.display().to_string(),
+            directory.display().to_string(),
             "--refuse".into(),
             refuse.to_string(),
             "--drop".into(),
@@ -35,13 +35,13 @@ impl SmtpServer {
         let mut process = Guarded::start(&program(), &python, args, &[], &log).expect("aiosmtpd starts");
         let ready = process.wait_for_line("ready:", WAIT).await.expect("aiosmtpd is ready");
         let url = format!("smtp://127.0.0.1:{}", ready.trim_start_matches("ready:").trim());
-        SmtpServer { url, folder, _process: process }
+        SmtpServer { url, directory, _process: process }
     }
 
     /// Returns how often each message id was accepted.
     pub fn taken(&self) -> BTreeMap<String, u32> {
         let mut taken = BTreeMap::new();
-        for entry in std::fs::read_dir(&self.folder).expect("the mails") {
+        for entry in std::fs::read_dir(&self.directory).expect("the mails") {
             let path = entry.expect("a mail").path();
             if path.extension().is_some_and(|extension| extension == "eml") {
                 let email = String::from_utf8_lossy(&std::fs::read(path).expect("a mail")).into_owned();

@@ -30,7 +30,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 /// Time for which clients retry a request: longer than a node takes to come back.
-pub const PATIENCE: Duration = Duration::from_secs(90);
+pub const TIMEOUT: Duration = Duration::from_secs(90);
 /// Timeout for every condition that a test waits for.
 pub const WAIT: Duration = Duration::from_secs(120);
 const PRICE_MINOR: u64 = 19_99;
@@ -132,7 +132,7 @@ pub struct Load {
 impl Load {
     /// Puts `tickets` on sale and starts `buyers` that buy them.
     pub async fn start(cluster: &Cluster, buyers: usize, tickets: usize) -> Load {
-        let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+        let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let seller = Seller::sign_up(&client, "seller@test.example", "password").await.expect("a seller");
         let price = money::price(PRICE_MINOR, Currency::USD);
         let bodies: Vec<_> = (0..tickets)
@@ -163,7 +163,7 @@ impl Load {
         self.over.store(true, Ordering::Relaxed);
         let mut buyers = Vec::new();
         while let Some(joined) = self.buying.join_next().await {
-            buyers.push(joined.expect("a buyer's task").expect("every request was answered"));
+            buyers.push(joined.expect("a buyer's task").expect("every request got a response"));
         }
         buyers
     }

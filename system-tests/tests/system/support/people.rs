@@ -9,7 +9,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use super::{PATIENCE, WAIT, http};
+use super::{TIMEOUT, WAIT, http};
 
 const PASSWORD: &str = "password";
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
@@ -37,7 +37,7 @@ pub struct Locked {
 impl People {
     /// Signs up the seller and the operator of a cluster that has none yet.
     pub async fn sign_up(cluster: &Cluster) -> People {
-        let client = Client::new(&cluster.urls(), PATIENCE).expect("a client");
+        let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let seller = client.account("stall@test.example", PASSWORD, 0).await.expect("a seller");
         let operator = client.account("office@test.example", PASSWORD, 0).await.expect("an operator");
         let token = cluster.operator_token().await.expect("the first operator's token");
@@ -49,7 +49,7 @@ impl People {
 
     /// Applies `changes` to the ledger's policy.
     pub async fn rule(&self, changes: Value) {
-        let request = http(PATIENCE).put(format!("{}/cluster/policy", self.office)).json(&changes);
+        let request = http(TIMEOUT).put(format!("{}/cluster/policy", self.office)).json(&changes);
         let response = request.send().await.expect("the operator's listener answers");
         assert!(response.status().is_success(), "{changes}: {}", response.text().await.unwrap_or_default());
     }

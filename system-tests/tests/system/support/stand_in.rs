@@ -6,7 +6,7 @@ use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
 use serde_json::Value;
 
-use super::{PATIENCE, WAIT, http, program};
+use super::{TIMEOUT, WAIT, http, program};
 
 /// A running program of `tests/doubles`. Dropping it ends it.
 pub struct StandIn {
@@ -45,7 +45,7 @@ impl StandIn {
 
     /// Changes its behaviour, or reads its records: `/test/{what}`.
     pub async fn control(&self, what: &str, params: &[(&str, &str)]) -> Value {
-        let request = http(PATIENCE).post(format!("{}/test/{what}", self.url)).form(params);
+        let request = http(TIMEOUT).post(format!("{}/test/{what}", self.url)).form(params);
         request.send().await.expect("the stand-in answers").json().await.expect("JSON")
     }
 }

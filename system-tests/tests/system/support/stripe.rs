@@ -29,7 +29,7 @@ const UNLIMITED: &str = "1000000000";
 const BODY_BYTES_MAX: usize = 1 << 20;
 /// The header that marks a replayed response.
 const REPEATED: &str = "idempotent-replayed";
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A worker's request to the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -149,7 +149,7 @@ impl Stripe {
             .no_proxy()
             .pool_max_idle_per_host(0)
             .tls_certs_only([])
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .build()
             .expect("a client");
         let book = Arc::<Mutex<Charges>>::default();

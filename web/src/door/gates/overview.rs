@@ -43,7 +43,7 @@ struct GatesPage {
     /// The cursor of older conflicts.
     next: Option<String>,
     key: String,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 /// Returns the page. `rejected` is the form of a gate that was not added.
@@ -53,8 +53,8 @@ async fn render(visit: &Visit, id: &str, cursor: &str, rejected: Option<FormStat
     // Without `limit`, the list has all gates that a door can have.
     let gates: Vec<Gate> = visit.api.get(door.route("gates")).json().await?;
     let (conflicts, next) = door.page(&visit.api, "conflicts", &[("cursor", cursor)]).await?;
-    let sheet = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
-    Ok(GatesPage { chrome: Chrome::new(visit, "sell"), door, gates, conflicts, next, key: fresh_key(), sheet })
+    let form_state = rejected.unwrap_or_else(|| FormState::of(&[("name", &format!("Door {}", gates.len() + 1))]));
+    Ok(GatesPage { chrome: Chrome::new(visit, "sell"), door, gates, conflicts, next, key: fresh_key(), form_state })
 }
 
 /// Leads back to the page after a form, or shows the form's error on it.

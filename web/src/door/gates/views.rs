@@ -38,7 +38,7 @@ pub const REASONS: [(&str, &str, &str); 15] = [
 ];
 
 /// Returns the heading and the explanation of a reason, also of one that a newer node has sent.
-pub fn words(reason: &str) -> (&'static str, &'static str) {
+pub fn message(reason: &str) -> (&'static str, &'static str) {
     let known = REASONS.iter().find(|(name, ..)| *name == reason);
     known.map_or(("Not valid", ""), |&(_, heading, explanation)| (heading, explanation))
 }
@@ -154,7 +154,7 @@ impl DoorTicket {
 
     /// Returns why the ticket admits nobody, apart from an earlier admission.
     pub fn void(&self) -> Option<&'static str> {
-        self.reason.as_deref().map(|reason| words(reason).0)
+        self.reason.as_deref().map(|reason| message(reason).0)
     }
 }
 
@@ -183,7 +183,7 @@ impl Conflict {
     }
 
     pub fn heading(&self) -> &'static str {
-        if self.admitted_at.is_some() { "Double entry" } else { words(&self.reason).0 }
+        if self.admitted_at.is_some() { "Double entry" } else { message(&self.reason).0 }
     }
 
     /// `Let in offline at 19:52, Door 2; also in at 19:49, Door 1`
@@ -232,12 +232,12 @@ impl Scanned {
             _ if self.admitted => "Come in".into(),
             ("admitted", Some(entry), _) => format!("Already in at {entry}"),
             ("other_day", _, Some(start)) => format!("For another day: {}", door.at_venue(start).day),
-            (reason, ..) => words(reason).0.into(),
+            (reason, ..) => message(reason).0.into(),
         }
     }
 
     pub fn explanation(&self, door: &Door) -> String {
-        let explanation = words(&self.reason).1;
+        let explanation = message(&self.reason).1;
         match (self.reason.as_str(), &self.event_name, self.starts_at.as_ref().map(|start| door.at_venue(start))) {
             ("other_show", Some(name), Some(start)) => {
                 format!("This is for {name}, {}, {}. {explanation}", start.day, start.clock)

@@ -18,7 +18,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Group, Held};
 use crate::ui::money;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Closed, IssuedExt, Order, OrderExt, SeatExt, Show, Ticket};
 use crate::ui::visit::{Visit, go};
 
@@ -61,7 +61,7 @@ struct CounterPage {
     section: Option<Section>,
     offers: Vec<Offer>,
     sale: Option<Sale>,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
     notice: &'static str,
     alert: String,
@@ -80,8 +80,8 @@ impl CounterPage {
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
         let categories = show.categories.iter().filter(|it| section.as_ref().is_none_or(|section| section.has(it)));
         let offers = Offer::all(&show, categories, visit.now_ms());
-        let (chrome, sheet, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
-        Ok(CounterPage { chrome, show, section, offers, sale, sheet, key, notice: "", alert: String::new() })
+        let (chrome, form_state, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
+        Ok(CounterPage { chrome, show, section, offers, sale, form_state, key, notice: "", alert: String::new() })
     }
 
     /// Returns why nothing can be issued. The period of the sale is no such reason.
@@ -103,7 +103,7 @@ impl CounterPage {
     }
 
     fn count_of(&self, offer: &Offer) -> &str {
-        self.sheet.value(&offer.count_field())
+        self.form_state.value(&offer.count_field())
     }
 }
 
@@ -129,7 +129,7 @@ async fn reason(visit: &Visit, error: &PageError) -> String {
         "ticket_reserved" => "is held by a buyer in the shop",
         "ticket_sold" => "has just been sold",
         "counter_price_changed" => return "A price has changed. Nothing was issued: check the new total.".into(),
-        _ => return refusal_words(error),
+        _ => return refusal_message(error),
     };
     let path = format!("/api/tickets/{}", encoded(&error.member("ticketId").unwrap_or_default()));
     let ticket = visit.api.get(path).uncounted().json::<Ticket>().await;
@@ -154,8 +154,8 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         }
         Err(error) if error.is_correctable() => {
             let section = (!form.get("seats").is_empty()).then(|| form.raw("section"));
-            let (sheet, alert) = (form.refused(&error), reason(&visit, &error).await);
-            page(error.status, &CounterPage { sheet, alert, ..CounterPage::read(&visit, &id, section, "").await? })
+            let (form_state, alert) = (form.refused(&error), reason(&visit, &error).await);
+            page(error.status, &CounterPage { form_state, alert, ..CounterPage::read(&visit, &id, section, "").await? })
         }
         Err(error) => Err(error),
     }
@@ -189,7 +189,7 @@ pub async fn admit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         Ok(()) => Ok(go(&format!("/sell/shows/{}/box-office{}", encoded(&id), query(&[("issued", order)])))),
         Err(error) if error.is_correctable() => {
             let counter = CounterPage::read(&visit, &id, None, order).await?;
-            page(error.status, &CounterPage { alert: refusal_words(&error), ..counter })
+            page(error.status, &CounterPage { alert: refusal_message(&error), ..counter })
         }
         Err(error) => Err(error),
     }

@@ -15,7 +15,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{IssuedExt, Line, Order, OrderExt, OrderRefundsExt, RefundExt, Show};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -35,7 +35,7 @@ struct OrderPage {
     chrome: Chrome,
     show: Show,
     order: Order,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
     notice: &'static str,
     alert: String,
@@ -45,8 +45,8 @@ impl OrderPage {
     async fn read(visit: &Visit, ids: &Ids) -> Result<OrderPage, PageError> {
         let show = read_show(visit, &ids.0).await?;
         let order = visit.api.get(format!("/api{}", path(ids))).json().await?;
-        let (chrome, sheet, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
-        Ok(OrderPage { chrome, show, order, sheet, key, notice: "", alert: String::new() })
+        let (chrome, form_state, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
+        Ok(OrderPage { chrome, show, order, form_state, key, notice: "", alert: String::new() })
     }
 
     fn has_valid_tickets(&self) -> bool {
@@ -60,7 +60,7 @@ impl OrderPage {
 
     /// A new form has all tickets ticked.
     fn is_ticked(&self, line: &Line) -> bool {
-        !self.sheet.is("part", "tickets") || self.sheet.has("ticket", &line.id.to_string())
+        !self.form_state.is("part", "tickets") || self.form_state.has("ticket", &line.id.to_string())
     }
 
     fn can_relist(&self, line: &Line) -> bool {
@@ -104,8 +104,8 @@ async fn settled(visit: &Visit, ids: &Ids, form: &Form, done: Result<&str, PageE
     match done {
         Ok(done) => Ok(go(&format!("/sell{}?done={done}", path(ids)))),
         Err(error) if error.is_correctable() => {
-            let (sheet, alert) = (form.refused(&error), refusal_words(&error));
-            page(error.status, &OrderPage { sheet, alert, ..OrderPage::read(visit, ids).await? })
+            let (form_state, alert) = (form.refused(&error), refusal_message(&error));
+            page(error.status, &OrderPage { form_state, alert, ..OrderPage::read(visit, ids).await? })
         }
         Err(error) => Err(error),
     }

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{Category, Show, Ticket, seat_words};
+use crate::ui::views::{Category, Show, Ticket, seat_label};
 
 /// Pages of 100 segments of the section that are read.
 const SEGMENT_PAGES_MAX: usize = 20;
@@ -75,7 +75,7 @@ impl Section {
             let price = format!("{}, {}", category.name, show.price(&category.price));
             let name = match segment.row.as_str() {
                 "" => price,
-                row => format!("{} · {price}", seat_words(None, Some(row), None)),
+                row => format!("{} · {price}", seat_label(None, Some(row), None)),
             };
             if let Some(last) = rows.last_mut().filter(|last| last.name == name) {
                 last.seats.extend(seats.enumerate().map(|(at, seat)| Seat { follows_gap: at == 0, ..seat }));

@@ -14,7 +14,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Count};
-use crate::ui::views::{SeatExt, Show, method_words};
+use crate::ui::views::{SeatExt, Show, method_label};
 use crate::ui::visit::Visit;
 
 /// An evening lasts until this hour of the next morning, at the venue.
@@ -53,7 +53,7 @@ struct Table {
 impl Table {
     fn by_method(id: &'static str, heading: &'static str, totals: &TotalsView) -> Table {
         let currency = totals.currency.code();
-        let row = |till: &[TillView]| Row::new(method_words(till[0].method).into(), till, currency);
+        let row = |till: &[TillView]| Row::new(method_label(till[0].method).into(), till, currency);
         let mut rows: Vec<Row> = totals.by_method.chunks(1).map(row).collect();
         if rows.len() > 1 {
             rows.push(Row::new("Total".into(), &totals.by_method, currency));
@@ -64,7 +64,7 @@ impl Table {
     fn by_staff(totals: &TotalsView) -> Table {
         let row = |till: &[TillView]| {
             let person = till[0].staff_email.as_deref().unwrap_or("Erased account");
-            Row::new(format!("{person} · {}", method_words(till[0].method)), till, totals.currency.code())
+            Row::new(format!("{person} · {}", method_label(till[0].method)), till, totals.currency.code())
         };
         Table { id: "by-staff", heading: "By member of staff", rows: totals.by_staff.chunks(1).map(row).collect() }
     }
@@ -75,7 +75,7 @@ impl Table {
 struct TotalsPage {
     chrome: Chrome,
     show: Show,
-    sheet: FormState,
+    form_state: FormState,
     tables: Vec<Table>,
 }
 
@@ -100,16 +100,16 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let show = read_show(&visit, &id).await?;
     let (zone, Query(period)) = (show.as_seat().zone(), Query::<Period>::try_from_uri(&uri).unwrap_or_default());
     let since = if period.since.is_empty() { evening_start(&zone, visit.now_ms()) } else { period.since };
-    let (mut sheet, mut tables) = (FormState::of(&[("since", &since)]), Vec::new());
+    let (mut form_state, mut tables) = (FormState::of(&[("since", &since)]), Vec::new());
     let from_ms = moment::read(&since, Expected { zone: Some(&zone), order: None });
     match from_ms {
         Ok(from_ms) => {
             let evening = read(&visit, &show, &moment::rfc3339(from_ms).unwrap_or_default()).await?;
             tables.extend([Table::by_method("by-method", "By method", &evening), Table::by_staff(&evening)]);
         }
-        Err(unread) => sheet.complain(&PageError::field("since", unread.code, &unread.message)),
+        Err(unread) => form_state.add_error(&PageError::field("since", unread.code, &unread.message)),
     }
     tables.push(Table::by_method("whole-sale", "The whole sale", &read(&visit, &show, "").await?));
-    let status = if sheet.is_refused() { StatusCode::BAD_REQUEST } else { StatusCode::OK };
-    page(status, &TotalsPage { chrome: Chrome::new(&visit, "sell"), show, sheet, tables })
+    let status = if form_state.is_refused() { StatusCode::BAD_REQUEST } else { StatusCode::OK };
+    page(status, &TotalsPage { chrome: Chrome::new(&visit, "sell"), show, form_state, tables })
 }

@@ -23,18 +23,18 @@ struct CancelPage {
     home: String,
     is_own: bool,
     dry_run: DryRun,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
 }
 
-async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
+async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&show.id));
     }
     let dry_run = visit.api.post(format!("/api{}/cancel", show.path()), json!({ "dryRun": true })).json().await?;
-    let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&sheet, &["message", "final"]));
+    let (chrome, alert) = (Chrome::new(visit, "sell"), alert(&form_state, &["message", "final"]));
     let (home, is_own) = (home(visit, &show), is_own(visit, &show));
-    page(status, &CancelPage { chrome, show, home, is_own, dry_run, sheet, alert })
+    page(status, &CancelPage { chrome, show, home, is_own, dry_run, form_state, alert })
 }
 
 /// `GET /sell/shows/{id}/cancel`

@@ -23,18 +23,18 @@ struct MessagePage {
     show: Show,
     /// The number of messages that may still be sent.
     left: usize,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     key: String,
 }
 
-async fn render(visit: &Visit, show: Show, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
+async fn render(visit: &Visit, show: Show, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
     if show.closed == Some(Closed::Cancelled) {
         return Ok(to_progress(&show.id));
     }
     let sent = Progress::read(visit, &show).await?.jobs.iter().filter(|job| job.kind == Kind::Message).count();
-    let (left, alert) = ((MESSAGES_PER_SHOW_MAX as usize).saturating_sub(sent), alert(&sheet, &["message"]));
-    page(status, &MessagePage { chrome: Chrome::new(visit, "sell"), show, left, sheet, alert, key: fresh_key() })
+    let (left, alert) = ((MESSAGES_PER_SHOW_MAX as usize).saturating_sub(sent), alert(&form_state, &["message"]));
+    page(status, &MessagePage { chrome: Chrome::new(visit, "sell"), show, left, form_state, alert, key: fresh_key() })
 }
 
 /// `GET /sell/shows/{id}/message`

@@ -67,12 +67,12 @@ type Refunds = SumsView;
 
 trait RefundsExt {
     /// Returns the label, the amount and the number of refunds of each status.
-    fn figures(&self) -> [(&'static str, String, Count); 4];
+    fn stats(&self) -> [(&'static str, String, Count); 4];
     fn all(&self) -> u64;
 }
 
 impl RefundsExt for Refunds {
-    fn figures(&self) -> [(&'static str, String, Count); 4] {
+    fn stats(&self) -> [(&'static str, String, Count); 4] {
         [
             ("Refunded", &self.done),
             ("Still to send", &self.owed),

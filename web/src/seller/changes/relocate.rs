@@ -27,7 +27,7 @@ const FIELDS: [&str; 7] = ["startsAt", "venue", "city", "address", "timeZone", "
 struct MovePage {
     chrome: Chrome,
     show: Show,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     key: String,
     review: Option<Review>,
@@ -43,15 +43,15 @@ struct Review {
 }
 
 impl MovePage {
-    fn new(visit: &Visit, show: Show, sheet: FormState) -> MovePage {
-        let (alert, key) = (alert(&sheet, &FIELDS), sheet.value("key").to_string());
-        MovePage { chrome: Chrome::new(visit, "sell"), show, sheet, alert, key, review: None }
+    fn new(visit: &Visit, show: Show, form_state: FormState) -> MovePage {
+        let (alert, key) = (alert(&form_state, &FIELDS), form_state.value("key").to_string());
+        MovePage { chrome: Chrome::new(visit, "sell"), show, form_state, alert, key, review: None }
     }
 
     /// Returns whether the fields that few moves need have a value or an error to show.
     fn has_more(&self) -> bool {
-        !self.sheet.is("refundsUntil", "")
-            || ["city", "address", "timeZone"].iter().any(|name| !self.sheet.error(name).is_empty())
+        !self.form_state.is("refundsUntil", "")
+            || ["city", "address", "timeZone"].iter().any(|name| !self.form_state.error(name).is_empty())
     }
 }
 
@@ -101,7 +101,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     }
     let zone = show.as_seat().zone();
     let starts = show.starts_at.ms().and_then(|ms| zone.field(ms)).unwrap_or_default();
-    let sheet = FormState::of(&[
+    let form_state = FormState::of(&[
         ("key", &fresh_key()),
         ("startsAt", &starts),
         ("venue", &show.venue),
@@ -109,7 +109,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
         ("address", &show.address),
         ("timeZone", zone.name()),
     ]);
-    ok(&MovePage::new(&visit, show, sheet))
+    ok(&MovePage::new(&visit, show, form_state))
 }
 
 /// Moves the show if the form confirms its own values, and returns `None`. Otherwise returns their dry run.
@@ -129,7 +129,7 @@ pub async fn submit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     let show = own(&visit, &id).await?;
     match move_or_review(&visit, &show, &form).await {
         Ok(None) => Ok(to_progress(&id)),
-        Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.sheet()) }),
+        Ok(review) => page(StatusCode::OK, &MovePage { review, ..MovePage::new(&visit, show, form.form_state()) }),
         Err(error) if error.is_correctable() => page(error.status, &MovePage::new(&visit, show, form.refused(&error))),
         Err(error) => Err(error),
     }

@@ -33,8 +33,8 @@ pub fn to_progress(id: &str) -> Response {
 }
 
 /// Returns the first error that has no field on the page; empty if there is none.
-pub fn alert(sheet: &FormState, fields: &[&str]) -> String {
-    sheet.errors_beside(fields).first().map(|message| message.to_string()).unwrap_or_default()
+pub fn alert(form_state: &FormState, fields: &[&str]) -> String {
+    form_state.errors_beside(fields).first().map(|message| message.to_string()).unwrap_or_default()
 }
 
 /// `1 person`, `2 people`

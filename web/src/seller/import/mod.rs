@@ -67,7 +67,7 @@ struct ImportPage {
     /// The result of the import; empty before it.
     notice: String,
     notes: Vec<String>,
-    sheet: FormState,
+    form_state: FormState,
     /// The line that names the columns; 0 if none does.
     header: u64,
     /// The first line with several values.
@@ -87,7 +87,7 @@ impl ImportPage {
             alert,
             notice: String::new(),
             notes: Vec::new(),
-            sheet: form.sheet(),
+            form_state: form.form_state(),
             header: 0,
             first: 0,
             columns: Vec::new(),
@@ -117,7 +117,8 @@ impl ImportPage {
 
     /// Returns whether times cannot be read without the time zone of the venues.
     fn lacks_zone(&self) -> bool {
-        let is_asked_again = self.sheet.is("asked", "timeZone") && Zone::read(self.sheet.value("timeZone")).is_err();
+        let is_asked_again =
+            self.form_state.is("asked", "timeZone") && Zone::read(self.form_state.value("timeZone")).is_err();
         is_asked_again || self.faults.iter().any(|fault| fault.code == "no_zone")
     }
 
@@ -126,7 +127,7 @@ impl ImportPage {
     }
 
     fn choices(&self) -> Vec<(&'static str, &str)> {
-        CHOICES.iter().map(|name| (*name, self.sheet.value(name))).collect()
+        CHOICES.iter().map(|name| (*name, self.form_state.value(name))).collect()
     }
 }
 

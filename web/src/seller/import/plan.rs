@@ -87,7 +87,7 @@ impl PlanPage {
         if matches!(error.status, StatusCode::UNAUTHORIZED | StatusCode::NOT_FOUND) {
             return Err(error);
         }
-        self.faults = error.complaints.into_iter().map(|field_error| field_error.message).collect();
+        self.faults = error.field_errors.into_iter().map(|field_error| field_error.message).collect();
         page(error.status, &self)
     }
 

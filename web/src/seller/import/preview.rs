@@ -10,7 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde_json::Value;
 
 use crate::ui::money;
-use crate::ui::views::seat_words;
+use crate::ui::views::seat_label;
 
 /// Valid lines that the preview shows.
 const LINES_SHOWN: usize = 50;
@@ -157,7 +157,7 @@ fn starts_shown(ticket: &Ticket) -> Option<String> {
 }
 
 fn line_shown(number: u64, ticket: &Ticket, becomes: &'static str) -> LineShown {
-    let place = seat_words(ticket.section.as_deref(), ticket.row.as_deref(), ticket.seat.as_deref());
+    let place = seat_label(ticket.section.as_deref(), ticket.row.as_deref(), ticket.seat.as_deref());
     let event = ticket.event_name.clone().filter(|event| *event != ticket.title);
     let details = [event, ticket.venue.clone(), starts_shown(ticket), Some(place)];
     let details: Vec<String> = details.into_iter().flatten().filter(|text| !text.is_empty()).collect();

@@ -19,7 +19,7 @@ const FIELDS: [&str; 7] = ["name", "legalName", "address", "taxNumber", "contact
 #[template(path = "sell_profile.html")]
 struct ProfilePage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     /// The saved contact address, while it is not confirmed.
     unconfirmed: Option<String>,
     notice: &'static str,
@@ -33,13 +33,13 @@ impl ProfilePage {
         let saved: ProfileView = visit.api.get(PATH).json().await?;
         let unconfirmed = saved.contact_email.clone().filter(|_| !saved.contact_confirmed);
         let saved = json!(saved);
-        let sheet = FormState::of(&FIELDS.map(|field| (field, saved[field].as_str().unwrap_or_default())));
-        Ok(ProfilePage { chrome: Chrome::new(visit, "sell"), sheet, unconfirmed, notice })
+        let form_state = FormState::of(&FIELDS.map(|field| (field, saved[field].as_str().unwrap_or_default())));
+        Ok(ProfilePage { chrome: Chrome::new(visit, "sell"), form_state, unconfirmed, notice })
     }
 
     /// Returns the errors about no field of the form.
     fn alerts(&self) -> Vec<&str> {
-        self.sheet.errors_beside(&FIELDS)
+        self.form_state.errors_beside(&FIELDS)
     }
 }
 
@@ -55,9 +55,10 @@ pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
     let body: Map<String, Value> = FIELDS.iter().map(|field| (field.to_string(), json!(form.get(field)))).collect();
     match visit.api.put(PATH, Value::Object(body)).send().await {
         Ok(_) => Ok(go("/sell/profile?done=saved")),
-        Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => {
-            page(error.status, &ProfilePage { sheet: form.refused(&error), ..ProfilePage::read(&visit, "").await? })
-        }
+        Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => page(
+            error.status,
+            &ProfilePage { form_state: form.refused(&error), ..ProfilePage::read(&visit, "").await? },
+        ),
         Err(error) => Err(error),
     }
 }

@@ -22,20 +22,20 @@ struct StaffPage {
     staff: Vec<StaffView>,
     /// The visitor may change the staff, and not only see it.
     is_founder: bool,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
     notice: &'static str,
 }
 
 impl StaffPage {
-    async fn read(visit: &Visit, sheet: FormState, notice: &'static str) -> Result<StaffPage, PageError> {
+    async fn read(visit: &Visit, form_state: FormState, notice: &'static str) -> Result<StaffPage, PageError> {
         let is_founder = visit.signed_in()?.may_here(Permission::Staff);
         let staff = visit.api.get(PATH).json().await?;
-        Ok(StaffPage { chrome: Chrome::new(visit, "sell"), staff, is_founder, sheet, key: fresh_key(), notice })
+        Ok(StaffPage { chrome: Chrome::new(visit, "sell"), staff, is_founder, form_state, key: fresh_key(), notice })
     }
 
     fn alerts(&self) -> Vec<&str> {
-        self.sheet.errors_beside(&["email"])
+        self.form_state.errors_beside(&["email"])
     }
 }
 

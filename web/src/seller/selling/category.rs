@@ -17,7 +17,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
 
@@ -34,7 +34,7 @@ struct CategoryPage {
     /// Whether the cluster has tax rates and the rules of prices.
     has_rules: bool,
     all_dates: AllDates,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     key: String,
 }
@@ -44,7 +44,7 @@ impl CategoryPage {
         visit: &Visit,
         show: Show,
         category: Option<Category>,
-        sheet: FormState,
+        form_state: FormState,
         sent: Option<&Form>,
     ) -> Result<CategoryPage, PageError> {
         Ok(CategoryPage {
@@ -53,7 +53,7 @@ impl CategoryPage {
             show,
             category,
             has_rules: Feature::PriceRules.enabled(visit.version),
-            sheet,
+            form_state,
             alert: String::new(),
             key: fresh_key(),
         })
@@ -68,13 +68,13 @@ impl CategoryPage {
 
     /// Returns the rows that are filled in, and a few empty ones.
     fn rows(&self) -> Vec<PriceRow> {
-        let is_used = |row: &PriceRow| row.members().iter().any(|(_, field)| !self.sheet.value(field).is_empty());
+        let is_used = |row: &PriceRow| row.members().iter().any(|(_, field)| !self.form_state.value(field).is_empty());
         let used = PriceRow::all().enumerate().filter(|(_, row)| is_used(row)).map(|(at, _)| at + 1).max();
         PriceRow::all().take(used.unwrap_or(0) + SPARE_PRICES).collect()
     }
 
     fn limit_hint(&self, row: &PriceRow) -> String {
-        let saved = row.saved(&self.sheet, self.category.as_ref());
+        let saved = row.saved(&self.form_state, self.category.as_ref());
         match saved.and_then(|named| named.limit.zip(named.left)) {
             Some((limit, left)) => format!("{} held or sold so far.", limit - left),
             None => "The most tickets at this price.".into(),
@@ -83,12 +83,12 @@ impl CategoryPage {
 
     /// Returns the link that carries the saved code of a row.
     fn link(&self, row: &PriceRow) -> Option<String> {
-        let code = row.saved(&self.sheet, self.category.as_ref())?.code.as_deref()?;
+        let code = row.saved(&self.form_state, self.category.as_ref())?.code.as_deref()?;
         Some(self.chrome.absolute(&format!("{}?code={}", self.show.path(), encoded(code))))
     }
 }
 
-fn sheet_of(show: &Show, category: &Category) -> FormState {
+fn form_state_of(show: &Show, category: &Category) -> FormState {
     let mut values = vec![
         ("name".to_string(), category.name.clone()),
         ("price".into(), category.price.plain(&show.currency)),
@@ -128,7 +128,7 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
     let mut prices = Vec::new();
     for row in PriceRow::all() {
         let is_new = form.get(&row.previous).is_empty();
-        if form.get(&row.name).is_empty() && (row.is_filled(form) || is_new && row.has_rules(&form.sheet())) {
+        if form.get(&row.name).is_empty() && (row.is_filled(form) || is_new && row.has_rules(&form.form_state())) {
             return Err(PageError::field(&row.name, "required", "Name this price, such as Reduced"));
         }
         if row.is_filled(form) {
@@ -171,8 +171,8 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
     let rows = shown.rows();
     let mut fields = vec!["name", "price", "capacity", "taxRate"];
     fields.extend(rows.iter().flat_map(|row| row.members().map(|(_, field)| field)));
-    if !shown.sheet.errors_beside(&fields).is_empty() {
-        shown.alert = refusal_words(&error);
+    if !shown.form_state.errors_beside(&fields).is_empty() {
+        shown.alert = refusal_message(&error);
     }
     page(error.status, &shown)
 }
@@ -196,8 +196,8 @@ pub async fn create(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
 /// `GET /sell/shows/{id}/categories/{category}/edit`
 pub async fn edit(visit: Visit, Path((show, id)): Path<(String, String)>) -> Result<Response, PageError> {
     let (show, category) = own_category(&visit, &show, &id).await?;
-    let sheet = sheet_of(&show, &category);
-    ok(&CategoryPage::new(&visit, show, Some(category), sheet, None).await?)
+    let form_state = form_state_of(&show, &category);
+    ok(&CategoryPage::new(&visit, show, Some(category), form_state, None).await?)
 }
 
 /// `POST /sell/shows/{id}/categories/{category}/edit`

@@ -144,7 +144,7 @@ impl Preview {
     }
 
     /// `2 tickets will cost $45.50: forty-five dollars and fifty cents`
-    pub fn words(&self) -> String {
+    pub fn label(&self) -> String {
         let (tickets, prices) = (self.tickets(), self.prices());
         match self.change {
             _ if self.is_empty() => "Nothing changes".into(),
@@ -242,7 +242,7 @@ mod tests {
         assert_eq!((read("off", "").on(&held), read("off", "").on(&off)), (Ok(3_000), Err("It is off sale already")));
         assert_eq!((read("on", "").on(&off), read("on", "").on(&free)), (Ok(2_000), Err("It is on sale already")));
         for typed in ["", "cheap", "0", "5 %"] {
-            assert_eq!(Change::read("price", typed, "USD").unwrap_err().complaints[0].field, "price", "{typed}");
+            assert_eq!(Change::read("price", typed, "USD").unwrap_err().field_errors[0].field, "price", "{typed}");
         }
     }
 
@@ -259,16 +259,16 @@ mod tests {
             Preview::of(change, tickets.iter())
         };
         let raised = preview("price", "+10 %");
-        assert_eq!(raised.words(), "3 tickets will cost €55.00 and $22.00 to $33.00");
+        assert_eq!(raised.label(), "3 tickets will cost €55.00 and $22.00 to $33.00");
         let id = sample::id("t");
         assert_eq!((raised.steps(), raised.stays.len()), (format!("{id}=22.00 {id}=33.00 {id}=55.00"), 1));
         assert!(raised.has_held);
         let set = preview("price", "30");
-        assert_eq!(set.words(), "1 ticket will cost $30.00: thirty dollars");
+        assert_eq!(set.label(), "1 ticket will cost $30.00: thirty dollars");
         assert_eq!(set.button(), "Yes, change the price of 1 ticket");
-        assert_eq!(preview("off", "").words(), "3 tickets will go off sale");
-        assert_eq!(preview("on", "").words(), "1 ticket will go on sale again for $20.00");
+        assert_eq!(preview("off", "").label(), "3 tickets will go off sale");
+        assert_eq!(preview("on", "").label(), "1 ticket will go on sale again for $20.00");
         let nothing = Preview::of(Change::OffSale, tickets[3..].iter());
-        assert_eq!((nothing.words().as_str(), nothing.is_empty()), ("Nothing changes", true));
+        assert_eq!((nothing.label().as_str(), nothing.is_empty()), ("Nothing changes", true));
     }
 }

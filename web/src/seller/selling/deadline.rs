@@ -56,8 +56,8 @@ pub fn choice(deadline_ms: Option<u64>, starts_ms: u64) -> String {
 
 impl Deadline {
     /// Returns the options. A deadline that was set through the API is one more.
-    pub fn options<'a>(&self, sheet: &'a FormState) -> Vec<(&'a str, &'static str)> {
-        let (mut options, chosen) = (self.options.to_vec(), sheet.value(self.field));
+    pub fn options<'a>(&self, form_state: &'a FormState) -> Vec<(&'a str, &'static str)> {
+        let (mut options, chosen) = (self.options.to_vec(), form_state.value(self.field));
         if options.iter().all(|(value, _)| *value != chosen) {
             options.push((chosen, "As it is set now"));
         }

@@ -29,8 +29,8 @@ pub fn fields() -> Vec<&'static str> {
 }
 
 /// Returns whether a form uses the fields that are folded away.
-pub fn has_options(sheet: &FormState) -> bool {
-    let is_used = |name: &&str| !sheet.is(name, "") || !sheet.error(name).is_empty();
+pub fn has_options(form_state: &FormState) -> bool {
+    let is_used = |name: &&str| !form_state.is(name, "") || !form_state.error(name).is_empty();
     ["saleEndsAt", LIMIT, VERIFIED, NO_RESALE, deadline::TRANSFERS.field].iter().any(is_used)
 }
 
@@ -48,7 +48,7 @@ impl Details {
     }
 
     /// Returns the form as it is saved. An additional date leaves the times empty, but for the start of the sale.
-    pub fn sheet(&self, with_times: bool) -> FormState {
+    pub fn form_state(&self, with_times: bool) -> FormState {
         let zone = Zone::read(self.text("timeZone")).unwrap_or_else(|_| Zone::utc());
         let time = |name| {
             let ms = self.ms(name).filter(|_| with_times || name == SALE_STARTS);
@@ -150,8 +150,8 @@ pub fn zone(form: &Form, saved_city: &str, saved_zone: &str) -> Result<Zone, Pag
 }
 
 /// Returns the hint of the field for the time zone.
-pub fn zone_hint(sheet: &FormState) -> String {
-    match Zone::read(sheet.value(USUAL_ZONE)) {
+pub fn zone_hint(form_state: &FormState) -> String {
+    match Zone::read(form_state.value(USUAL_ZONE)) {
         Ok(zone) => format!("Left empty, that of the city, or else {}.", zone.words()),
         Err(_) => "Left empty, that of the city.".into(),
     }

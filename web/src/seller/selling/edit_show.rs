@@ -12,7 +12,7 @@ use super::show::{own, saved_for};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go, sign_in_to};
 
@@ -21,7 +21,7 @@ use crate::ui::visit::{Visit, go, sign_in_to};
 struct EditPage {
     chrome: Chrome,
     show: Show,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     all_dates: AllDates,
     /// Whether the cluster has addresses, ends and corrections of names.
@@ -33,13 +33,13 @@ struct EditPage {
 const OTHER_EVENT: &str = "isOtherEvent";
 
 impl EditPage {
-    async fn new(visit: &Visit, show: Show, sheet: FormState, sent: Option<&Form>) -> Result<EditPage, PageError> {
+    async fn new(visit: &Visit, show: Show, form_state: FormState, sent: Option<&Form>) -> Result<EditPage, PageError> {
         let (all_dates, has_productions) =
             (AllDates::read(visit, &show, sent).await?, Feature::Productions.enabled(visit.version));
         // The other dates of a draft may be on sale.
         let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
-        Ok(EditPage { chrome, show, sheet, alert, all_dates, has_productions, asks_about_name })
+        Ok(EditPage { chrome, show, form_state, alert, all_dates, has_productions, asks_about_name })
     }
 }
 
@@ -53,8 +53,8 @@ pub async fn saved(visit: &Visit, id: &str) -> Result<(Show, Details), PageError
 /// `GET /sell/shows/{id}/edit`
 pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let (show, details) = saved(&visit, &id).await?;
-    let sheet = FormState::carried(&uri).unwrap_or_else(|| details.sheet(true));
-    ok(&EditPage::new(&visit, show, sheet, None).await?)
+    let form_state = FormState::carried(&uri).unwrap_or_else(|| details.form_state(true));
+    ok(&EditPage::new(&visit, show, form_state, None).await?)
 }
 
 /// `POST /sell/shows/{id}/edit`
@@ -73,9 +73,10 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
     match result {
         Ok(_) => Ok(saved_for(&id, &form)),
         Err(error) if error.is_correctable() => {
-            let sheet = form.refused(&error);
-            let alert = if sheet.errors_beside(&fields()).is_empty() { String::new() } else { refusal_words(&error) };
-            page(error.status, &EditPage { alert, ..EditPage::new(&visit, show, sheet, Some(&form)).await? })
+            let form_state = form.refused(&error);
+            let alert =
+                if form_state.errors_beside(&fields()).is_empty() { String::new() } else { refusal_message(&error) };
+            page(error.status, &EditPage { alert, ..EditPage::new(&visit, show, form_state, Some(&form)).await? })
         }
         Err(error) => Err(error),
     }

@@ -21,7 +21,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Seat, SeatExt, Show, ShowList, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
@@ -52,7 +52,7 @@ struct EventPage {
     from: usize,
     /// The same for the next page, if there is one.
     next: Option<usize>,
-    sheet: FormState,
+    form_state: FormState,
     /// The ids of the ticked tickets: at first, all.
     ticked: BTreeSet<String>,
     alert: String,
@@ -77,9 +77,9 @@ impl ChangeResult {
 
 impl EventPage {
     /// Returns the page with what the seller has typed and ticked.
-    fn filled_in(mut self, sheet: FormState) -> EventPage {
-        self.ticked = sheet.all("ticket").map(str::to_string).collect();
-        self.sheet = sheet;
+    fn filled_in(mut self, form_state: FormState) -> EventPage {
+        self.ticked = form_state.all("ticket").map(str::to_string).collect();
+        self.form_state = form_state;
         self
     }
 
@@ -89,7 +89,7 @@ impl EventPage {
 
     /// Returns whether the list of tickets is unfolded, because the seller is choosing among them.
     fn is_choosing(&self) -> bool {
-        self.ticked.len() < self.tickets.len() || !self.sheet.is("all", "")
+        self.ticked.len() < self.tickets.len() || !self.form_state.is("all", "")
     }
 
     fn has_changed(&self, ticket: &Ticket) -> bool {
@@ -118,9 +118,9 @@ impl EventPage {
 
     /// Returns the page with the reason why nothing was done.
     fn refused(mut self, error: &PageError) -> Result<Response, PageError> {
-        self.sheet.complain(error);
-        if !self.sheet.errors_beside(&["price"]).is_empty() {
-            self.alert = refusal_words(error);
+        self.form_state.add_error(error);
+        if !self.form_state.errors_beside(&["price"]).is_empty() {
+            self.alert = refusal_message(error);
         }
         page(error.status, &self)
     }
@@ -181,7 +181,7 @@ async fn found(visit: &Visit, address: &Address, from: usize) -> Result<EventPag
         sections: sections.into_iter().take(SECTIONS_MAX).collect(),
         from,
         next,
-        sheet: FormState::default(),
+        form_state: FormState::default(),
         alert: String::new(),
         preview: None,
         done: ChangeResult::default(),
@@ -204,7 +204,7 @@ pub async fn show(visit: Visit, Path(address): Path<Address>, uri: Uri) -> Resul
     let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
     let shown = found(&visit, &address, asked.from).await?;
     match FormState::carried(&uri) {
-        Some(sheet) => ok(&shown.filled_in(sheet)),
+        Some(form_state) => ok(&shown.filled_in(form_state)),
         None => ok(&shown),
     }
 }
@@ -214,7 +214,7 @@ pub async fn look_over(visit: Visit, Path(address): Path<Address>, form: Form) -
     if visit.is_signed_out() {
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &FIELDS))));
     }
-    let mut shown = found(&visit, &address, from_of(&form)).await?.filled_in(form.sheet());
+    let mut shown = found(&visit, &address, from_of(&form)).await?.filled_in(form.form_state());
     if visit.api.is_barred() {
         return shown.refused(&PageError::out_of_date());
     }
@@ -256,7 +256,7 @@ pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> 
     }
     // If the cluster is unavailable, the error page offers to resubmit the form.
     if results.iter().all(Result::is_err)
-        && let Some(Err(error)) = results.iter().find(|result| result.as_ref().is_err_and(PageError::is_passing))
+        && let Some(Err(error)) = results.iter().find(|result| result.as_ref().is_err_and(PageError::is_transient))
     {
         return Err(error.clone());
     }
@@ -270,7 +270,7 @@ pub async fn confirm(visit: Visit, Path(address): Path<Address>, form: Form) -> 
             }
             Err(error) => {
                 let name = names.get(ticket.as_str()).cloned().unwrap_or(ticket);
-                done.failed.push((name, refusal_words(&error)));
+                done.failed.push((name, refusal_message(&error)));
             }
         }
     }

@@ -17,7 +17,7 @@ use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::{Show, Ticket, seat_words};
+use crate::ui::views::{Show, Ticket, seat_label};
 use crate::ui::visit::Visit;
 
 /// The most seats that one form changes, and how many change at the same time.
@@ -53,7 +53,7 @@ struct KeptPage {
     /// Each row with its kept seats.
     rows: Vec<(String, String)>,
     is_whole: bool,
-    sheet: FormState,
+    form_state: FormState,
     notice: String,
     all_dates: AllDates,
 }
@@ -61,16 +61,17 @@ struct KeptPage {
 impl KeptPage {
     async fn read(visit: &Visit, id: &str, sent: Option<&Form>, notice: String) -> Result<KeptPage, PageError> {
         let show = own(visit, id).await?;
-        let (all_dates, sheet) = (AllDates::read(visit, &show, sent).await?, sent.map(Form::sheet).unwrap_or_default());
+        let (all_dates, form_state) =
+            (AllDates::read(visit, &show, sent).await?, sent.map(Form::form_state).unwrap_or_default());
         let path = format!("/api{}/tickets", show.path());
         let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
-        let place = |ticket: &Ticket| seat_words(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
+        let place = |ticket: &Ticket| seat_label(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
         let row = |row: &[Ticket]| {
             let seats: Vec<&str> = row.iter().filter_map(|ticket| ticket.seat.seat.as_deref()).collect();
             (!seats.is_empty()).then(|| (place(&row[0]), seats.join(", ")))
         };
         let rows = kept.chunk_by(|one, other| place(one) == place(other)).filter_map(row).collect();
-        Ok(KeptPage { chrome: Chrome::new(visit, "sell"), show, rows, is_whole, sheet, notice, all_dates })
+        Ok(KeptPage { chrome: Chrome::new(visit, "sell"), show, rows, is_whole, form_state, notice, all_dates })
     }
 }
 
@@ -168,7 +169,7 @@ pub async fn change(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
         Ok(notice) => ok(&KeptPage::read(&visit, &id, Some(&form), notice).await?),
         Err(error) if error.is_correctable() => {
             let shown = KeptPage::read(&visit, &id, Some(&form), String::new()).await?;
-            page(error.status, &KeptPage { sheet: form.refused(&error), ..shown })
+            page(error.status, &KeptPage { form_state: form.refused(&error), ..shown })
         }
         Err(error) => Err(error),
     }

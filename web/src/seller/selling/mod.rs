@@ -8,7 +8,6 @@ mod deadline;
 pub mod details;
 mod edit_show;
 mod event;
-mod figures;
 mod kept;
 mod known_events;
 mod listed;
@@ -20,6 +19,7 @@ mod sales_totals;
 mod seller_name;
 pub mod show;
 mod staff_show;
+mod stats;
 pub mod ticket_form;
 mod venue_map;
 
@@ -95,7 +95,7 @@ struct FormResult {
 }
 
 impl FormResult {
-    fn words(&self) -> String {
+    fn label(&self) -> String {
         let Some(imported) = self.imported else {
             return if self.relisted { "The ticket is on sale again.".into() } else { String::new() };
         };
@@ -120,7 +120,7 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
     let response = response?;
     let next = response.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
-    let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.words()).unwrap_or_default();
+    let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.label()).unwrap_or_default();
     let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
     let tickets = if listed.is_further { Vec::new() } else { tickets };
@@ -142,7 +142,7 @@ async fn price_of(visit: &Visit, id: &str, form: &Form) -> Result<Result<Value, 
     };
     let usual = crate::ui::money::AmountExt::exact(&ticket.price, &ticket.currency);
     match PriceText::question(form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
-        Some(said) => asked_price(visit, id, form, said).await.map(Err),
+        Some(price_text) => asked_price(visit, id, form, price_text).await.map(Err),
         None => Ok(Ok(json!(price.plain()))),
     }
 }

@@ -52,13 +52,13 @@ impl PriceRow {
         ]
     }
 
-    pub fn has_rules(&self, sheet: &FormState) -> bool {
-        self.members()[2..].iter().any(|(_, field)| !sheet.value(field).is_empty())
+    pub fn has_rules(&self, form_state: &FormState) -> bool {
+        self.members()[2..].iter().any(|(_, field)| !form_state.value(field).is_empty())
     }
 
     /// Returns the price that the row was filled in with.
-    pub fn saved<'a>(&self, sheet: &FormState, category: Option<&'a Category>) -> Option<&'a NamedPrice> {
-        category?.prices.iter().find(|named| named.name == sheet.value(&self.previous))
+    pub fn saved<'a>(&self, form_state: &FormState, category: Option<&'a Category>) -> Option<&'a NamedPrice> {
+        category?.prices.iter().find(|named| named.name == form_state.value(&self.previous))
     }
 
     /// Returns the values of the fields for a saved price.
@@ -89,7 +89,7 @@ impl PriceRow {
         amount: &str,
         limit: Option<u32>,
     ) -> Result<Value, PageError> {
-        let (zone, saved) = (zone_of(show), self.saved(&form.sheet(), category));
+        let (zone, saved) = (zone_of(show), self.saved(&form.form_state(), category));
         let time = |field: &str, saved: Option<Moment>| {
             let ms = time_field::read(form, field, Some(&zone), saved.and_then(|moment| moment.ms()))?;
             Ok::<_, PageError>(ms.and_then(moment::rfc3339))
@@ -108,7 +108,7 @@ pub fn name_fields(error: &mut PageError, form: &Form) {
     for (at, row) in PriceRow::all().filter(|row| row.is_filled(form)).enumerate() {
         for (member, field) in row.members() {
             let path = format!("prices[{at}].{member}");
-            error.complaints.iter_mut().filter(|it| it.field == path).for_each(|it| it.field = field.into());
+            error.field_errors.iter_mut().filter(|it| it.field == path).for_each(|it| it.field = field.into());
         }
     }
 }

@@ -16,7 +16,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money::{self, Amount, AmountExt};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Show};
 use crate::ui::visit::Visit;
 
@@ -57,7 +57,7 @@ struct PricesPage {
     chrome: Chrome,
     show: Show,
     fields: Vec<PriceField>,
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     all_dates: AllDates,
 }
@@ -90,9 +90,9 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     };
     let values: Vec<String> = fields.iter().map(|field| money::digits(proposed(field), &show.currency)).collect();
     let pairs: Vec<(&str, &str)> = fields.iter().zip(&values).map(|(it, value)| (&*it.name, &**value)).collect();
-    let sheet = FormState::of(&pairs);
+    let form_state = FormState::of(&pairs);
     let all_dates = AllDates::read(&visit, &show, None).await?;
-    ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, sheet, alert: String::new(), all_dates })
+    ok(&PricesPage { chrome: Chrome::new(&visit, "sell"), show, fields, form_state, alert: String::new(), all_dates })
 }
 
 /// Returns a category with the form's prices. A price that the form does not have stays.
@@ -128,7 +128,8 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         for (category, body) in show.categories.iter().zip(bodies?) {
             let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(&form));
             if let Err(error) = visit.api.put(path, body).uncounted().send().await {
-                alert = format!("“{}” and the prices below it are not saved. {}", category.name, refusal_words(&error));
+                alert =
+                    format!("“{}” and the prices below it are not saved. {}", category.name, refusal_message(&error));
                 return Err(error);
             }
         }
@@ -138,9 +139,9 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok(()) => Ok(back(&id, if all_dates::is_chosen(&form) { "saved-all" } else { "prices" })),
         Err(error) if error.is_correctable() => {
             let (chrome, show) = (Chrome::new(&visit, "sell"), own(&visit, &id).await?);
-            let (fields, sheet) = (price_fields(&show), form.refused(&error));
+            let (fields, form_state) = (price_fields(&show), form.refused(&error));
             let all_dates = AllDates::read(&visit, &show, Some(&form)).await?;
-            page(error.status, &PricesPage { chrome, show, fields, sheet, alert, all_dates })
+            page(error.status, &PricesPage { chrome, show, fields, form_state, alert, all_dates })
         }
         Err(error) => Err(error),
     }

@@ -8,12 +8,12 @@ use http::{StatusCode, Uri};
 use serde_json::json;
 
 use super::all_dates::{self, AllDates, other_dates};
-use super::figures::Figures;
+use super::stats::SalesStats;
 use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::views::takings::TakingsExt;
 use crate::ui::views::{Closed, Show};
@@ -33,7 +33,7 @@ struct ShowPage {
     all_dates: AllDates,
     /// Whether the cluster deletes drafts.
     has_productions: bool,
-    figures: Figures,
+    stats: SalesStats,
     /// The number of seats kept back, in words. Empty if there are none.
     kept: String,
     notice: &'static str,
@@ -60,7 +60,7 @@ impl ShowPage {
         let dates = other_dates(visit, &show, 0).await.unwrap_or_default();
         let all_dates = AllDates::read(visit, &show, None).await.unwrap_or_default();
         let has_productions = Feature::Productions.enabled(visit.version);
-        let figures = Figures::read(&visit.api, &show).await;
+        let stats = SalesStats::read(&visit.api, &show).await;
         let kept = count_kept(visit, &show).await;
         Ok(ShowPage {
             chrome: Chrome::new(visit, "sell"),
@@ -68,7 +68,7 @@ impl ShowPage {
             dates,
             all_dates,
             has_productions,
-            figures,
+            stats,
             kept,
             notice,
             alert,
@@ -160,7 +160,7 @@ async fn settled(
 ) -> Result<Response, PageError> {
     match result {
         Ok(_) => Ok(back(id, done)),
-        Err(error) if error.is_correctable() => with_alert(visit, id, error.status, refusal_words(&error)).await,
+        Err(error) if error.is_correctable() => with_alert(visit, id, error.status, refusal_message(&error)).await,
         Err(error) => Err(error),
     }
 }

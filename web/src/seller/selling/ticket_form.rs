@@ -19,7 +19,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, KEPT, TYPED, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::price::{self, PriceText};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::time_field;
 use crate::ui::views::{SeatExt, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
@@ -52,7 +52,7 @@ const SEAT_FIELDS: [&str; 4] = ["section", "row", "seat", "price"];
 #[template(path = "ticket_form.html")]
 struct TicketFormPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
     /// The ticket that is edited; `None` for a new one.
     ticket: Option<Ticket>,
@@ -61,30 +61,30 @@ struct TicketFormPage {
     alerts: Vec<String>,
     /// The visitor had to sign in between typing and sending.
     kept: bool,
-    said: PriceText,
+    price_text: PriceText,
     known: KnownEvents,
     /// The cheapest tickets of the known event.
     others: Vec<Ticket>,
 }
 
 impl TicketFormPage {
-    fn new(visit: &Visit, sheet: FormState, ticket: Option<Ticket>) -> TicketFormPage {
-        let shown: &[&str] = if sheet.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
-        let alerts = sheet.errors_beside(shown).into_iter().map(str::to_string).collect();
+    fn new(visit: &Visit, form_state: FormState, ticket: Option<Ticket>) -> TicketFormPage {
+        let shown: &[&str] = if form_state.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
+        let alerts = form_state.errors_beside(shown).into_iter().map(str::to_string).collect();
         let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
         let chrome = Chrome::new(visit, if ticket.is_some() { "sell" } else { "new" });
         // The price that a ticket has needs no words.
         let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
-        let said = saved.map(PriceText::of).unwrap_or_default();
+        let price_text = saved.map(PriceText::of).unwrap_or_default();
         TicketFormPage {
             chrome,
-            sheet,
+            form_state,
             key: fresh_key(),
             ticket,
             version,
             alerts,
             kept: false,
-            said,
+            price_text,
             known: KnownEvents::default(),
             others: Vec::new(),
         }
@@ -97,23 +97,23 @@ impl TicketFormPage {
 
     /// Returns the form again, with the errors. A price that the seller has read in words is not asked about again.
     fn refused(visit: &Visit, form: &Form, error: &PageError, ticket: Option<Ticket>) -> TicketFormPage {
-        let said = PriceText::again(form, form.get("currency"));
+        let price_text = PriceText::again(form, form.get("currency"));
         let mut page = TicketFormPage::new(visit, form.refused(error), ticket);
         for alert in page.alerts.iter_mut().filter(|alert| alert.as_str() == error.message()) {
-            *alert = refusal_words(error);
+            *alert = refusal_message(error);
         }
-        if said.field.is_empty() { page } else { TicketFormPage { said, ..page } }
+        if price_text.field.is_empty() { page } else { TicketFormPage { price_text, ..page } }
     }
 
     /// Returns whether the event is given, so that the form asks only for seats and a price.
     fn is_for_event(&self) -> bool {
-        self.sheet.is(KEPT, FOR_EVENT)
+        self.form_state.is(KEPT, FOR_EVENT)
     }
 
     /// Returns the start of the given event in words.
     fn starts(&self) -> String {
-        let zone = moment::Zone::read(self.sheet.value("timeZone")).unwrap_or_else(|_| moment::Zone::utc());
-        let ms = moment::read(self.sheet.value("startsAt"), moment::Expected { zone: Some(&zone), order: None });
+        let zone = moment::Zone::read(self.form_state.value("timeZone")).unwrap_or_else(|_| moment::Zone::utc());
+        let ms = moment::read(self.form_state.value("startsAt"), moment::Expected { zone: Some(&zone), order: None });
         ms.ok().and_then(|ms| zone.show(ms)).map(|shown| shown.to_string()).unwrap_or_default()
     }
 
@@ -133,13 +133,18 @@ struct Search {
 /// after typing them.
 pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let sheet = FormState::carried(&uri).unwrap_or_else(|| FormState::of(&[("currency", "USD")]));
-    let kept = sheet.is(KEPT, TYPED);
+    let form_state = FormState::carried(&uri).unwrap_or_else(|| FormState::of(&[("currency", "USD")]));
+    let kept = form_state.is(KEPT, TYPED);
     let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
     // The form works without the events.
-    let known = if sheet.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
-    let others = known_events::cheapest(&visit, sheet.value("show")).await;
-    ok(&TicketFormPage { kept, known: known.unwrap_or_default(), others, ..TicketFormPage::new(&visit, sheet, None) })
+    let known = if form_state.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
+    let others = known_events::cheapest(&visit, form_state.value("show")).await;
+    ok(&TicketFormPage {
+        kept,
+        known: known.unwrap_or_default(),
+        others,
+        ..TicketFormPage::new(&visit, form_state, None)
+    })
 }
 
 /// `POST /tickets/new`
@@ -153,8 +158,8 @@ pub async fn create(visit: Visit, form: Form) -> Result<Response, PageError> {
     };
     let others = known_events::cheapest(&visit, form.get("show")).await;
     let usual: Vec<Price> = others.iter().filter_map(|other| other.price.exact(&other.currency)).collect();
-    if let Some(said) = PriceText::question(&form, price, &usual).filter(|_| !visit.api.is_barred()) {
-        return ok(&TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), None) });
+    if let Some(price_text) = PriceText::question(&form, price, &usual).filter(|_| !visit.api.is_barred()) {
+        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), None) });
     }
     body.insert("currency".into(), json!(form.get("currency")));
     match list(&visit, &form, body).await {
@@ -261,12 +266,12 @@ pub async fn edit(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let ticket = own(&visit, &id).await?;
     let carried = FormState::carried(&uri);
     let kept = carried.is_some();
-    let sheet = carried.unwrap_or_else(|| sheet_of(&ticket));
-    ok(&TicketFormPage { kept, ..TicketFormPage::new(&visit, sheet, Some(ticket)) })
+    let form_state = carried.unwrap_or_else(|| form_state_of(&ticket));
+    ok(&TicketFormPage { kept, ..TicketFormPage::new(&visit, form_state, Some(ticket)) })
 }
 
 /// Returns the form of a ticket as it is saved.
-fn sheet_of(ticket: &Ticket) -> FormState {
+fn form_state_of(ticket: &Ticket) -> FormState {
     let text = |text: &Option<Cow<str>>| text.as_deref().unwrap_or_default().to_string();
     let (seat, zone) = (&ticket.seat, ticket.seat.zone());
     let time = |time: &Option<Moment>| time.as_ref().and_then(|time| zone.field(time.ms()?)).unwrap_or_default();
@@ -301,10 +306,9 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         }
     };
     let usual = ticket.price.exact(&ticket.currency);
-    if let Some(said) = PriceText::question(&form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
-        return ok(
-            &TicketFormPage { said, ..TicketFormPage::new(&visit, form.sheet(), Some(ticket)) }.at(form.get("version"))
-        );
+    if let Some(price_text) = PriceText::question(&form, price, usual.as_slice()).filter(|_| !visit.api.is_barred()) {
+        return ok(&TicketFormPage { price_text, ..TicketFormPage::new(&visit, form.form_state(), Some(ticket)) }
+            .at(form.get("version")));
     }
     let path = format!("/api/tickets/{}", encoded(&id));
     let saved =
@@ -313,10 +317,10 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok(_) => Ok(go(&format!("/tickets/{}?done=saved", encoded(&id)))),
         Err(error) if error.is_correctable() => {
             let ticket = own(&visit, &id).await?;
-            let saved = sheet_of(&ticket);
+            let saved = form_state_of(&ticket);
             let mut shown = TicketFormPage::refused(&visit, &form, &error, Some(ticket));
             if error.status == StatusCode::PRECONDITION_FAILED {
-                shown.sheet.complain_of_changes(&saved, &FIELDS);
+                shown.form_state.add_change_errors(&saved, &FIELDS);
             } else {
                 // The seller has not seen values that others have saved since.
                 shown = shown.at(form.get("version"));

@@ -20,7 +20,7 @@ use crate::shop::shows::plan::Segment;
 use crate::shop::shows::plan_cache::SECTION_PAGES_MAX;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::state::Pages;
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::views::Show;
@@ -73,7 +73,9 @@ async fn settled(
 ) -> Result<Response, PageError> {
     match result {
         Ok(_) => Ok(go(&format!("/sell/shows/{}/map?done={done}", encoded(id)))),
-        Err(error) if error.is_correctable() => page(error.status, &read(visit, id, "", refusal_words(&error)).await?),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &read(visit, id, "", refusal_message(&error)).await?)
+        }
         Err(error) => Err(error),
     }
 }

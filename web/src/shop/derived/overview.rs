@@ -70,9 +70,9 @@ mod tests {
         };
         let tickets = [ticket("sold", 5), ticket("locked", 10), ticket("available", 30), ticket("available", 20)];
         let events = Overview::all(tickets.iter());
-        let told = (events.len(), events[0].counts.words(), events[0].price());
+        let told = (events.len(), events[0].counts.label(), events[0].price());
         assert_eq!(told, (1, "1 of 4 sold, 1 held".into(), Some("from $20.00".into())));
         let sold = &Overview::all(tickets[..1].iter())[0];
-        assert_eq!((sold.counts.words().as_str(), sold.price()), ("1 of 1 sold", None));
+        assert_eq!((sold.counts.label().as_str(), sold.price()), ("1 of 1 sold", None));
     }
 }

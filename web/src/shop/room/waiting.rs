@@ -59,7 +59,7 @@ impl RoomPage {
         self.token.as_ref().map(receipt)
     }
 
-    fn turn_words(&self) -> String {
+    fn turn_message(&self) -> String {
         when::duration(self.turn_left_s)
     }
 
@@ -71,7 +71,7 @@ impl RoomPage {
     }
 
     /// `assets/room.js` has the same words.
-    fn wait_words(&self) -> String {
+    fn wait_message(&self) -> String {
         match self.wait_s().div_ceil(60) {
             0 | 1 => "Under a minute".into(),
             minutes => format!("{} min", Count(minutes)),
@@ -186,7 +186,7 @@ async fn rejected(visit: &Visit, id: &str, token: Option<&str>, error: PageError
     let is_spent = SPENT.contains(&error.code());
     if !(is_spent
         || error.is_correctable()
-        || error.is_passing()
+        || error.is_transient()
         || ["account_too_new", "room_not_found"].contains(&error.code()))
     {
         return Err(error);

@@ -2,7 +2,7 @@
 
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{SeatExt, Ticket, in_one_line, seat_words};
+use crate::ui::views::{SeatExt, Ticket, in_one_line, seat_label};
 
 /// Precedes the kind of a group in its form field.
 const KIND: &str = "kind:";
@@ -24,7 +24,7 @@ impl Group {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
         match (seat_number(first), &last.seat.seat) {
             (Some(_), Some(other)) if self.tickets.len() > 1 => {
-                let area = seat_words(first.seat.section.as_deref(), first.seat.row.as_deref(), None);
+                let area = seat_label(first.seat.section.as_deref(), first.seat.row.as_deref(), None);
                 let label = if area.is_empty() { "Seats".into() } else { format!("{area}, seats") };
                 format!("{label} {}–{other}", first.seat.seat.as_deref().unwrap_or_default())
             }
@@ -35,7 +35,7 @@ impl Group {
 
     /// `Hold 2 seats for $124.00`
     pub fn button(&self) -> String {
-        format!("{} for {}", hold_words(self.tickets.len(), self.kind.is_none()), self.total())
+        format!("{} for {}", hold_label(self.tickets.len(), self.kind.is_none()), self.total())
     }
 
     pub fn venue(&self) -> &str {
@@ -89,7 +89,7 @@ pub fn seat_number(ticket: &Ticket) -> Option<(&str, u32)> {
 }
 
 /// Returns the label of the button that locks tickets: `Hold 2 seats`.
-pub fn hold_words(quantity: usize, is_seated: bool) -> String {
+pub fn hold_label(quantity: usize, is_seated: bool) -> String {
     let noun = if is_seated { "seat" } else { "ticket" };
     format!("Hold {quantity} {noun}{}", if quantity == 1 { "" } else { "s" })
 }

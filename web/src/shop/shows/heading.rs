@@ -39,7 +39,7 @@ impl Heading {
             end: show.end_label(),
             was: show.move_label(),
             description: show.description.clone(),
-            refund_rule: if show.is_organised() { show.refund_words(visit.now_ms()) } else { String::new() },
+            refund_rule: if show.is_organised() { show.refund_label(visit.now_ms()) } else { String::new() },
             organiser: show.seller_name().into(),
             is_cancelled: show.is_cancelled(),
             // Without them, the page still sells the show's own tickets.

@@ -22,7 +22,7 @@ pub struct OwnPage {
 
 /// The held tickets of an event.
 #[derive(Default)]
-pub struct Held {
+pub struct HeldTickets {
     pub all: Count,
     /// Some of them, the one that is free soonest first. The page's script polls again when its time is over.
     pub tickets: Vec<Ticket>,
@@ -30,9 +30,9 @@ pub struct Held {
     own: BTreeMap<String, OwnPage>,
 }
 
-impl Held {
+impl HeldTickets {
     /// Completes some of the `all` held tickets of an event with their deadlines.
-    pub async fn of(visit: &Visit, mut tickets: Vec<Ticket>, all: Count) -> Held {
+    pub async fn of(visit: &Visit, mut tickets: Vec<Ticket>, all: Count) -> HeldTickets {
         tickets.truncate(SHOWN_MAX);
         for ticket in &mut tickets {
             // A list does not say until when.
@@ -44,7 +44,7 @@ impl Held {
         let until = |ticket: &Ticket| ticket.reserved_until.as_ref().map(|until| until.iso().to_string());
         tickets.sort_by_key(until);
         let own = if tickets.is_empty() { BTreeMap::new() } else { own_pages(visit, &tickets).await };
-        Held { all, tickets, own }
+        HeldTickets { all, tickets, own }
     }
 
     /// Returns the page on which the visitor continues with a ticket that they hold, wait for or sell.

@@ -2,12 +2,12 @@
 
 use serde::Deserialize;
 
-use super::groups::hold_words;
+use super::groups::hold_label;
 use super::kinds::{Kind, fingerprint, standard_field};
 use crate::client::api::query;
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{Category, Show, seats_words};
+use crate::ui::views::{Category, Show, seats_label};
 use crate::ui::visit::Visit;
 
 /// The seats that the party would get in a category.
@@ -85,7 +85,7 @@ impl Offer {
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
         let minor = category.price.minor_in(&show.currency).unwrap_or_default();
-        let mut button = hold_words(wanted, category.seated);
+        let mut button = hold_label(wanted, category.seated);
         if category.open_prices().next().is_none() && minor > 0 {
             button = format!("{button} for {}", money::of_minor(minor.saturating_mul(wanted as u64), &show.currency));
         }
@@ -93,7 +93,7 @@ impl Offer {
         let best = best.iter().find(|best| best.category_id == category.id);
         let place = best.map(|best| {
             let section = if best.section == category.name { "" } else { &best.section };
-            seats_words(section, &best.row, &best.seats.iter().map(String::as_str).collect::<Vec<_>>())
+            seats_label(section, &best.row, &best.seats.iter().map(String::as_str).collect::<Vec<_>>())
         });
         Offer {
             id: category.id.clone(),

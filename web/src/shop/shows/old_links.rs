@@ -9,8 +9,8 @@ use axum::response::Response;
 use http::Uri;
 
 use super::heading::Heading;
-use super::held::Held;
-use super::open::{self, Listing, PageQuery};
+use super::held::HeldTickets;
+use super::open::{self, OpenShow, PageQuery};
 use super::stock::Stock;
 use crate::client::error::PageError;
 use crate::shop::derived::event;
@@ -86,7 +86,7 @@ async fn other_dates(visit: &Visit, name: &str) -> Result<Vec<Card>, PageError> 
 
 /// Derives the event from the tickets of its name. The inner error has its other dates, if it has no ticket on sale or
 /// held.
-async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<Listing, Vec<Card>>, PageError> {
+async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<OpenShow, Vec<Card>>, PageError> {
     let event::Named { tickets, other_dates, is_cut, paused } = event::on_sale(&visit.api, name, start).await?;
     let dates: Vec<Card> = GroupedEvent::all(other_dates.iter()).iter().filter_map(GroupedEvent::card).collect();
     let can_buy = tickets.iter().any(|ticket| !visit.is(&ticket.user_id));
@@ -95,13 +95,13 @@ async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<Listin
     let price = GroupedEvent::all(tickets.iter()).first().map(GroupedEvent::price);
     let card = Card::of_seat(&first.seat, price).ok_or_else(PageError::no_page)?;
     let all_held = Count(held.len() as u64);
-    Ok(Ok(Listing {
+    Ok(Ok(OpenShow {
         heading: Heading::of_card(Card { dates, ..card }),
         seat: first.seat,
         currency: first.currency,
         free: tickets.len() as u64,
         stock: Arc::new(Stock::new(tickets, is_cut)),
-        held: Held::of(visit, held, all_held).await,
+        held: HeldTickets::of(visit, held, all_held).await,
         paused,
     }))
 }

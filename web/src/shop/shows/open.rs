@@ -12,9 +12,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::groups::{Group, hold_words, kind_of, lines_of, price_minor};
+use super::groups::{Group, hold_label, kind_of, lines_of, price_minor};
 use super::heading::{Heading, quantities};
-use super::held::{self, Held};
+use super::held::{self, HeldTickets};
 use super::stock::{GROUPS_MAX, Stock, TOGETHER_MAX};
 use super::stock_cache::StockCache;
 use crate::client::api::{encoded, query};
@@ -24,7 +24,7 @@ use crate::shop::listing_link::form_for;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{AmountExt, Count};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Order, Seat, Show, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 use crate::ui::when::MomentExt;
@@ -35,7 +35,7 @@ const RETRIES_MAX: usize = 8;
 const LOST: [&str; 4] = ["ticket_reserved", "ticket_sold", "ticket_withdrawn", "price_changed"];
 
 /// An open show with its tickets.
-pub struct Listing {
+pub struct OpenShow {
     pub heading: Heading,
     /// The show as its tickets name it.
     pub seat: Seat,
@@ -44,26 +44,26 @@ pub struct Listing {
     /// The number of tickets on sale, which may be newer than `stock`.
     pub free: u64,
     /// Read only if the visitor can buy nothing.
-    pub held: Held,
+    pub held: HeldTickets,
     pub paused: bool,
 }
 
-impl Listing {
-    pub async fn of_show(visit: &Visit, show: &Show, paused: bool) -> Result<Listing, PageError> {
-        let mut listing = Listing {
+impl OpenShow {
+    pub async fn of_show(visit: &Visit, show: &Show, paused: bool) -> Result<OpenShow, PageError> {
+        let mut listing = OpenShow {
             heading: Heading::of(visit, show).await,
             seat: show.as_seat(),
             currency: show.currency.clone(),
             stock: visit.pages.cache::<StockCache>().get(visit.public_api(), show).await?,
             free: show.counts.free.0,
-            held: Held::default(),
+            held: HeldTickets::default(),
             paused,
         };
         if listing.free <= listing.own(visit) && show.counts.locked.0 > 0 && show.closed.is_none() {
             let path =
                 format!("/api/shows/{}/tickets?status=locked&consistency=stale&limit={}", show.id, held::SHOWN_MAX);
             let tickets = visit.api.get(path).uncounted().json().await.unwrap_or_default();
-            listing.held = Held::of(visit, tickets, show.counts.locked).await;
+            listing.held = HeldTickets::of(visit, tickets, show.counts.locked).await;
         }
         Ok(listing)
     }
@@ -125,13 +125,13 @@ pub struct OpenPage {
     left: Count,
     /// Tickets on sale that belong to the visitor.
     own: Count,
-    held: Held,
+    held: HeldTickets,
     /// The form by which visitors sell their own tickets for the show.
     sell: String,
     stock: Arc<Stock>,
     wanted: usize,
     /// The filters, as they were typed.
-    sheet: FormState,
+    form_state: FormState,
     groups: Vec<Group>,
     notice: &'static str,
     /// The reason why a group was not locked.
@@ -161,7 +161,7 @@ impl OpenPage {
     fn button(&self) -> String {
         match self.groups.as_slice() {
             [first, rest @ ..] if rest.iter().all(|group| group.button() == first.button()) => first.button(),
-            _ => hold_words(self.wanted, false),
+            _ => hold_label(self.wanted, false),
         }
     }
 
@@ -173,7 +173,7 @@ impl OpenPage {
 
     /// Returns the filters in use, for the other forms of the page.
     fn filters(&self) -> Vec<(&'static str, &str)> {
-        let filters = ["section", "maxPrice"].map(|name| (name, self.sheet.value(name)));
+        let filters = ["section", "maxPrice"].map(|name| (name, self.form_state.value(name)));
         filters.into_iter().filter(|(_, value)| !value.is_empty()).collect()
     }
 
@@ -189,18 +189,18 @@ impl OpenPage {
             "ticket_reserved" | "ticket_sold" => {
                 "Another buyer was a moment faster. Nothing is held yet: these seats are left.".into()
             }
-            _ => refusal_words(error),
+            _ => refusal_message(error),
         };
         page(error.status, &self)
     }
 }
 
-pub fn page_of(visit: &Visit, listing: Listing, asked: &PageQuery) -> OpenPage {
+pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage {
     let own = listing.own(visit);
-    let Listing { heading, seat, currency, stock, free, held, paused } = listing;
+    let OpenShow { heading, seat, currency, stock, free, held, paused } = listing;
     let section = asked.section.trim();
-    let mut sheet = FormState::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
-    let highest = asked.highest(&currency).map_err(|error| sheet.complain(&error)).unwrap_or_default();
+    let mut form_state = FormState::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
+    let highest = asked.highest(&currency).map_err(|error| form_state.add_error(&error)).unwrap_or_default();
     let is_wanted = |ticket: &Ticket| {
         let is_within = |highest: Price| ticket.currency == currency && price_minor(ticket) <= highest.minor;
         let is_in = section.is_empty() || ticket.seat.section.as_deref() == Some(section);
@@ -220,7 +220,7 @@ pub fn page_of(visit: &Visit, listing: Listing, asked: &PageQuery) -> OpenPage {
         sell: form_for(&seat, &currency),
         stock,
         wanted,
-        sheet,
+        form_state,
         groups,
         notice: if asked.moved {
             "This event has changed since your link was made. Check its date and venue."
@@ -276,7 +276,7 @@ async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, Pa
             Err(error) => return Err(error),
         };
         let (show, paused) = Show::read(&visit.api, &id).await?;
-        let listing = Listing::of_show(&visit, &show, paused).await?;
+        let listing = OpenShow::of_show(&visit, &show, paused).await?;
         let is_lost = LOST.contains(&error.code());
         // Only a cached stock still has the ticket as it was shown.
         let cached = visit.pages.cache::<StockCache>().peek(&id).filter(|_| is_lost);

@@ -11,7 +11,7 @@ use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
-use super::groups::hold_words;
+use super::groups::hold_label;
 use super::heading::{Heading, quantities};
 use super::kinds::{Kind, PRICE_CHANGED, category_id, is_by_kind, order, party_max, quantity};
 use super::map::SeatMap;
@@ -26,7 +26,7 @@ use crate::shop::room::admission::Admission;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{self, AmountExt};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Order, Show, Waiting, WaitingExt};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
@@ -52,7 +52,7 @@ pub struct OrganisedPage {
     is_organiser: bool,
     admission: Admission,
     /// The form, as it was sent.
-    sheet: FormState,
+    form_state: FormState,
     alert: String,
     key: String,
 }
@@ -84,7 +84,7 @@ impl OrganisedPage {
         let is_suggested = self.alert.is_empty() && suggested.is_some_and(|suggested| suggested.field == kind.field);
         let most = most.min(kind.most);
         let default = if is_suggested { self.wanted } else { 0 };
-        let chosen = self.sheet.value(&kind.field).parse().unwrap_or(default).min(most);
+        let chosen = self.form_state.value(&kind.field).parse().unwrap_or(default).min(most);
         (0..=most).map(|number| (number, number == chosen)).collect()
     }
 
@@ -152,7 +152,7 @@ impl OrganisedPage {
         {
             [] => None,
             [only] => Some(only.button.clone()),
-            _ => Some(hold_words(self.wanted, false)),
+            _ => Some(hold_label(self.wanted, false)),
         }
     }
 
@@ -202,7 +202,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
             .is_some_and(|organiser| visit.may(organiser, holdfast_ledger::entities::Permission::View)),
         admission: Admission::read(visit, &show).await,
         show,
-        sheet: FormState::default(),
+        form_state: FormState::default(),
         alert: String::new(),
         key: fresh_key(),
     };
@@ -223,8 +223,8 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none()) {
         shown.chosen = category_id(form).to_string();
     }
-    let alert = if error.code() == "above_max_price" { format!("{PRICE_CHANGED}.") } else { refusal_words(&error) };
-    page(error.status, &OrganisedPage { alert, sheet: form.sheet(), ..shown })
+    let alert = if error.code() == "above_max_price" { format!("{PRICE_CHANGED}.") } else { refusal_message(&error) };
+    page(error.status, &OrganisedPage { alert, form_state: form.form_state(), ..shown })
 }
 
 /// `POST /shows/{id}/best`: locks the ticked seats, or else the best of a category, at the prices that were shown.

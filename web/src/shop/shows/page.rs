@@ -5,7 +5,7 @@ use axum::response::Response;
 use http::Uri;
 
 use super::code::BuyersShow;
-use super::open::{self, Listing, PageQuery};
+use super::open::{self, OpenShow, PageQuery};
 use super::organised;
 use crate::client::error::PageError;
 use crate::ui::chrome::ok;
@@ -28,7 +28,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     if let Some(successor) = successor(&visit, &show).await? {
         return Ok(go(&format!("{}?moved=true", successor.path())));
     }
-    ok(&open::page_of(&visit, Listing::of_show(&visit, &show, paused).await?, &asked))
+    ok(&open::page_of(&visit, OpenShow::of_show(&visit, &show, paused).await?, &asked))
 }
 
 /// Returns the show that has the tickets of a deserted one now.

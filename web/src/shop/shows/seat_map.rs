@@ -21,8 +21,8 @@ use crate::shop::room::admission::Admission;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
-use crate::ui::refusal_words::refusal_words;
-use crate::ui::views::{Show, seats_words};
+use crate::ui::refusal_message::refusal_message;
+use crate::ui::views::{Show, seats_label};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
 #[derive(Template)]
@@ -53,7 +53,7 @@ impl SeatMapPage {
             return format!("{LOST} Choose other seats.");
         };
         let labels: Vec<&str> = block.seats.iter().map(|seat| seat.label.as_str()).collect();
-        let place = seats_words(&block.segment.section, &block.segment.row, &labels);
+        let place = seats_label(&block.segment.section, &block.segment.row, &labels);
         self.map.ticked = block.seats.iter().map(|seat| seat.ticket_id.clone()).collect();
         format!("{LOST} We have chosen the nearest at the same price for you: {place}.")
     }
@@ -99,11 +99,11 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
     if visit.is_anonymous() {
         return Ok(go(&sign_in_to(visit.page())));
     }
-    let seats = form.sheet().all("seat").collect::<Vec<_>>().join(" ");
+    let seats = form.form_state().all("seat").collect::<Vec<_>>().join(" ");
     let ticked: Vec<String> = lines_of(&seats).into_iter().map(|(ticket, _)| ticket.to_string()).collect();
     if !form.get("has-prices").is_empty() && lacks_price(&form, &seats) {
         let mut prices = SeatPrices::of(&BuyersShow::read(&visit, &id).await?.show);
-        prices.list(&visit, &ticked, &form.sheet()).await;
+        prices.list(&visit, &ticked, &form.form_state()).await;
         if prices.lines.iter().any(|line| form.get(&format!("{PRICE}{}", line.ticket_id)).is_empty()) {
             let mut shown = page_of(&visit, &id, &uri).await?;
             shown.map.tick(&visit, ticked).await;
@@ -136,10 +136,10 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
     } else if error.code() == "price_changed" {
         "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into()
     } else {
-        refusal_words(&error)
+        refusal_message(&error)
     };
     let ticked = std::mem::take(&mut shown.map.ticked);
     shown.map.tick(&visit, ticked).await;
-    shown.seat_prices.list(&visit, &shown.map.ticked, &form.sheet()).await;
+    shown.seat_prices.list(&visit, &shown.map.ticked, &form.form_state()).await;
     page(error.status, &shown)
 }

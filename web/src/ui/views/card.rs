@@ -38,7 +38,7 @@ pub struct Card {
 
 impl Card {
     pub fn of(show: &Show) -> Card {
-        let off = show.closed_words().or_else(|| show.counts.shortage().map(str::to_string));
+        let off = show.closed_label().or_else(|| show.counts.shortage().map(str::to_string));
         let scarce = show.counts.is_scarce().then(|| Tag { tone: "wait", words: "Few left".into() });
         Card {
             path: show.path(),

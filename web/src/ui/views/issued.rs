@@ -5,7 +5,7 @@ use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundState};
 use super::order::{Order, OrderExt};
 use crate::ui::money;
 
-pub fn method_words(method: IssueMethod) -> &'static str {
+pub fn method_label(method: IssueMethod) -> &'static str {
     match method {
         IssueMethod::Complimentary => "Complimentary",
         IssueMethod::Cash => "Cash",
@@ -27,7 +27,7 @@ pub trait IssuedExt {
 
 impl IssuedExt for Order {
     fn paid_by(&self) -> &'static str {
-        self.method.map_or(if self.is_free() { "Free" } else { "Card, online" }, method_words)
+        self.method.map_or(if self.is_free() { "Free" } else { "Card, online" }, method_label)
     }
 
     fn buyer(&self) -> &str {

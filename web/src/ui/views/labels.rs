@@ -7,13 +7,13 @@ pub fn in_one_line(parts: &[String]) -> String {
 }
 
 /// `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`; empty if no part is given.
-pub fn seat_words(section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> String {
+pub fn seat_label(section: Option<&str>, row: Option<&str>, seat: Option<&str>) -> String {
     listed(seat_parts(section, row, seat))
 }
 
 /// Names seats of one row: `Stalls, row C, seats 11–12`, or `seats 1, 3` if their numbers do not follow each other.
 /// Empty parts are left out.
-pub fn seats_words(section: &str, row: &str, labels: &[&str]) -> String {
+pub fn seats_label(section: &str, row: &str, labels: &[&str]) -> String {
     let [section, row] = [section, row].map(|text| Some(text).filter(|text| !text.is_empty()));
     let mut parts = seat_parts(section, row, None);
     let mut numbers: Vec<u64> = labels.iter().filter_map(|label| label.parse().ok()).collect();
@@ -60,7 +60,7 @@ fn words(text: &str) -> Vec<String> {
 }
 
 /// Names the event and its venue next to a ticket's title. Parts that the title already contains are left out.
-pub(super) fn event_words(title: &str, event: Option<&str>, venue: Option<&str>) -> String {
+pub(super) fn event_label(title: &str, event: Option<&str>, venue: Option<&str>) -> String {
     let given = [event, venue].into_iter().flatten();
     let is_in_title =
         |words: &str| title.strip_prefix(words).is_some_and(|rest| rest.is_empty() || rest.starts_with(", "));

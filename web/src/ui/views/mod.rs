@@ -14,11 +14,11 @@ mod ticket;
 
 pub use card::Card;
 pub use holdfast_events::order_number::{order_id, order_number};
-pub use issued::{IssuedExt, method_words};
-pub use labels::{in_one_line, seat_words, seats_words};
+pub use issued::{IssuedExt, method_label};
+pub use labels::{in_one_line, seat_label, seats_label};
 pub use named_price::NamedPrice;
 pub use order::{Line, LineExt, OrderExt, PaymentExt, RefundRequestExt};
-pub use order::{Order, Payment, Unchanged, decline_words, row_words};
+pub use order::{Order, Payment, Unchanged, decline_message, row_label};
 pub use refunds::{OrderRefundsExt, RefundExt};
 pub use seat::{Seat, SeatExt};
 pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
@@ -81,11 +81,11 @@ pub type Change = ChangeView;
 
 pub trait ChangeExt {
     /// Describes the change.
-    fn words(&self) -> &str;
+    fn label(&self) -> &str;
 }
 
 impl ChangeExt for Change {
-    fn words(&self) -> &str {
+    fn label(&self) -> &str {
         use EventType::*;
         // A node of a newer build may have written it.
         let Some(event) = EventType::from_name(&self.event) else { return &self.event };

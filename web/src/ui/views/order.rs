@@ -8,7 +8,7 @@ use holdfast_events::wire::types::{CancelReason, OrderStatus};
 use holdfast_intake::display;
 use holdfast_ledger::card_amounts;
 
-use super::{Seat, SeatExt, in_one_line, order_number, seats_words};
+use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
 use crate::ui::when::MomentExt;
@@ -66,11 +66,11 @@ impl LineExt for Line {
 }
 
 /// Names tickets of one row and kind: `Stalls, row E, seats 9–10 · Reduced`.
-pub fn row_words(lines: &[Line]) -> String {
+pub fn row_label(lines: &[Line]) -> String {
     let Some(first) = lines.first() else { return String::new() };
     let labels: Vec<&str> = lines.iter().filter_map(|line| line.seat.seat.as_deref()).collect();
     let [section, row] = [&first.seat.section, &first.seat.row].map(|name| name.as_deref().unwrap_or_default());
-    in_one_line(&[seats_words(section, row, &labels), first.kind()])
+    in_one_line(&[seats_label(section, row, &labels), first.kind()])
 }
 
 /// The buyer's refund request.
@@ -107,7 +107,7 @@ pub trait OrderExt {
     /// Returns the buyer's refund request, if it was refused.
     fn refused_request(&self) -> Option<&RefundRequest>;
     /// Returns the state of the buyer's refund request, for lists. `None` if the order's own state is enough.
-    fn request_words(&self) -> Option<&'static str>;
+    fn request_label(&self) -> Option<&'static str>;
     /// Returns the part of the total that was not refunded.
     fn left(&self) -> String;
     /// Returns the total in the units that the provider's card form expects.
@@ -171,7 +171,7 @@ impl OrderExt for Order {
         self.refund_request.as_ref().filter(|request| request.is_refused())
     }
 
-    fn request_words(&self) -> Option<&'static str> {
+    fn request_label(&self) -> Option<&'static str> {
         let request = self.refund_request.as_ref().filter(|_| self.is_complete())?;
         match request.answer.as_deref() {
             None => Some("Refund asked for"),
@@ -228,7 +228,7 @@ impl OrderExt for Order {
 
     fn places(&self) -> String {
         let row = |line: &Line| (line.seat.section.clone(), line.seat.row.clone(), line.kind());
-        self.tickets.chunk_by(|one, other| row(one) == row(other)).map(row_words).collect::<Vec<_>>().join("; ")
+        self.tickets.chunk_by(|one, other| row(one) == row(other)).map(row_label).collect::<Vec<_>>().join("; ")
     }
 
     fn is_open(&self) -> bool {
@@ -325,13 +325,13 @@ pub trait PaymentExt {
 
 impl PaymentExt for Payment {
     fn reason(&self) -> &'static str {
-        decline_words(self.failure.as_deref().unwrap_or_default())
+        decline_message(self.failure.as_deref().unwrap_or_default())
     }
 }
 
 /// Returns the text for a provider's decline code. Lost, stolen and fraudulent cards read like a generic decline, as
 /// <https://docs.stripe.com/declines/codes> asks.
-pub fn decline_words(code: &str) -> &'static str {
+pub fn decline_message(code: &str) -> &'static str {
     match code {
         "amount_too_small" => "The price is below the least that a card can be charged. The seller has to change it.",
         "amount_too_large" => "The price is above the most that a card can be charged. The seller has to change it.",
@@ -429,15 +429,15 @@ mod tests {
 
     #[test]
     fn failed_and_impossible_approvals_have_different_words() {
-        assert!(decline_words("authentication_required").ends_with("Try another card."));
-        assert!(decline_words("authentication_failed").contains("not confirmed"));
-        assert_eq!(decline_words("of_tomorrow"), "The bank gave no reason.");
+        assert!(decline_message("authentication_required").ends_with("Try another card."));
+        assert!(decline_message("authentication_failed").contains("not confirmed"));
+        assert_eq!(decline_message("of_tomorrow"), "The bank gave no reason.");
     }
 
     #[test]
     fn a_suspect_card_reads_like_a_generic_decline() {
         for code in ["lost_card", "stolen_card", "fraudulent", "merchant_blacklist"] {
-            assert_eq!(decline_words(code), decline_words("generic_decline"), "{code}");
+            assert_eq!(decline_message(code), decline_message("generic_decline"), "{code}");
         }
     }
 }

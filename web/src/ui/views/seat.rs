@@ -4,7 +4,7 @@
 use holdfast_api::model::seat::SeatView;
 use holdfast_intake::moment::Zone;
 
-use super::labels::{event_words, in_one_line, place_beside, seat_parts, seat_words};
+use super::labels::{event_label, in_one_line, place_beside, seat_label, seat_parts};
 use crate::client::api::encoded;
 use crate::ui::when::{Moment, MomentExt, VenueTime, venue_zone};
 
@@ -48,7 +48,7 @@ impl SeatExt for Seat {
     }
 
     fn place(&self) -> String {
-        seat_words(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
+        seat_label(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
     }
 
     fn place_beside(&self, title: &str) -> String {
@@ -56,7 +56,7 @@ impl SeatExt for Seat {
     }
 
     fn event_beside(&self, title: &str) -> String {
-        event_words(title, self.event_name.as_deref(), self.venue.as_deref())
+        event_label(title, self.event_name.as_deref(), self.venue.as_deref())
     }
 
     fn details_beside(&self, title: &str) -> String {

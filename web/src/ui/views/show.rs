@@ -38,7 +38,7 @@ impl Counts {
     }
 
     /// `3 of 10 sold, 1 held`
-    pub fn words(&self) -> String {
+    pub fn label(&self) -> String {
         let sold = format!("{} of {} sold", self.sold, self.all());
         if self.locked == Count(0) { sold } else { format!("{sold}, {} held", self.locked) }
     }
@@ -291,7 +291,7 @@ impl Show {
     }
 
     /// Returns the rule for refunds at `now_ms`: the deadline, and the organiser's own words.
-    pub fn refund_words(&self, now_ms: u64) -> String {
+    pub fn refund_label(&self, now_ms: u64) -> String {
         display::refund_terms(&self.refund_deadline(now_ms), &self.refund_rule)
     }
 
@@ -355,7 +355,7 @@ impl Show {
     }
 
     /// Returns the rules of a named price for its organiser: `until Sun 1 Dec, 18:00 · 12 of 50 left · code FANS`.
-    pub fn rule_words(&self, named: &NamedPrice) -> String {
+    pub fn rule_label(&self, named: &NamedPrice) -> String {
         let at = |word: &str, moment: Option<Moment>| {
             let time = self.at_venue(&moment?);
             Some(format!("{word} {}, {}", time.day, time.clock))
@@ -380,7 +380,7 @@ impl Show {
     }
 
     /// Returns why it sells nothing, whatever its stock.
-    pub fn closed_words(&self) -> Option<String> {
+    pub fn closed_label(&self) -> Option<String> {
         Some(match (self.closed?, &self.sale_starts_at) {
             (Closed::Draft, _) => "Draft".into(),
             (Closed::NotStarted, Some(start)) => {

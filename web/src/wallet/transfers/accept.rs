@@ -25,7 +25,7 @@ struct AcceptPage {
     token: String,
     /// `None` if the link is incomplete or forged.
     transfer: Option<Transfer>,
-    sheet: FormState,
+    form_state: FormState,
 }
 
 impl AcceptPage {
@@ -62,7 +62,7 @@ async fn shown(
     visit: &Visit,
     token: String,
     status: Option<StatusCode>,
-    sheet: FormState,
+    form_state: FormState,
 ) -> Result<Response, PageError> {
     // A visitor whose form is out of date may send no POST, and this one only reads.
     let api = if visit.api.is_barred() { visit.public_api() } else { visit.api.clone() };
@@ -78,7 +78,7 @@ async fn shown(
         Some(_) => StatusCode::GONE,
         None => StatusCode::NOT_FOUND,
     };
-    page(status, &AcceptPage { chrome: Chrome::new(visit, "tickets"), token, transfer, sheet })
+    page(status, &AcceptPage { chrome: Chrome::new(visit, "tickets"), token, transfer, form_state })
 }
 
 /// `POST /transfers/accept`: accepts for the account that is signed in, or else for a guest.

@@ -24,7 +24,7 @@ struct ResellPage {
     /// `None` once the ticket is resold.
     held: Option<Held>,
     is_withdrawn: bool,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
 }
 
@@ -36,10 +36,13 @@ fn path(id: &str) -> String {
 pub async fn form(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let held = Held::read(&visit, &id).await?;
     let paid = held.as_ref().and_then(|it| Some(it.resale_price_max.as_ref()?.plain(it.currency.code())));
-    let (sheet, is_withdrawn) =
+    let (form_state, is_withdrawn) =
         (FormState::of(&[("price", &paid.unwrap_or_default())]), uri.query() == Some("done=withdrawn"));
     let status = if held.is_some() { StatusCode::OK } else { StatusCode::NOT_FOUND };
-    page(status, &ResellPage { chrome: Chrome::new(&visit, "tickets"), held, is_withdrawn, sheet, key: fresh_key() })
+    page(
+        status,
+        &ResellPage { chrome: Chrome::new(&visit, "tickets"), held, is_withdrawn, form_state, key: fresh_key() },
+    )
 }
 
 /// `POST /my/tickets/{id}/resell`
@@ -66,6 +69,7 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     if !error.is_correctable() {
         return Err(error);
     }
-    let (chrome, held, sheet) = (Chrome::new(visit, "tickets"), Held::read(visit, id).await?, form.refused(&error));
-    page(error.status, &ResellPage { chrome, held, is_withdrawn: false, sheet, key: fresh_key() })
+    let (chrome, held, form_state) =
+        (Chrome::new(visit, "tickets"), Held::read(visit, id).await?, form.refused(&error));
+    page(error.status, &ResellPage { chrome, held, is_withdrawn: false, form_state, key: fresh_key() })
 }

@@ -27,13 +27,13 @@ struct SendPage {
     held: Held,
     /// The tickets that can be sent together.
     companions: Vec<Named>,
-    sheet: FormState,
+    form_state: FormState,
     key: String,
 }
 
 impl SendPage {
     fn is_chosen(&self, ticket: &Named) -> bool {
-        self.sheet.all("ticket").any(|id| id.parse() == Ok(ticket.ticket_id))
+        self.form_state.all("ticket").any(|id| id.parse() == Ok(ticket.ticket_id))
     }
 }
 
@@ -42,25 +42,25 @@ pub async fn form(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
     shown(&visit, &id, StatusCode::OK, FormState::of(&[("ticket", &id)])).await
 }
 
-async fn shown(visit: &Visit, id: &str, status: StatusCode, sheet: FormState) -> Result<Response, PageError> {
+async fn shown(visit: &Visit, id: &str, status: StatusCode, form_state: FormState) -> Result<Response, PageError> {
     let Some(held) = Held::read(visit, id).await? else { return Ok(go("/my/tickets")) };
     if let Some(transfer) = &held.transfer_id {
         return Ok(go(&format!("/transfers/{transfer}")));
     }
     let companions = held.companions(visit).await?;
-    page(status, &SendPage { chrome: Chrome::new(visit, "tickets"), held, companions, sheet, key: fresh_key() })
+    page(status, &SendPage { chrome: Chrome::new(visit, "tickets"), held, companions, form_state, key: fresh_key() })
 }
 
 /// `POST /my/tickets/{id}/send`: offers the chosen tickets, by email if the form has an address.
 pub async fn offer(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.buyer()?;
-    let sheet = form.sheet();
-    let mut body = json!({ "ticketIds": sheet.all("ticket").collect::<Vec<_>>() });
+    let form_state = form.form_state();
+    let mut body = json!({ "ticketIds": form_state.all("ticket").collect::<Vec<_>>() });
     if form.get("way") == "email" {
         body["email"] = json!(form.get("email"));
     }
     let key = form.key_for(&["ticket", "way", "email"]);
-    let offered = match sheet.value("ticket") {
+    let offered = match form_state.value("ticket") {
         "" => Err(PageError::bad("invalid", "Choose at least one ticket.")),
         _ => visit.api.post("/api/transfers", body).once(&key).json::<Transfer>().await,
     };

@@ -12,9 +12,10 @@ use crate::server::{World, service_key};
 /// Fills a node's queue with new requests while others complete slowly, until it rejects even orders. It stays
 /// overloaded as long as they wait.
 async fn crowd(app: &App) -> Vec<InFlightRequest<'_>> {
-    let waiting = (0..5_000).map(|_| app.arrivals.admit(Arrival::Look).expect("the node is calm")).collect();
+    let waiting =
+        (0..5_000).map(|_| app.arrivals.admit(Arrival::Look, Duration::ZERO).expect("the node is calm")).collect();
     let began = Instant::now();
-    while let Ok(served) = app.arrivals.admit(Arrival::Begin) {
+    while let Ok(served) = app.arrivals.admit(Arrival::Begin, Duration::ZERO) {
         served.answered();
         assert!(began.elapsed() < Duration::from_secs(60), "it refuses nobody");
         tokio::time::sleep(Duration::from_millis(5)).await;

@@ -20,7 +20,7 @@ const CODES: [&str; 7] = [
 
 /// Returns 400 with the errors by line, if there are any. The first one names the `unread` columns.
 pub fn check(faults: &[Wrong], unread: Option<&str>) -> Result<(), ApiError> {
-    let mut errors: Vec<FieldError> = complaints(faults).collect();
+    let mut errors: Vec<FieldError> = field_errors(faults).collect();
     let Some(first) = errors.first_mut() else { return Ok(()) };
     if let Some(unread) = unread {
         first.message = format!("{}. {unread}", first.message).into();
@@ -28,7 +28,7 @@ pub fn check(faults: &[Wrong], unread: Option<&str>) -> Result<(), ApiError> {
     Err(ApiError::new(StatusCode::BAD_REQUEST, errors))
 }
 
-pub fn complaints(faults: &[Wrong]) -> impl Iterator<Item = FieldError> {
+pub fn field_errors(faults: &[Wrong]) -> impl Iterator<Item = FieldError> {
     shared(faults).into_iter().take(LISTED_MAX).map(|fault| {
         let code = CODES.into_iter().find(|code| fault.code.starts_with(*code)).unwrap_or("invalid");
         FieldError::new(code, format!("{}: {}", fault.place(), fault.message))

@@ -23,7 +23,7 @@ use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use self::faults::{check, complaints};
+use self::faults::{check, field_errors};
 use self::source::{PLAN_BODY_BYTES_MAX, PlanBody, Source};
 use self::stock::{ShowStock, number_of};
 use super::seats::{add_seats, place_seats};
@@ -161,7 +161,7 @@ fn compare(
         added: 0,
         left: changes.seats(),
         categories: categories.filter(|category| category.new || category.seats > 0).collect(),
-        questions: complaints(&plan.questions).map(|question| question.message.into_owned()).collect(),
+        questions: field_errors(&plan.questions).map(|question| question.message.into_owned()).collect(),
         moved: changes.moved_seats(),
         notes: plan.notes.into_iter().chain(changes.notes.iter().cloned()).collect(),
         rows,
@@ -178,9 +178,9 @@ fn compare(
 /// Rejects new categories whose price no card can be charged.
 fn check_chargeable(app: &App, categories: &[ShowCategory], currency: Currency) -> Result<(), ApiError> {
     for ShowCategory { name, price_minor, .. } in categories.iter().filter(|category| category.price_minor > 0) {
-        if let Some(complaint) = chargeable::complaint(app, currency.display(*price_minor), currency) {
-            let complaint = FieldError::new(complaint.code, format!("Category “{name}”: {}", complaint.message));
-            return Err(ApiError::new(StatusCode::BAD_REQUEST, vec![complaint]));
+        if let Some(field_error) = chargeable::field_error(app, currency.display(*price_minor), currency) {
+            let field_error = FieldError::new(field_error.code, format!("Category “{name}”: {}", field_error.message));
+            return Err(ApiError::new(StatusCode::BAD_REQUEST, vec![field_error]));
         }
     }
     Ok(())

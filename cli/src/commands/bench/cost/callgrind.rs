@@ -24,31 +24,36 @@ esac
 exec "$here/measured" "$@"
 "#;
 
-/// The functions through which Rust's code and RocksDB allocate.
-const ALLOCATORS: [&str; 6] =
-    ["mi_malloc_aligned", "mi_zalloc_aligned", "mi_realloc_aligned", "malloc", "calloc", "realloc"];
+/// The functions whose calls are counted: those through which Rust's code and RocksDB allocate, the one that reads a
+/// row, and the one that writes or deletes a row.
+const COUNTED: [&[&str]; 3] = [
+    &["mi_malloc_aligned", "mi_zalloc_aligned", "mi_realloc_aligned", "malloc", "calloc", "realloc"],
+    &["<holdfast_raft::state::store::StateStore as holdfast_ledger::storage::store::Read>::get"],
+    &["holdfast_raft::state::store::StateStore::set"],
+];
 
 /// What a process has executed since its last profile.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Profile {
     pub instructions: u64,
-    pub allocations: u64,
+    /// Allocations, rows read, and rows written.
+    pub calls: [u64; 3],
 }
 
 impl Profile {
     /// Reads Callgrind's format, in which a line `calls=COUNT …` follows the name of the function that was called.
     fn parse(text: &str) -> Option<Profile> {
-        let (mut instructions, mut allocations, mut is_allocator) = (None, 0, false);
+        let (mut instructions, mut calls, mut kind) = (None, [0; 3], None);
         for line in text.lines() {
             if let Some(function) = line.strip_prefix("cfn=") {
-                is_allocator = ALLOCATORS.contains(&function);
-            } else if let Some(calls) = line.strip_prefix("calls=").filter(|_| is_allocator) {
-                allocations += calls.split(' ').next()?.parse::<u64>().ok()?;
+                kind = COUNTED.iter().position(|functions| functions.contains(&function));
+            } else if let Some((count, kind)) = line.strip_prefix("calls=").zip(kind) {
+                calls[kind] += count.split(' ').next()?.parse::<u64>().ok()?;
             } else if let Some(total) = line.strip_prefix("totals: ") {
                 instructions = total.trim().parse().ok();
             }
         }
-        Some(Profile { instructions: instructions?, allocations })
+        Some(Profile { instructions: instructions?, calls })
     }
 }
 
@@ -84,21 +89,21 @@ impl Callgrind {
 
     /// Takes the profile of a process, which then counts from zero again. `copy` names a file that keeps it.
     pub async fn take(&self, pid: u32, copy: Option<PathBuf>) -> Result<Profile, Failure> {
-        let complain =
+        let to_failure =
             |error: &dyn std::fmt::Display| Failure::failed(format!("the profile of process {pid}: {error}"));
         let prefix = format!("--vgdb-prefix={}", self.dir.join("vgdb").display());
         // A process has only one tracer, so vgdb waits until a timer wakes the process.
         let arguments = [&prefix, "--max-invoke-ms=0", &format!("--pid={pid}"), "dump"];
         let output = Command::new("vgdb").args(arguments).output().await;
-        let output = output.map_err(|error| complain(&error))?;
+        let output = output.map_err(|error| to_failure(&error))?;
         if !output.status.success() {
-            return Err(complain(&String::from_utf8_lossy(&output.stderr)));
+            return Err(to_failure(&String::from_utf8_lossy(&output.stderr)));
         }
-        let text = self.remove_profile(pid).map_err(|error| complain(&error))?;
+        let text = self.remove_profile(pid).map_err(|error| to_failure(&error))?;
         if let Some(copy) = copy {
             fs::write(&copy, &text).map_err(|error| Failure::failed(format!("{}: {error}", copy.display())))?;
         }
-        Profile::parse(&text).ok_or_else(|| complain(&"it is incomplete"))
+        Profile::parse(&text).ok_or_else(|| to_failure(&"it is incomplete"))
     }
 
     /// Removes the file that a process has just written, and returns its text.
@@ -122,7 +127,7 @@ mod tests {
     #[test]
     fn only_calls_of_allocators_are_counted() {
         let profile = Profile::parse(&format!("{PROFILE}\ntotals: 220\n"));
-        assert_eq!(profile, Some(Profile { instructions: 220, allocations: 5 }));
+        assert_eq!(profile, Some(Profile { instructions: 220, calls: [5, 0, 0] }));
     }
 
     #[test]

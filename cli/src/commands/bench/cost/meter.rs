@@ -7,15 +7,17 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::callgrind::Callgrind;
-use crate::commands::bench::prepare::PATIENCE;
+use crate::commands::bench::prepare::TIMEOUT;
 use crate::commands::bench::sale::site::{Role, Site};
 use crate::commands::top::scrape::{MetricValues, Scraper};
 use crate::failure::Failure;
 
 /// The time that the processes get for deferred work, such as publishing events, after the last response.
 const SETTLING: Duration = Duration::from_secs(3);
-/// How long the processes are watched without work.
-const IDLE: Duration = Duration::from_secs(15);
+/// How long the processes are watched without work. With the settling, it is a multiple of their timers' periods.
+const IDLE: Duration = Duration::from_secs(27);
+/// The meanings of a profile's calls.
+const COUNTED_CALLS: [Quantity; 3] = [Quantity::Allocations, Quantity::RowsRead, Quantity::RowsWritten];
 const REQUESTS: &str = "holdfast_http_requests_total";
 
 /// Something that is counted.
@@ -23,6 +25,8 @@ const REQUESTS: &str = "holdfast_http_requests_total";
 pub enum Quantity {
     Instructions(Role),
     Allocations,
+    RowsRead,
+    RowsWritten,
     Commands,
     Entries,
     Syncs,
@@ -75,7 +79,7 @@ impl<'a> Meter<'a> {
         callgrind: &'a Callgrind,
         profiles: Option<PathBuf>,
     ) -> Result<Meter<'a>, Failure> {
-        let scraper = Scraper::new(&[site.operator()], PATIENCE)?;
+        let scraper = Scraper::new(&[site.operator()], TIMEOUT)?;
         let mut meter = Meter { site, callgrind, scraper, profiles, idle: Counts::default() };
         sleep(SETTLING).await;
         let waiting = async {
@@ -136,7 +140,9 @@ impl<'a> Meter<'a> {
             let copy = self.profiles.as_ref().zip(name).map(|(dir, name)| dir.join(file(name)));
             let profile = self.callgrind.take(*pid, copy).await?;
             counts.0.insert(Quantity::Instructions(*role), profile.instructions as f64);
-            *counts.0.entry(Quantity::Allocations).or_default() += profile.allocations as f64;
+            for (quantity, calls) in COUNTED_CALLS.into_iter().zip(profile.calls) {
+                *counts.0.entry(quantity).or_default() += calls as f64;
+            }
         }
         Ok(counts)
     }

@@ -1,7 +1,7 @@
 //! `holdfast bench cost`: what one lock and one purchase cost, in counts that do not depend on the machine's speed.
 //!
-//! One node and both services run under Callgrind. Buyers take their turns one at a time, because the size of a batch
-//! would depend on the machine. So the counts leave out what batches save, and what followers cost.
+//! One node and both services run under Callgrind. Buyers take their turns one at a time and at fixed intervals, because
+//! the size of a batch would depend on the machine. So the counts leave out what batches save, and what followers cost.
 
 mod callgrind;
 mod meter;
@@ -32,6 +32,12 @@ use report::Report;
 const WARM_UP: u32 = 6;
 /// So many locks are measured for each buyer, because one costs little.
 const LOCKS_PER_BUYER: u32 = 5;
+/// The time for one lock with its events. It is several times what Callgrind needs, like those of the stages.
+const LOCK_INTERVAL: Duration = Duration::from_millis(80);
+
+fn interval(stage: Stage) -> Duration {
+    Duration::from_millis(if stage == Stage::Payment { 700 } else { 150 })
+}
 
 /// Count the instructions, allocations, commands and requests of one lock and one purchase (needs Valgrind and strace)
 #[derive(Debug, Args)]
@@ -90,7 +96,9 @@ async fn measure_locks(site: &Site, meter: &mut Meter<'_>, count: u32, report: &
     let user = sign_up_users(&site.client, 1, "cost").await?.remove(0);
     let limit = PolicyChange::raise_locks(&site.operator(), LOCKS_PER_USER_MAX).await?;
     let lock = async |tickets: &[String]| {
+        let mut turns = tokio::time::interval(LOCK_INTERVAL);
         for ticket in tickets {
+            turns.tick().await;
             let order = ApiRequest::post("/api/orders", json!({ "ticketId": ticket })).by(&user);
             site.client.send(order).await?.expect(201, "a lock")?;
         }
@@ -109,14 +117,15 @@ async fn measure_purchases(site: &Site, meter: &mut Meter<'_>, count: u32, repor
     let mut first = Crowd::new(site, &show, WARM_UP, 1);
     let warm_up = async {
         for stage in Stage::ALL {
-            first.take(stage).await?;
+            first.take(stage, interval(stage)).await?;
         }
         Ok(())
     };
     meter.measure("warm-up", WARM_UP, warm_up).await?;
     let mut crowd = Crowd::new(site, &show, count, 1);
     for stage in Stage::ALL {
-        report.stages.push((stage.title(), meter.measure(&format!("{stage:?}"), count, crowd.take(stage)).await?));
+        let counts = meter.measure(&format!("{stage:?}"), count, crowd.take(stage, interval(stage))).await?;
+        report.stages.push((stage.title(), counts));
     }
     Ok(())
 }

@@ -33,7 +33,7 @@ use clap::{Args, ValueEnum};
 use holdfast_measure::page::Page;
 use serde::Serialize;
 
-use super::prepare::{PATIENCE, in_temp_dir};
+use super::prepare::{TIMEOUT, in_temp_dir};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -160,7 +160,7 @@ impl Stage {
         let flags = ["--password-memory-kib", "8", "--password-passes", "1"].map(str::to_string).to_vec();
         let plan = Plan { program, dir: dir.to_path_buf(), nodes: NODES, flags };
         let cluster = Cluster::start_on(Net::default(), plan).await?;
-        let client = Client::new(&cluster.urls(), PATIENCE)?;
+        let client = Client::new(&cluster.urls(), TIMEOUT)?;
         PolicyChange::raise_locks_here(&cluster, stream::TICKETS as u32).await?;
         let streams = streams(&client, &cluster).await?;
         Ok(Stage { dir: dir.to_path_buf(), cluster, client, streams })

@@ -12,7 +12,7 @@ use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 
 use crate::client::{Account, ApiRequest, Client};
-use crate::commands::bench::prepare::{PATIENCE, create_tickets};
+use crate::commands::bench::prepare::{TIMEOUT, create_tickets};
 use crate::failure::Failure;
 
 /// Between two writes, and between two reads.
@@ -70,7 +70,7 @@ pub struct TimedResponses(Arc<Mutex<Vec<TimedResponse>>>);
 
 impl TimedResponses {
     fn all(&self) -> MutexGuard<'_, Vec<TimedResponse>> {
-        self.0.lock().expect("nothing panics while it holds the answers")
+        self.0.lock().expect("nothing panics while it holds the responses")
     }
 
     /// Returns the number of completed requests that were sent after `since`.
@@ -89,7 +89,7 @@ impl Stream {
         let run = format!("{node}-{:08x}", rand::random::<u32>());
         let buyer = Arc::new(Buyer::sign_up(client, node).await?);
         let tickets = create_tickets(client, TICKETS, &run).await?;
-        let client = Client::new(&[url], PATIENCE)?;
+        let client = Client::new(&[url], TIMEOUT)?;
         Ok(Stream { client, buyer, free: Arc::new(Mutex::new(tickets.into())), run })
     }
 

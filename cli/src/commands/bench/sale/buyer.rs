@@ -16,9 +16,9 @@ use super::browser::{Browser, Rejection, Step, Streams, header, html, quoted_aft
 pub const PARTY: u32 = 2;
 /// How long a buyer waits for the page and for the lock, from their arrival. If they are told to retry later than that,
 /// they give up at once.
-pub const PATIENCE: Duration = Duration::from_secs(15);
+pub const TIMEOUT: Duration = Duration::from_secs(15);
 /// How long a buyer who holds tickets waits for each further step. They have something to lose.
-pub const HOLDER_PATIENCE: Duration = Duration::from_secs(90);
+pub const HOLDER_TIMEOUT: Duration = Duration::from_secs(90);
 /// The interval between two reloads of an order whose payment takes longer than its request waits.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
 /// One buyer in so many prefers the last category, which is standing.
@@ -64,7 +64,10 @@ pub struct Buyer {
     pub order: String,
     timeline: Timeline,
     streams: Arc<Streams>,
-    live: JoinSet<()>,
+    /// The path of the live stream that the order's page names.
+    live_path: Option<String>,
+    /// The task that follows it.
+    pub live: JoinSet<()>,
 }
 
 impl Buyer {
@@ -78,6 +81,7 @@ impl Buyer {
             order: String::new(),
             timeline: Timeline::default(),
             streams,
+            live_path: None,
             live: JoinSet::new(),
         }
     }
@@ -138,16 +142,17 @@ impl Buyer {
         }
     }
 
-    /// Opens the order's page and its live stream.
     pub async fn open_checkout(&mut self) -> Result<(), Exit> {
-        let page = self.open_order(Step::Checkout, Instant::now() + HOLDER_PATIENCE).await?;
-        if let Some(path) = quoted_after(html(&page), "data-live=") {
-            self.live.spawn(self.browser.follow(path, self.streams.clone()));
-        }
+        let page = self.open_order(Step::Checkout, Instant::now() + HOLDER_TIMEOUT).await?;
+        self.live_path = quoted_after(html(&page), "data-live=").map(str::to_string);
         Ok(())
     }
 
+    /// Opens the live stream of the order's page, and pays.
     pub async fn pay(&mut self) -> Result<(), Exit> {
+        if let Some(path) = self.live_path.take() {
+            self.live.spawn(self.browser.follow(&path, self.streams.clone()));
+        }
         self.timeline.payment_sent = Some(Instant::now());
         let fields = format!("token=tok_visa&email=buyer-{}%40holdfast.example", self.order);
         self.submit_order_form(Step::Payment, "pay", &fields).await.map(drop)
@@ -155,7 +160,7 @@ impl Buyer {
 
     /// Reloads the order's page until it shows the tickets.
     pub async fn open_tickets(&mut self) -> Result<(), Exit> {
-        let deadline = Instant::now() + HOLDER_PATIENCE;
+        let deadline = Instant::now() + HOLDER_TIMEOUT;
         loop {
             let page = self.open_order(Step::Payment, deadline).await?;
             if html(&page).contains("id=\"paid\"") {
@@ -179,7 +184,7 @@ impl Buyer {
     }
 
     async fn submit_order_form(&mut self, step: Step, action: &str, fields: &str) -> Result<Response, Exit> {
-        let (path, deadline) = (format!("/orders/{}/{action}", self.order), Instant::now() + HOLDER_PATIENCE);
+        let (path, deadline) = (format!("/orders/{}/{action}", self.order), Instant::now() + HOLDER_TIMEOUT);
         expect(step, self.browser.submit(step, deadline, &path, fields).await, StatusCode::SEE_OTHER)
     }
 }

@@ -31,7 +31,7 @@ pub async fn measure(site: &Site, args: &SaleArgs) -> Result<Vec<StageCost>, Fai
     let mut costs = Vec::new();
     for stage in Stage::ALL {
         let before = site.cpu_us();
-        crowd.take(stage).await?;
+        crowd.take(stage, std::time::Duration::ZERO).await?;
         site.wait_until_idle().await;
         costs.push(StageCost { stage, cpu_us: site.cpu_us().since(&before, count.into()) });
     }

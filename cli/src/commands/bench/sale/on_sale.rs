@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use super::args::SaleArgs;
 use super::browser::{Rejection, Step, Streams};
-use super::buyer::{Buyer, Exit, HOLDER_PATIENCE, PARTY, PATIENCE, Visit};
+use super::buyer::{Buyer, Exit, HOLDER_TIMEOUT, PARTY, TIMEOUT, Visit};
 use super::room::Room;
 use super::site::{CpuUs, Site};
 use super::stadium::{self, Stadium};
@@ -49,7 +49,7 @@ pub async fn sell_out(site: &Site, args: &SaleArgs) -> Result<(Tally, f64), Fail
         if sale.tally.lost.count() > 0 || Instant::now() > deadline {
             break;
         }
-        sale.admit(number, Instant::now(), HOLDER_PATIENCE);
+        sale.admit(number, Instant::now(), HOLDER_TIMEOUT);
     }
     sale.tally.duration = sale.start.elapsed();
     sale.tally.rate = (sale.tally.arrived + sale.visits.len() as u64) as f64 / sale.tally.duration.as_secs_f64();
@@ -73,7 +73,7 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
     sale.begin();
     let (closes, mut polling) = (sale.start + args.duration(), JoinSet::new());
     // The last arrivals have the time to get through an empty room.
-    sale.room = args.room.then(|| Room::watch(site.browser(0), &show, closes + PATIENCE, &mut polling));
+    sale.room = args.room.then(|| Room::watch(site.browser(0), &show, closes + TIMEOUT, &mut polling));
     let releases = (0..).zip(holders).map(|(number, holder)| release(holder, sale.start + RELEASE_INTERVAL * number));
     let releases: JoinSet<_> = releases.collect();
     for number in 0..buyers {
@@ -152,7 +152,7 @@ impl<'a> OnSale<'a> {
             self.count(joined)?;
         }
         match self.site.has_connections() && self.visits.len() < BUYERS_MAX {
-            true => self.admit(number, due, PATIENCE),
+            true => self.admit(number, due, TIMEOUT),
             false => self.tally.not_sent += 1,
         }
         Ok(())
@@ -210,7 +210,7 @@ async fn holders(site: &Site, args: &SaleArgs) -> Result<Vec<Buyer>, Failure> {
     let show = stadium::publish(site, 0, count * PARTY, false).await?.id;
     let hold = async |number: usize| {
         let mut buyer =
-            Buyer::new(site.browser(number), &show, number, Instant::now() + HOLDER_PATIENCE, Arc::default());
+            Buyer::new(site.browser(number), &show, number, Instant::now() + HOLDER_TIMEOUT, Arc::default());
         buyer.open_show().await?;
         buyer.lock().await?;
         buyer.open_checkout().await?;

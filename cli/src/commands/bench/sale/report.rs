@@ -7,7 +7,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use serde_json::{Value, json};
 
 use super::args::SaleArgs;
-use super::buyer::{PARTY, PATIENCE};
+use super::buyer::{PARTY, TIMEOUT};
 use super::cost::StageCost;
 use super::on_sale::CLOSED_LOOP_BUYERS;
 use super::site::{CpuUs, Role};
@@ -57,7 +57,7 @@ impl Report {
             "Measured with version {version}. Nodes: {nodes}. CPUs, shared with the buyers: {cores}.\n\
              The stadium has {seats} seats and {standing} standing tickets, and each buyer takes {PARTY}.\n{services}\n\
              Each load lasts {seconds} s, and its buyers wait at most {} s for the page and the lock.{room}\n",
-            PATIENCE.as_secs()
+            TIMEOUT.as_secs()
         )
     }
 

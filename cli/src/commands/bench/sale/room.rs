@@ -13,7 +13,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use super::browser::{Browser, Step};
-use super::buyer::{Exit, HOLDER_PATIENCE};
+use super::buyer::{Exit, HOLDER_TIMEOUT};
 use crate::commands::bench::http::error_code;
 
 /// The interval between two polls of the status, and between two attempts to enter a full room.
@@ -69,7 +69,7 @@ impl Room {
         let token = json!({ "token": joined["token"] }).to_string();
         while Instant::now() < self.closes {
             // A request is not abandoned when the room closes, because its pass would stay unused.
-            let entered = browser.post_json(Step::Room, Instant::now() + HOLDER_PATIENCE, &passes, &key, &token).await;
+            let entered = browser.post_json(Step::Room, Instant::now() + HOLDER_TIMEOUT, &passes, &key, &token).await;
             let entered = entered.ok_or(Exit::GaveUp(Step::Room))?;
             if entered.status != StatusCode::CONFLICT
                 || !["not_your_turn", "room_full"].contains(&&*error_code(&entered))

@@ -19,7 +19,7 @@ use super::mailbox::Mailbox;
 use super::pool::Pool;
 use crate::client::Client;
 use crate::commands::bench::http::Target;
-use crate::commands::bench::prepare::PATIENCE;
+use crate::commands::bench::prepare::TIMEOUT;
 use crate::failure::Failure;
 use crate::node::open_files::OpenFiles;
 use crate::testbed::cluster::{Cluster, Plan};
@@ -130,7 +130,7 @@ impl Site {
         Ok(Site {
             pools: urls.iter().map(|url| Target::parse(url).map(pool)).collect::<Result<_, _>>()?,
             pids: processes.pids().await?,
-            client: Client::new(&urls, PATIENCE)?,
+            client: Client::new(&urls, TIMEOUT)?,
             mailbox: matches!(processes, Processes::All { .. }).then(|| Mailbox::watch(outbox)),
             processes,
             connections,
@@ -199,7 +199,7 @@ impl Processes {
         let mut flags = vec!["payments", "sandbox", "--listen", "127.0.0.1:0"];
         flags.extend(plan.provider_rate.map(|_| ["--rate-limit", &rate]).into_iter().flatten());
         let mut provider = Guarded::start(program, program, flags, &[], &dir.join("provider.log"))?;
-        let ready = provider.wait_for_line("ready: ", PATIENCE).await?;
+        let ready = provider.wait_for_line("ready: ", TIMEOUT).await?;
         let (url, key) = (ready.rsplit(' ').next().unwrap_or_default(), key.display().to_string());
         let flags = ["--provider", "stripe", "--stripe-url", url, "--stripe-key-file", &key, "--provider-rate", &rate];
         let payments = (1, flags.map(str::to_string).to_vec());

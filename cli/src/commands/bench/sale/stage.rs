@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
 use super::buyer::{Buyer, Exit};
 use super::site::Site;
@@ -42,7 +42,8 @@ impl Stage {
             Stage::Page => buyer.open_show().await,
             Stage::Lock => buyer.lock().await,
             Stage::Checkout => buyer.open_checkout().await,
-            Stage::Payment => buyer.pay().await,
+            // An open stream costs by the second, so it ends before other buyers take their turns.
+            Stage::Payment => buyer.pay().await.inspect(|()| buyer.live.abort_all()),
             Stage::Tickets => buyer.open_tickets().await,
         }
     }
@@ -61,9 +62,14 @@ impl<'a> Crowd<'a> {
         Crowd { site, buyers: (0..count as usize).map(buyer).collect(), in_flight }
     }
 
-    /// Lets all buyers take a stage. A payment ends with its email.
-    pub async fn take(&mut self, stage: Stage) -> Result<(), Failure> {
-        let steps = stream::iter(&mut self.buyers).map(|buyer| stage.take(buyer)).buffer_unordered(self.in_flight);
+    /// Lets all buyers take a stage, with at least `interval` between their starts. A payment ends with its email.
+    pub async fn take(&mut self, stage: Stage, interval: Duration) -> Result<(), Failure> {
+        let begun = Instant::now();
+        let steps = stream::iter(self.buyers.iter_mut().zip(0..)).map(|(buyer, number)| async move {
+            sleep_until(begun + interval * number).await;
+            stage.take(buyer).await
+        });
+        let steps = steps.buffer_unordered(self.in_flight);
         steps.try_collect::<()>().await.map_err(|exit| Failure::failed(format!("{}: {exit:?}", stage.title())))?;
         if let Some(mailbox) = self.site.mailbox.as_ref().filter(|_| stage == Stage::Payment) {
             let orders: Vec<&str> = self.buyers.iter().map(|buyer| buyer.order.as_str()).collect();

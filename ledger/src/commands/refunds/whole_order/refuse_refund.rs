@@ -7,14 +7,14 @@
 
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::OrderId;
-use crate::limits::REASON_LETTERS_MAX;
+use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::in_one_line;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, reason: &str) -> Decided {
     caller.operator()?;
-    let reason = in_one_line(reason, REASON_LETTERS_MAX)?;
+    let reason = in_one_line(reason, REASON_CHARS_MAX)?;
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     let request = entry.state.refund_request(order.user, id)?.filter(|request| request.answer.is_none());
     let request = request.ok_or(Refusal::RefundNotAsked)?;

@@ -37,12 +37,12 @@ impl<const N: usize> Lines<N> {
     }
 
     /// Returns the fields of the lines to show: those that the form had, and more if its button was pressed.
-    pub fn shown(&self, sheet: &FormState) -> Vec<[String; N]> {
-        let sent = self.all().take_while(|line| sheet.all(&line[0]).next().is_some()).count();
-        self.all().take(sent.max(self.shown) + if sheet.is("more", self.name) { self.added } else { 0 }).collect()
+    pub fn shown(&self, form_state: &FormState) -> Vec<[String; N]> {
+        let sent = self.all().take_while(|line| form_state.all(&line[0]).next().is_some()).count();
+        self.all().take(sent.max(self.shown) + if form_state.is("more", self.name) { self.added } else { 0 }).collect()
     }
 
-    pub fn has_room(&self, sheet: &FormState) -> bool {
-        self.shown(sheet).len() < LINES_MAX
+    pub fn has_room(&self, form_state: &FormState) -> bool {
+        self.shown(form_state).len() < LINES_MAX
     }
 }

@@ -32,7 +32,7 @@ use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
-use crate::ui::refusal_words::refusal_words;
+use crate::ui::refusal_message::refusal_message;
 use crate::ui::time_field;
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::views::Show;
@@ -51,7 +51,7 @@ const SEATS_MAX: usize = 100_000;
 #[template(path = "sell_show_new.html")]
 struct NewPage {
     chrome: Chrome,
-    sheet: FormState,
+    form_state: FormState,
     /// The show that gets an additional date.
     like: Option<Show>,
     /// The picked picture, in base64.
@@ -70,12 +70,12 @@ struct NewPage {
 }
 
 impl NewPage {
-    fn new(visit: &Visit, sheet: FormState, like: Option<Show>) -> NewPage {
+    fn new(visit: &Visit, form_state: FormState, like: Option<Show>) -> NewPage {
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
         let (has_productions, asks_about_name, key) = (Feature::Productions.enabled(visit.version), false, fresh_key());
         NewPage {
             chrome,
-            sheet,
+            form_state,
             like,
             picture,
             preview: None,
@@ -92,12 +92,13 @@ impl NewPage {
         if !error.is_correctable() {
             return Err(error);
         }
-        self.sheet.complain(&error);
+        self.form_state.add_error(&error);
         let fields = fields();
-        let is_in_field = self.sheet.errors_beside(&fields.iter().map(String::as_str).collect::<Vec<_>>()).is_empty();
-        match error.complaints.first().filter(|_| is_in_field) {
+        let is_in_field =
+            self.form_state.errors_beside(&fields.iter().map(String::as_str).collect::<Vec<_>>()).is_empty();
+        match error.field_errors.first().filter(|_| is_in_field) {
             Some(field_error) => self.wrong_field = field_error.field.clone(),
-            None => self.alert = refusal_words(&error),
+            None => self.alert = refusal_message(&error),
         }
         page(error.status, &self)
     }
@@ -117,12 +118,14 @@ fn fields() -> Vec<String> {
 pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response, PageError> {
     visit.signed_in()?;
     let carried = FormState::carried(&uri);
-    let like = carried.as_ref().map(|sheet| sheet.value(LIKE)).or_else(|| uri.query()?.strip_prefix("like="));
-    let (like, sheet) = match like.filter(|id| !id.is_empty()) {
-        Some(id) => edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details.sheet(false)))?,
+    let like = carried.as_ref().map(|form_state| form_state.value(LIKE)).or_else(|| uri.query()?.strip_prefix("like="));
+    let (like, form_state) = match like.filter(|id| !id.is_empty()) {
+        Some(id) => {
+            edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details.form_state(false)))?
+        }
         None => (None, presets::empty_form(&visit, &headers).await),
     };
-    ok(&NewPage::new(&visit, carried.unwrap_or(sheet), like))
+    ok(&NewPage::new(&visit, carried.unwrap_or(form_state), like))
 }
 
 /// `POST /sell/shows/new`: adds a line, previews the seats, or creates the drafts.
@@ -137,7 +140,7 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
         "" => (None, Details::default()),
         id => edit_show::saved(&visit, id).await.map(|(show, details)| (Some(show), details))?,
     };
-    let mut shown = NewPage::new(&visit, form.sheet(), like);
+    let mut shown = NewPage::new(&visit, form.form_state(), like);
     let drafts = match read(&visit, &form, &upload, &saved, &mut shown).await {
         Ok(Some(drafts)) => drafts,
         Ok(None) => return ok(&shown),
@@ -147,7 +150,7 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
     match (drafts.create(&visit.api, form.get("key"), &mut created).await, created.last()) {
         (Ok(()), _) => Ok(show::back(&created[0], "created")),
         (Err(error), Some(last)) if error.is_correctable() => {
-            let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_words(&error));
+            let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_message(&error));
             let alert = format!("Dates saved as drafts: {count} of {all}. This one may lack tickets. {reason}");
             show::with_alert(&visit, last, error.status, alert).await
         }

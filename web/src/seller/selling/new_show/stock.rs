@@ -6,7 +6,7 @@ use holdfast_intake::file::Limits;
 use holdfast_intake::plan::{self, Options, Plan};
 use holdfast_intake::price::DecimalMark;
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::CATEGORY_NAME_LETTERS_MAX;
+use holdfast_ledger::limits::CATEGORY_NAME_CHARS_MAX;
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
@@ -44,7 +44,7 @@ impl Block<'_> {
         let rows: Vec<&str> = in_section().filter(|other| other.terms == self.terms).map(|other| other.rows).collect();
         let shares_rows = in_section().any(|other| other.terms != self.terms && rows.contains(&other.rows));
         let by_rows = format!("{section} {}", rows.join(", "));
-        match shares_rows || by_rows.chars().count() > CATEGORY_NAME_LETTERS_MAX {
+        match shares_rows || by_rows.chars().count() > CATEGORY_NAME_CHARS_MAX {
             true => format!("{section} at {}", self.terms.price.plain()),
             false => by_rows,
         }

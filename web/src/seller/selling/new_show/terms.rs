@@ -4,7 +4,7 @@
 use holdfast_intake::price::Price;
 use holdfast_ledger::entities::{TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{NAMED_PRICES_MAX, PRICE_NAME_LETTERS_MAX};
+use holdfast_ledger::limits::{NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
@@ -37,28 +37,30 @@ pub fn fields_of_line(price: &str) -> impl Iterator<Item = String> {
 }
 
 /// Returns the number of named prices to show: those that the form had, and one more if its button was pressed.
-fn shown(sheet: &FormState) -> usize {
-    let sent = (0..NAMED_PRICES_MAX).take_while(|number| sheet.all(&name_field(*number)).next().is_some()).count();
-    NAMED_PRICES_MAX.min(sent.max(1) + usize::from(sheet.is("more", "prices")))
+fn shown(form_state: &FormState) -> usize {
+    let sent = (0..NAMED_PRICES_MAX).take_while(|number| form_state.all(&name_field(*number)).next().is_some()).count();
+    NAMED_PRICES_MAX.min(sent.max(1) + usize::from(form_state.is("more", "prices")))
 }
 
 /// Returns the field, the label and the attributes of each name of a price.
-pub fn names_shown(sheet: &FormState) -> Vec<(String, String, String)> {
+pub fn names_shown(form_state: &FormState) -> Vec<(String, String, String)> {
     let attributes = |number| {
         let placeholder = if number == 0 { FIRST_NAME } else { "" };
-        format!("maxlength=\"{PRICE_NAME_LETTERS_MAX}\" autocomplete=\"off\" placeholder=\"{placeholder}\"")
+        format!("maxlength=\"{PRICE_NAME_CHARS_MAX}\" autocomplete=\"off\" placeholder=\"{placeholder}\"")
     };
-    (0..shown(sheet)).map(|number| (name_field(number), format!("Name {}", number + 1), attributes(number))).collect()
+    (0..shown(form_state))
+        .map(|number| (name_field(number), format!("Name {}", number + 1), attributes(number)))
+        .collect()
 }
 
 /// Returns the field and the label of each named price of a line.
-pub fn amounts_shown(sheet: &FormState, price: &str) -> Vec<(String, String)> {
-    let label = |number| match sheet.value(&name_field(number)).trim() {
+pub fn amounts_shown(form_state: &FormState, price: &str) -> Vec<(String, String)> {
+    let label = |number| match form_state.value(&name_field(number)).trim() {
         "" if number == 0 => format!("{FIRST_NAME} price"),
         "" => format!("Further price {}", number + 1),
         name => format!("{name} price"),
     };
-    (0..shown(sheet)).map(|number| (amount_field(price, number), label(number))).collect()
+    (0..shown(form_state)).map(|number| (amount_field(price, number), label(number))).collect()
 }
 
 /// The prices of one line.
@@ -78,7 +80,7 @@ impl Terms {
             let field = name_field(number);
             let name = Some(form.get(&field)).filter(|name| !name.is_empty()).or((number == 0).then_some(FIRST_NAME));
             let name = name.ok_or_else(|| PageError::field(&field, "required", "Name this price, such as Child"))?;
-            if name.chars().count() > PRICE_NAME_LETTERS_MAX {
+            if name.chars().count() > PRICE_NAME_CHARS_MAX {
                 return Err(PageError::field(&field, "too_long", "Enter a shorter name"));
             }
             if terms.named.iter().any(|(other, _)| normalised(other) == normalised(name)) {

@@ -3,13 +3,13 @@
 use crate::client::error::PageError;
 
 /// Returns a sentence with the reason why an action on a ticket or an order was rejected.
-pub fn refusal_words(error: &PageError) -> String {
-    let known = words_of(error.code()).map(str::to_string);
+pub fn refusal_message(error: &PageError) -> String {
+    let known = message_of(error.code()).map(str::to_string);
     known.unwrap_or_else(|| format!("{}.", error.message().trim_end_matches('.')))
 }
 
 /// Returns the text for a refusal's code, or `None` if the message is clear enough.
-fn words_of(code: &str) -> Option<&'static str> {
+fn message_of(code: &str) -> Option<&'static str> {
     Some(match code {
         "ticket_reserved" => "Another buyer was a moment faster.",
         "ticket_reserved_by_you" => "You hold this ticket already.",
@@ -82,7 +82,7 @@ mod tests {
         ];
         let bounds = bounds.into_iter().map(|what| Refusal::TooMany { what, max });
         for refusal in refusals.into_iter().chain(bounds) {
-            assert!(words_of(refusal.code()).is_some(), "{refusal:?}");
+            assert!(message_of(refusal.code()).is_some(), "{refusal:?}");
         }
     }
 }

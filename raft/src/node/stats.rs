@@ -54,7 +54,7 @@ impl Readiness {
 
 impl Node {
     /// Returns the node's figures now.
-    pub fn figures(&self) -> NodeStats {
+    pub fn stats(&self) -> NodeStats {
         let core = &self.running.core;
         let metrics = core.metrics();
         let index = |log_id: Option<LogId>| log_id.map_or(0, |log_id| log_id.index());

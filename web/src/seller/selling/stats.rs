@@ -14,7 +14,7 @@ const HOUR_PAGES_MAX: usize = 100;
 
 /// Each figure is left out while it cannot be read, so that the page still leads to the show's forms.
 #[derive(Default)]
-pub struct Figures {
+pub struct SalesStats {
     pub admitted: Option<Count>,
     pub totals: Vec<Takings>,
     pub chart: Option<Chart>,
@@ -27,17 +27,17 @@ struct Door {
     admitted: Count,
 }
 
-impl Figures {
-    pub async fn read(api: &Api, show: &Show) -> Figures {
+impl SalesStats {
+    pub async fn read(api: &Api, show: &Show) -> SalesStats {
         if show.is_draft() {
-            return Figures::default();
+            return SalesStats::default();
         }
         let path = format!("/api{}", show.path());
         let door = api.get(format!("{path}/door")).uncounted().json::<Door>().await;
         let money = api.get(format!("{path}/takings")).uncounted().json::<ShowMoneyView>().await;
         let hours = api.rows(&format!("{path}/takings/hours"), &[("consistency", "stale")], HOUR_PAGES_MAX).await;
         let (hours, is_whole) = hours.unwrap_or((Vec::new(), true));
-        Figures {
+        SalesStats {
             admitted: door.ok().map(|door| door.admitted),
             totals: money.map(|money| money.totals).unwrap_or_default(),
             chart: Chart::of(&hours, &show.as_seat().zone()),

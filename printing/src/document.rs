@@ -1,0 +1,222 @@
+//! A PDF of A4 pages with text, rules and codes. Positions are in points from the top left corner of a page.
+
+use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
+
+use crate::Code;
+use crate::runs::Shaped;
+use crate::subset::{self, Subset, deflated};
+
+pub(crate) const PAGE_WIDTH: f32 = 595.0;
+const PAGE_HEIGHT: f32 = 842.0;
+pub(crate) const MARGIN: f32 = 56.0;
+pub(crate) const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
+/// Only longer documents have their pages compressed. A page has about 8 kB, and compressing it costs more than all
+/// other work on it.
+const UNCOMPRESSED_PAGES_MAX: usize = 6;
+
+const CATALOG: Ref = Ref::new(1);
+const PAGE_TREE: Ref = Ref::new(2);
+const INFO: Ref = Ref::new(3);
+const RESOURCES: Ref = Ref::new(4);
+/// The fonts' objects come next, and then those of the pages.
+const FIRST_FONT: i32 = 5;
+
+pub(crate) type Rgb = [u8; 3];
+pub(crate) const BLACK: Rgb = [0, 0, 0];
+pub(crate) const GREY: Rgb = [0x55, 0x58, 0x4f];
+
+/// A font cannot be embedded.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("the PDF could not be written: {0}")]
+pub struct PdfError(pub(crate) String);
+
+#[derive(Default)]
+pub(crate) struct Document {
+    /// The last one is being drawn.
+    pages: Vec<Content>,
+    /// In the order of their first use.
+    subsets: Vec<Subset>,
+    /// The colour of text and rules on the last page.
+    colour: Rgb,
+}
+
+impl Document {
+    pub fn add_page(&mut self) {
+        self.pages.push(Content::with_capacity(16 * 1_024));
+        self.colour = BLACK;
+    }
+
+    fn page(&mut self) -> &mut Content {
+        self.pages.last_mut().expect("a page is added before it is drawn")
+    }
+
+    /// Sets the colour of the following text and rules.
+    pub fn paint_with(&mut self, colour: Rgb) {
+        if std::mem::replace(&mut self.colour, colour) != colour {
+            let [red, green, blue] = colour.map(|part| f32::from(part) / 255.0);
+            self.page().set_fill_rgb(red, green, blue);
+        }
+    }
+
+    /// Draws a horizontal rule between the margins.
+    pub fn rule(&mut self, top: f32, height: f32) {
+        self.page().rect(MARGIN, PAGE_HEIGHT - top - height, WIDTH, height).fill_nonzero();
+    }
+
+    /// Draws a code in black, as a square of `side`.
+    pub fn code(&mut self, code: &Code, left: f32, top: f32, side: f32) {
+        let (scale, page) = (side / code.side() as f32, self.page());
+        page.save_state().transform([scale, 0.0, 0.0, -scale, left, PAGE_HEIGHT - top - scale / 2.0]);
+        // A bar is a line of width 1, which has fewer bytes than a rectangle. In one path, adjacent bars have no seams.
+        for bar in code.bars() {
+            page.op("m").operands([bar.x as i32, bar.y as i32]);
+            page.op("l").operands([(bar.x + bar.length) as i32, bar.y as i32]);
+        }
+        page.stroke().restore_state();
+    }
+
+    /// Draws glyphs that were shaped from a part of `text`.
+    pub fn glyphs(&mut self, shaped: &Shaped, text: &str, size: f32, left: f32, baseline: f32) {
+        let known = self.subsets.iter().position(|subset| subset.is_of(shaped.typeface));
+        let slot = known.unwrap_or_else(|| {
+            self.subsets.push(Subset::new(shaped.typeface));
+            self.subsets.len() - 1
+        });
+        let (subset, page) = (&mut self.subsets[slot], self.pages.last_mut().expect("a page is added first"));
+        page.begin_text().set_font(Name(font_name(slot).as_bytes()), size).next_line(left, PAGE_HEIGHT - baseline);
+        let mut pen = Pen { page, queued: Vec::with_capacity(shaped.glyphs.len()), gap: 0.0, rise: 0.0 };
+        for cluster in shaped.glyphs.chunk_by(|left, right| left.text == right.text) {
+            let meaning = &text[cluster[0].text.clone()];
+            // Where the font's table does not give the text, the page names it (ISO 32000-1, section 14.9.4).
+            let is_named = !subset.add(cluster[0].id, meaning).1 || cluster.len() > 1;
+            if is_named {
+                pen.flush()
+                    .begin_marked_content_with_properties(Name(b"Span"))
+                    .properties()
+                    .actual_text(TextStr(meaning));
+            }
+            for glyph in cluster {
+                pen.raise(glyph.y_offset * size);
+                pen.gap += glyph.x_offset;
+                pen.queue(subset.add(glyph.id, "").0);
+                pen.gap += glyph.x_advance - glyph.x_offset - glyph.width;
+            }
+            if is_named {
+                pen.flush().end_marked_content();
+            }
+        }
+        pen.raise(0.0);
+        pen.flush().end_text();
+    }
+
+    pub fn finish(self, title: &str) -> Result<Vec<u8>, PdfError> {
+        let mut pdf = Pdf::with_capacity(64 * 1_024);
+        pdf.catalog(CATALOG).pages(PAGE_TREE);
+        pdf.document_info(INFO).title(TextStr(title));
+        let font = |slot: usize| Ref::new(FIRST_FONT + subset::OBJECTS * slot as i32);
+        let (font_count, page_count) = (self.subsets.len(), self.pages.len());
+        for (slot, subset) in self.subsets.into_iter().enumerate() {
+            pdf.extend(&*subset.embedded(font(slot))?);
+        }
+        let names: Vec<String> = (0..font_count).map(font_name).collect();
+        let fonts = names.iter().enumerate().map(|(slot, name)| (Name(name.as_bytes()), font(slot)));
+        pdf.indirect(RESOURCES).dict().insert(Name(b"Font")).dict().pairs(fonts);
+
+        let page = |number: usize| Ref::new(font(font_count).get() + 2 * number as i32);
+        pdf.pages(PAGE_TREE).kids((0..page_count).map(page)).count(page_count as i32);
+        for (number, content) in self.pages.into_iter().enumerate() {
+            let stream = Ref::new(page(number).get() + 1);
+            let mut page = pdf.page(page(number));
+            page.parent(PAGE_TREE).media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT)).contents(stream);
+            page.pair(Name(b"Resources"), RESOURCES);
+            page.finish();
+            if page_count > UNCOMPRESSED_PAGES_MAX {
+                pdf.stream(stream, &deflated(&content.finish())).filter(Filter::FlateDecode);
+            } else {
+                pdf.stream(stream, &content.finish());
+            }
+        }
+        Ok(pdf.finish())
+    }
+}
+
+fn font_name(slot: usize) -> String {
+    format!("F{slot}")
+}
+
+/// Writes the glyphs of one font in as few operations as their positions allow.
+struct Pen<'a> {
+    page: &'a mut Content,
+    /// The glyphs that are not written yet, each after a gap in thousandths of an em.
+    queued: Vec<(i32, u16)>,
+    /// The distance from the end of the last glyph to the start of the next, in ems.
+    gap: f32,
+    /// The height above the baseline, in points.
+    rise: f32,
+}
+
+impl Pen<'_> {
+    fn queue(&mut self, code: u16) {
+        let thousandths = (self.gap * 1_000.0).round();
+        self.gap -= thousandths / 1_000.0;
+        self.queued.push((thousandths as i32, code));
+    }
+
+    fn raise(&mut self, rise: f32) {
+        if std::mem::replace(&mut self.rise, rise) != rise {
+            self.flush().set_rise(rise);
+        }
+    }
+
+    /// Writes the queued glyphs, and returns the page.
+    fn flush(&mut self) -> &mut Content {
+        if !self.queued.is_empty() {
+            let mut operation = self.page.show_positioned();
+            let mut items = operation.items();
+            for adjacent in self.queued.chunk_by(|_, next| next.0 == 0) {
+                if adjacent[0].0 != 0 {
+                    items.adjust(-adjacent[0].0 as f32);
+                }
+                items.show(Str(&adjacent.iter().flat_map(|(_, code)| code.to_be_bytes()).collect::<Vec<u8>>()));
+            }
+        }
+        self.queued.clear();
+        self.page
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Fonts;
+    use crate::text::{Align, Paragraph, Style};
+
+    fn file(text: &str, pages: usize) -> String {
+        let style = Style { size: 10.0, is_bold: false, width_max: WIDTH, height_max: 100.0 };
+        let (paragraph, mut document) = (Paragraph::new(text, style, &Fonts::built_in()), Document::default());
+        for _ in 0..pages {
+            document.add_page();
+            paragraph.draw(&mut document, Align::Left(MARGIN), MARGIN);
+        }
+        String::from_utf8_lossy(&document.finish("").unwrap()).into()
+    }
+
+    #[test]
+    fn only_text_that_its_glyphs_do_not_spell_is_named() {
+        assert!(!file("Office café, 5 €", 1).contains("/ActualText"));
+        assert_eq!(file("q\u{323}\u{301} and q", 1).matches("/ActualText").count(), 1);
+    }
+
+    #[test]
+    fn kerning_moves_a_glyph_to_the_left() {
+        let file = file("AV", 1);
+        let shown = file.lines().find(|line| line.ends_with("] TJ")).expect("text");
+        assert!(shown.contains(") 64 ("), "{shown}");
+    }
+
+    #[test]
+    fn the_pages_of_a_long_document_are_compressed() {
+        assert!(file("Hamlet", UNCOMPRESSED_PAGES_MAX).contains("] TJ"));
+        assert!(!file("Hamlet", UNCOMPRESSED_PAGES_MAX + 1).contains("] TJ"));
+    }
+}

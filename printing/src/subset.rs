@@ -1,0 +1,185 @@
+//! The part of a font that a PDF contains (ISO 32000-1, section 9.7).
+//!
+//! Cutting and compressing a font costs ten times as much as the rest of a PDF. So a subset always has all of printable
+//! ASCII, which makes it the same for all tickets of a show, and its objects are cached.
+
+use std::io::Write as _;
+use std::num::NonZero;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use flate2::Compression;
+use flate2::write::ZlibEncoder;
+use lru::LruCache;
+use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
+use pdf_writer::{Chunk, Filter, Finish, Name, Rect, Ref, Str};
+use rustybuzz::ttf_parser::{Face, GlyphId, RawFace, Tag, name_id};
+use subsetter::GlyphRemapper;
+use xxhash_rust::xxh3::xxh3_64;
+
+use crate::document::PdfError;
+use crate::fonts::Typeface;
+
+/// The number of objects of an embedded font.
+pub(crate) const OBJECTS: i32 = 5;
+/// The subsets of one font that are cached.
+const CACHED_MAX: NonZero<usize> = NonZero::new(64).unwrap();
+/// The length limit of a glyph's text, in bytes. The format allows 512 bytes of UTF-16.
+const MEANING_BYTES_MAX: usize = 64;
+const IDENTITY: SystemInfo<'static> = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
+
+/// Glyphs by their ids in the font, each with the text that it stands for.
+type Glyphs = Vec<(u16, String)>;
+
+/// What all subsets of a font share.
+pub(crate) struct Subsets {
+    /// The missing glyph and printable ASCII, in ascending order.
+    common: Glyphs,
+    /// By the number of their first object, and their further glyphs.
+    cached: Mutex<LruCache<(Ref, Glyphs), Arc<Chunk>>>,
+}
+
+impl Subsets {
+    pub fn new(face: &Face<'_>) -> Subsets {
+        let ascii = (' '..='~').filter_map(|letter| Some((face.glyph_index(letter)?.0, letter.to_string())));
+        let mut common: Glyphs = ascii.chain([(0, String::new())]).collect();
+        common.sort();
+        common.dedup_by_key(|(id, _)| *id);
+        Subsets { common, cached: Mutex::new(LruCache::new(CACHED_MAX)) }
+    }
+
+    fn cached(&self) -> MutexGuard<'_, LruCache<(Ref, Glyphs), Arc<Chunk>>> {
+        self.cached.lock().expect("nothing panics while it holds the subsets")
+    }
+}
+
+/// The glyphs of a font in one document. A glyph's code is its position among them.
+pub(crate) struct Subset {
+    typeface: &'static Typeface,
+    /// They follow the common ones, in the order of their first use.
+    further: Glyphs,
+}
+
+impl Subset {
+    pub fn new(typeface: &'static Typeface) -> Subset {
+        Subset { typeface, further: Vec::new() }
+    }
+
+    pub fn is_of(&self, typeface: &Typeface) -> bool {
+        std::ptr::eq(self.typeface, typeface)
+    }
+
+    /// Returns the code of a glyph, and whether it stands for `meaning`. A glyph keeps the meaning of its first use.
+    pub fn add(&mut self, id: u16, meaning: &str) -> (u16, bool) {
+        let common = &self.typeface.subsets.common;
+        if let Ok(at) = common.binary_search_by_key(&id, |(id, _)| *id) {
+            return (at as u16, common[at].1 == meaning);
+        }
+        let at = self.further.iter().position(|(known, _)| *known == id).unwrap_or_else(|| {
+            self.further.push((id, if meaning.len() <= MEANING_BYTES_MAX { meaning.into() } else { String::new() }));
+            self.further.len() - 1
+        });
+        ((common.len() + at) as u16, self.further[at].1 == meaning)
+    }
+
+    /// Returns the font's objects, which are numbered from `first`.
+    pub fn embedded(self, first: Ref) -> Result<Arc<Chunk>, PdfError> {
+        let (subsets, key) = (&self.typeface.subsets, (first, self.further));
+        if let Some(objects) = subsets.cached().get(&key) {
+            return Ok(objects.clone());
+        }
+        let glyphs: Vec<&(u16, String)> = subsets.common.iter().chain(&key.1).collect();
+        let objects = Arc::new(objects(self.typeface, &glyphs, first)?);
+        subsets.cached().put(key, objects.clone());
+        Ok(objects)
+    }
+}
+
+fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result<Chunk, PdfError> {
+    let [descendant, descriptor, meanings, program] = [1, 2, 3, 4].map(|number| Ref::new(first.get() + number));
+    let ids: Vec<u16> = glyphs.iter().map(|(id, _)| *id).collect();
+    let kept = GlyphRemapper::new_from_glyphs(&ids);
+    let file = subsetter::subset_with_variations(typeface.file, typeface.index, &[], &kept);
+    let file = file.map_err(|error| PdfError(error.to_string()))?;
+    let compact = RawFace::parse(&file, 0).ok().and_then(|file| file.table(Tag::from_bytes(b"CFF ")));
+    let (face, name) = (&typeface.face, subset_name(&typeface.face, &file));
+    let (name, mut chunk) = (Name(name.as_bytes()), Chunk::new());
+    let thousandths = |units: f32| units * 1_000.0 / face.units_per_em() as f32;
+
+    let mut font = chunk.type0_font(first);
+    font.base_font(name).encoding_predefined(Name(b"Identity-H")).descendant_font(descendant).to_unicode(meanings);
+    font.finish();
+
+    let mut font = chunk.cid_font(descendant);
+    font.base_font(name).system_info(IDENTITY).font_descriptor(descriptor);
+    let width = |id: &u16| thousandths(face.glyph_hor_advance(GlyphId(*id)).unwrap_or(0).into());
+    font.widths().consecutive(0, ids.iter().map(width));
+    match compact {
+        Some(_) => font.subtype(CidFontType::Type0),
+        None => font.subtype(CidFontType::Type2).cid_to_gid_map_predefined(Name(b"Identity")),
+    };
+    font.finish();
+
+    let bounds = face.global_bounding_box();
+    let [left, bottom, right, top, ascent, descent] =
+        [bounds.x_min, bounds.y_min, bounds.x_max, bounds.y_max, face.ascender(), face.descender()]
+            .map(|units| thousandths(units.into()));
+    let mut font = chunk.font_descriptor(descriptor);
+    font.name(name)
+        .flags(FontFlags::SYMBOLIC)
+        .bbox(Rect::new(left, bottom, right, top))
+        .ascent(ascent)
+        .descent(descent);
+    // Readers need these only to imitate a font that is not embedded.
+    font.italic_angle(face.italic_angle()).cap_height(ascent).stem_v(0.0);
+    match compact {
+        Some(_) => font.font_file3(program),
+        None => font.font_file2(program),
+    };
+    font.finish();
+
+    let mut table = UnicodeCmap::new(Name(b"Custom"), IDENTITY);
+    for (code, (_, meaning)) in (0_u16..).zip(glyphs).filter(|(_, (_, meaning))| !meaning.is_empty()) {
+        table.pair_with_multiple(code, meaning.chars());
+    }
+    chunk.cmap(meanings, &deflated(&table.finish())).filter(Filter::FlateDecode);
+
+    let compressed = deflated(compact.unwrap_or(&file));
+    let mut stream = chunk.stream(program, &compressed);
+    match compact {
+        Some(_) => stream.filter(Filter::FlateDecode).pair(Name(b"Subtype"), Name(b"CIDFontType0C")),
+        None => stream.filter(Filter::FlateDecode).pair(Name(b"Length1"), file.len() as i32),
+    };
+    stream.finish();
+    Ok(chunk)
+}
+
+/// Returns the font's name after six capitals that tell its subsets apart (section 9.6.4).
+fn subset_name(face: &Face<'_>, file: &[u8]) -> String {
+    let tag: String = xxh3_64(file).to_le_bytes()[..6].iter().map(|byte| char::from(b'A' + byte % 26)).collect();
+    let mut names = face.names().into_iter().filter(|name| name.name_id == name_id::POST_SCRIPT_NAME);
+    format!("{tag}+{}", names.find_map(|name| name.to_string()).unwrap_or_else(|| "Font".into()))
+}
+
+pub(crate) fn deflated(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("memory takes all bytes")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn documents_that_differ_only_in_ascii_share_their_font() {
+        let typeface: &'static Typeface = Box::leak(Box::new(Typeface::built_in(dejavu::sans::regular())));
+        let embedded = |text: &str| {
+            let mut subset = Subset::new(typeface);
+            for letter in text.chars() {
+                assert!(subset.add(typeface.face.glyph_index(letter).unwrap().0, &letter.to_string()).1);
+            }
+            subset.embedded(Ref::new(1)).unwrap()
+        };
+        assert!(Arc::ptr_eq(&embedded("Row 7, €20"), &embedded("Seat K, €35")));
+        assert_ne!(embedded("€20").as_bytes(), embedded("£20").as_bytes());
+    }
+}

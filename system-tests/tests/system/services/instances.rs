@@ -1,0 +1,109 @@
+//! Tests of several instances of the payments service, which divide the payments and Stripe's rate limit.
+
+use std::time::Instant;
+
+use futures_util::future::join_all;
+use futures_util::{StreamExt, stream};
+use serde_json::{Value, json};
+
+use super::{Shop, metric, until};
+use crate::support::people::Locked;
+use crate::support::stand_in::StandIn;
+
+const PUBLIC_URL: [&str; 2] = ["--public-url", "https://tickets.example"];
+/// Live keys know no test cards, but the fake goes by the card's name all the same.
+const CARD: &str = "visa";
+/// The buyers who pay at the same time.
+const AT_ONCE: usize = 100;
+
+impl Shop {
+    /// Opens a shop with a live key and Stripe's own limits.
+    async fn live(nodes: usize, instances: usize) -> Shop {
+        let dir = tempfile::tempdir().expect("a directory");
+        let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
+        let mut shop = Shop::with_nodes(dir, stripe, nodes, &[]).await;
+        std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
+        for _ in 0..instances {
+            shop.pay_with(&PUBLIC_URL).await;
+        }
+        shop.counts_instances(instances).await;
+        shop
+    }
+
+    /// Waits until the last `count` instances know that they are so many.
+    async fn counts_instances(&self, count: usize) {
+        for instance in self.deployment.payments.iter().rev().take(count) {
+            let is_known = async || metric(instance, "holdfast_payments_instances", &[]).await == count as f64;
+            until("each instance knows of the others", is_known).await;
+        }
+    }
+
+    async fn locks(&self, count: usize) -> Vec<Locked> {
+        stream::iter(0..count).map(|_| self.lock("20", "USD")).buffer_unordered(8).collect().await
+    }
+
+    /// Lets all buyers pay, and waits until Stripe has their money.
+    async fn charge(&self, locks: &[Locked]) {
+        let captures = async || self.accepted("capture").await;
+        let before = captures().await;
+        let pay = async |locked: &Locked| drop(locked.pay(CARD).await.expect("a response"));
+        stream::iter(locks).for_each_concurrent(AT_ONCE, pay).await;
+        until("all money is taken", async || captures().await >= before + locks.len()).await;
+    }
+
+    async fn accepted(&self, endpoint: &str) -> usize {
+        self.requests(|row| row["endpoint"] == endpoint && row["status"] == 200).await.len()
+    }
+
+    async fn is_reconciled(&self, locks: &[Locked]) {
+        stream::iter(locks).for_each_concurrent(8, |locked| locked.settled("captured")).await;
+        let report: Value = self.reconcile().await.1;
+        assert_eq!((&report["differences"], &report["captured"]), (&json!([]), &json!(locks.len())), "{report}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn three_instances_divide_the_payments_and_repeat_hardly_any_request() {
+    let shop = Shop::live(1, 3).await;
+    let locks = shop.locks(60).await;
+    shop.charge(&locks).await;
+    shop.is_reconciled(&locks).await;
+    let requests = join_all(["create", "confirm", "capture"].map(|endpoint| shop.accepted(endpoint))).await;
+    // On a busy machine, an instance may help with a payment that has waited for long.
+    assert!(requests.iter().all(|count| (60..75).contains(count)), "{requests:?}");
+    for instance in &shop.deployment.payments {
+        let captured = metric(instance, "holdfast_payments_steps_total", &["capture", "recorded"]).await;
+        assert!(captured >= 5.0, "{captured} captures");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_payments_of_a_killed_instance_go_to_the_others() {
+    let mut shop = Shop::live(3, 3).await;
+    let locks = shop.locks(20).await;
+    drop(shop.deployment.payments.remove(0));
+    shop.charge(&locks).await;
+    shop.counts_instances(2).await;
+    shop.is_reconciled(&locks).await;
+}
+
+/// `make bench-provider`
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "a benchmark"]
+async fn measure_purchases_within_stripes_limits() {
+    const BUYERS: usize = 600;
+    println!(
+        "| instances | buyers | purchases per second | requests per purchase | rejected with 429 |\n|---|---|---|---|---|"
+    );
+    for instances in [1, 3] {
+        let shop = Shop::live(1, instances).await;
+        let locks = shop.locks(BUYERS).await;
+        let (before, begun) = (shop.requests(|_| true).await.len(), Instant::now());
+        shop.charge(&locks).await;
+        let per_s = BUYERS as f64 / begun.elapsed().as_secs_f64();
+        let each = (shop.requests(|_| true).await.len() - before) as f64 / BUYERS as f64;
+        let rejected = shop.requests(|row| row["status"] == 429).await.len();
+        println!("| {instances} | {BUYERS} | {per_s:.1} | {each:.2} | {rejected} |");
+        shop.is_reconciled(&locks).await;
+    }
+}
