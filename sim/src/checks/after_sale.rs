@@ -2,15 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use super::evidence::{Evidence, RequestEnd, Subject};
+use super::evidence::{Cause, Evidence, RequestEnd, Subject};
 use crate::clients::office::Office;
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 
 /// Checks that an acknowledged request for a refund disappears only with the transfer of a ticket, and that a rejected
-/// one stays rejected unless an operator refunds the order after all, or its payer asks for another ticket.
+/// one stays rejected unless an operator, a cancellation or a resale refunds the order after all, or its payer asks for
+/// another ticket.
 pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
     let all = evidence.calls.iter().chain(&evidence.lost);
+    let refunded_unasked = evidence.events.rows.iter().filter_map(|row| match &row.subject {
+        Subject::Refund(refund) if matches!(refund.cause, Cause::Cancellation | Cause::Resale) => Some(&*refund.order),
+        _ => None,
+    });
     let reopened: BTreeSet<&str> = all
         .filter_map(|call| match &call.request {
             Request::Refund { order }
@@ -20,6 +25,7 @@ pub fn refund_requests(evidence: &Evidence) -> Vec<String> {
             }
             _ => None,
         })
+        .chain(refunded_unasked)
         .collect();
     let transferred: BTreeSet<&String> = (evidence.events.rows.iter())
         .flat_map(|row| if let Subject::Transfer { tickets, .. } = &row.subject { &tickets[..] } else { &[] })

@@ -1,7 +1,8 @@
 use std::collections::BTreeSet;
 
-use super::example::{answer, call, objections, only};
-use crate::checks::evidence::{Evidence, RequestEnd, Row, Stage, Subject};
+use super::example::{answer, call, good, objections, only};
+use crate::checks::after_sale::refund_requests;
+use crate::checks::evidence::{Cause, Evidence, Refund, RequestEnd, Row, Stage, Subject};
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 use crate::world::bank::ChargeStatus;
@@ -84,4 +85,15 @@ fn a_refused_refund_that_does_not_stay_refused_is_seen() {
         run.charges.get_mut("pi_1").unwrap().standing = ChargeStatus::Refunded;
     };
     assert_eq!(objections(refunded_after_all), BTreeSet::new());
+    let objects_to = |cause| {
+        let mut run = good();
+        refused(&mut run, RequestEnd::Granted);
+        let lines = vec![("t1".into(), 500)];
+        let refund = Refund { order: "o1".into(), cause, lines, is_done: true, has_failed: false, channel: None };
+        let (id, kind, entity, user, detail, time_ms, version) = Default::default();
+        let subject = Subject::Refund(refund);
+        run.events.rows.push(Row { seq: 1, index: 17, time_ms, id, kind, entity, version, user, detail, subject });
+        !refund_requests(&run).is_empty()
+    };
+    assert_eq!([Cause::Cancellation, Cause::Resale, Cause::Amount].map(objects_to), [false, false, true]);
 }
