@@ -18,6 +18,7 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -305,8 +306,9 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
     Ok(response)
 }
 
-/// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence`. `declined`,
-/// `capture-failed` and `refund-failed` have `failure`. `refunded-outside` has `refundedMinor`, the sum so far.
+/// The details of a step. `intent` has `intentId`, `action` has `url`, and `authorized` has `fence` and optionally
+/// `intentId`, which is recorded first if the ledger lacks it. `declined`, `capture-failed` and `refund-failed` have
+/// `failure`. `refunded-outside` has `refundedMinor`, the sum so far.
 /// `dispute` has `status`, and `fault` has `reason`. `refund-result` has `refundId`, `attempt`, `result` (`pending`,
 /// `done`, `failed` with `failure`, or `key_used`). `lost-refund` has `refundId`, `reason` and `amounts`.
 /// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
@@ -419,6 +421,20 @@ pub async fn record(
     };
     super::check_version(&app, &command)?;
     precondition::check_payment(&app, &headers, id).await?;
+    if let Command::RecordAuthorized { .. } = command
+        && let Some(intent_id) = unrecorded_intent(&app, id, &body).await?
+    {
+        app.propose(Actor::Service(caller.0), None, Command::RecordIntent { payment: id, intent_id }).await??;
+    }
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     shown(id, app.read_own(done.index, |state| PaymentAndOrder::read(state, id)).await?)
+}
+
+/// Returns the charge that an authorisation names, unless the payment has it. A restore can lose the record of a charge
+/// while the provider authorises it, and without that record nobody could capture or void it.
+async fn unrecorded_intent(app: &App, id: PaymentId, body: &JsonBody) -> Result<Option<String>, ApiError> {
+    let Some(named) = fields::text(body.parse::<RecordBody>()?.intent_id) else { return Ok(None) };
+    let payment = app.read(Consistency::Stale, |state| query::payment(state, id)).await?.value;
+    let is_recorded = payment.is_some_and(|payment| payment.intent_id.as_deref() == Some(&named));
+    Ok((!is_recorded).then(|| named.into_owned()))
 }

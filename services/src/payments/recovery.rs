@@ -1,7 +1,7 @@
 //! Reconciliation after a restore: the provider remembers charges that the ledger has lost.
 //!
 //! The provider's charges since the backup's last payment are read, under every key that the ledger has had. Each one
-//! with money that no payment names is resolved:
+//! that has money or may still get it, and that no payment names, is resolved:
 //!
 //! | the charge | result |
 //! |---|---|
@@ -103,9 +103,13 @@ impl<'a> Recovery<'a> {
 
     async fn resolve(&self, deployment: &Deployment, intent: Intent) -> Result<Resolution, ReconcileError> {
         let (Some(payment), Some(order)) = (intent.payment, intent.order) else { return Ok(Resolution::NoDifference) };
-        let has_money = matches!(intent.standing, ChargeStatus::Waits | ChargeStatus::Held | ChargeStatus::Captured);
+        // An authorisation of a new charge may still be in flight.
+        let may_have_money = matches!(
+            intent.standing,
+            ChargeStatus::Created | ChargeStatus::Waits | ChargeStatus::Held | ChargeStatus::Captured
+        );
         let is_refunded = intent.standing == ChargeStatus::Refunded && deployment.has_refund_records();
-        if !(has_money || is_refunded) || payment.0.lineage() == self.lineage {
+        if !(may_have_money || is_refunded) || payment.0.lineage() == self.lineage {
             return Ok(Resolution::NoDifference);
         }
         let payments = payments_of(self.api, order).await?;

@@ -180,20 +180,22 @@ impl Work<'_> {
         }
     }
 
-    /// Records that the money is held. If the ledger does not know the payment, because a backup without it was
-    /// restored meanwhile, nobody would ever capture or void it. So the money is released here.
+    /// Records that the money is held. A backup that was restored meanwhile may lack the payment, or have ended it
+    /// without this charge. Nobody would ever capture or void the charge then, so the money is released here.
     async fn held(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let recorded = self.record_authorized().await;
-        if matches!(&recorded, Err(StepError::Overtaken(code)) if code == "payment_not_found") {
+        if let Err(StepError::Overtaken(code)) = &recorded
+            && matches!(code.as_str(), "payment_not_found" | "payment_conflict")
+        {
             warn!(payment = %self.row.id, order = %self.row.order_id,
-                "the ledger does not know this payment: its money is released");
+                "the ledger has no payment for this charge: its money is released");
             self.provider.void(&self.key("void"), intent_id).await?;
         }
         recorded
     }
 
     async fn record_authorized(&self) -> Result<PaymentRow, StepError> {
-        self.record("authorized", json!({ "fence": self.row.fence })).await
+        self.record("authorized", json!({ "fence": self.row.fence, "intentId": self.row.intent_id })).await
     }
 
     /// Decides about an authorisation by the state of its charge. `rejection` is the provider's response if it did not

@@ -9,14 +9,20 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Feature;
 use holdfast_services::payments::provider::{Charge, ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
+use serde_json::{Value, json};
 
 use super::world::{World, key, usual};
 
-/// Captures 20 dollars for an order behind the ledger's back, and returns the charge's id.
-async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
+/// Creates a charge of 20 dollars for an order behind the ledger's back, and returns its id.
+async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
     let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
     let charge = Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token };
-    let id = sandbox.create_intent(&format!("{order}:lost"), &charge).await.expect("created");
+    sandbox.create_intent(&format!("{order}:lost"), &charge).await.expect("created")
+}
+
+/// The same, and captures it.
+async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
+    let id = created(sandbox, order, payment).await;
     sandbox.authorize("", &id, "tok_visa").await.expect("authorised");
     sandbox.capture("", &id).await.expect("captured");
     id
@@ -51,4 +57,28 @@ async fn a_payment_in_the_backup_continues_with_its_charge() {
         assert_eq!(buyer.settled(&payment, "captured").await["intentId"], charge);
         assert_eq!(sandbox.charges().iter().map(|line| line.captures).collect::<Vec<_>>(), [1]);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
+    let world = World::new(usual()).await;
+    let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
+    let lost = created(&sandbox, OrderId(lost_id()), PaymentId(lost_id())).await;
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    let payment = buyer.pay(&order, "tok_visa").await;
+    world.start(sandbox.clone());
+    buyer.settled(&payment, "captured").await;
+    assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Voided);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_authorisation_records_the_charge_that_the_ledger_has_lost() {
+    let world = World::new(usual()).await;
+    let (_, _, payment) = world.paid_with("tok_visa").await;
+    let (api, path) = (world.signed(Service::Payments), format!("/api/services/payments/{payment}/authorized"));
+    let fence = world.payment(&payment).await["fence"].clone();
+    let row: Value = api.post(&path, &json!({ "fence": fence, "intentId": "pi_lost" })).await.unwrap();
+    assert_eq!([&row["intentId"], &row["next"]], ["pi_lost", "capture"]);
+    let other = api.post::<Value>(&path, &json!({ "fence": fence, "intentId": "pi_other" })).await;
+    assert_eq!(other.unwrap_err().code(), Some("payment_conflict"));
 }
