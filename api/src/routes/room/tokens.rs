@@ -74,9 +74,10 @@ pub(super) async fn verified(app: &App, show: ShowId, token: &str) -> Result<Opt
     }))
 }
 
-/// Returns the time of a new token. A node that is cut off issues none, because the room may have changed.
+/// Returns the time of a new token. A node that is cut off issues none, because the room may have changed. Neither does
+/// one that has not learned the cluster's time since its start, because its last entry may be old.
 fn issue_time_ms(app: &App, found: &RoomReading) -> Result<u64, ApiError> {
-    if !app.is_cut_off() {
+    if !app.is_cut_off() && app.node.agreed_time_ms() > 0 {
         return Ok(found.now_ms);
     }
     if at_work(Bug::CutOffNodeBackdates) { Ok(found.ledger_ms) } else { Err(Unavailable::NoLeader.into()) }
