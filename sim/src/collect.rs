@@ -60,10 +60,11 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let unheard = peek(node, |state| unheard_mishap(state, world))?;
     let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
     let for_staff = peek(node, refunds_for_staff)?;
+    let first_open = peek(node, first_open_payment)?;
     let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
     if locks + payments > 0 {
-        return Some(format!("n{number} has {locks} live orders and {payments} open payments"));
+        return Some(format!("n{number} has {locks} live orders and {payments} open payments{first_open}"));
     }
     let (jobs, refunds) = (meta.shows.jobs_due, meta.shows.refunds);
     if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > for_staff {
@@ -79,6 +80,14 @@ pub fn work_in_progress(world: &World) -> Option<String> {
         return Some(format!("the migration is at {:?}", meta.shows.migration));
     }
     events_in_flight(world, meta.lineage, meta.event_seq)
+}
+
+/// Describes the oldest open payment, as the end of a sentence.
+fn first_open_payment(state: &State<StateStore>) -> Result<String, StoreError> {
+    let open = query::payments_open(state, None, 1)?;
+    Ok(open.rows.first().map_or(String::new(), |(id, payment)| {
+        format!(", such as {id}: {:?} with {:?}, next {:?}", payment.status, payment.intent_id, payment.next)
+    }))
 }
 
 /// Returns whether the charges that restores have lost are found, and their refunds are done.
@@ -117,7 +126,13 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
         let dispute = payment.dispute.map(holdfast_events::wire::convert::dispute_status);
         let has_sum = dispute == Some(DisputeStatus::Lost) || payment.refunded_minor == line.refunded_minor();
         if !knows_all || !has_sum || dispute != line.dispute {
-            return Ok(Some(intent));
+            let (ours, theirs) = ((payment.refunded_minor, dispute), (line.refunded_minor(), line.dispute));
+            eprintln!(
+                "DBG {intent} {knows_all} {:?} {:?}",
+                payment.status,
+                refunds.iter().map(|(_, it)| (it.reference.clone(), it.amount_minor(), it.status)).collect::<Vec<_>>()
+            );
+            return Ok(Some(format!("{intent}: it has {ours:?} as refunded and disputed, the provider {theirs:?}")));
         }
     }
     Ok(None)

@@ -100,6 +100,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             || matches!(status, 401 | 403) && may_be_banned(call)
             || matches!(status, 400 | 401 | 404) && names_a_lost_entity(evidence, call)
             || status == 400 && repeats_a_move(evidence, call)
+            || status == 404 && names_a_restored_draft(evidence, call)
             || status == 404 && enters_a_closed_room(evidence, call)
             || status == 409 && reprices_a_resold_ticket(&sales, call)
             || status == 410 && names_a_withdrawn_ticket(evidence, &sales, call)
@@ -139,6 +140,12 @@ fn statuses_of(trade: &Trade) -> &'static [u16] {
         Trade::MoveShow { .. } | Trade::RefundTicket { .. } | Trade::RefundAmount { .. } => &[202, 409],
         Trade::CancelShow { .. } => &[202],
     }
+}
+
+/// Returns whether the call names a show whose publication a restore has undone. Only its organiser and staff see it.
+fn names_a_restored_draft(evidence: &Evidence, call: &Call) -> bool {
+    let is_named = |show: &str| call.request.names().contains(&show);
+    evidence.lost.iter().any(|lost| matches!(&lost.request, Request::PublishShow { show } if is_named(show)))
 }
 
 /// Returns whether the call names an entity that a restore has undone, or its client's account is lost.

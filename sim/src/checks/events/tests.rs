@@ -150,6 +150,16 @@ fn an_event_without_a_listener_is_noticed() {
 }
 
 #[test]
+fn a_stream_is_empty_only_until_the_first_event_after_a_restore() {
+    let findings = |lineage| {
+        let mut evidence = good();
+        (evidence.events.stream, evidence.events.lineage) = (Vec::new(), lineage);
+        stream(&evidence).len()
+    };
+    assert_eq!([1, 2].map(findings), [1, 0]);
+}
+
+#[test]
 fn events_that_a_broker_lost_for_good_may_be_missing() {
     let lost = |gone: u64| {
         move |seen: &mut EventEvidence| {
