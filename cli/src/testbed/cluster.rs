@@ -3,11 +3,13 @@
 //! Each node is this same binary, started as `serve` with a pipe on its standard input. When the parent ends, however
 //! it ends, the pipe closes and the node stops. So children never outlive it.
 
+use std::collections::VecDeque;
 use std::fs::File;
 use std::io;
-use std::net::{SocketAddr, TcpListener};
+use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use holdfast_services::payments::sandbox_server::ChargeView;
@@ -31,6 +33,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// The ports on which nodes listen.
 const PORTS: std::ops::Range<u16> = 10_000..32_000;
 const PORT_TRIES_MAX: usize = 100;
+/// The number of ports that a process keeps reserved. The oldest reservation ends first.
+const RESERVED_MAX: usize = 64;
 
 /// The options of the nodes.
 #[derive(Debug, Clone)]
@@ -261,8 +265,9 @@ impl Cluster {
             }
             if started.elapsed() > FORM_TIMEOUT {
                 let logs = self.plan.dir.display();
+                let last_lines: Vec<String> = self.members.iter().map(Member::last_log_line).collect();
                 return Err(Failure::cannot_start(format!(
-                    "waited {FORM_TIMEOUT:?} until {what}; see the logs in {logs}"
+                    "waited {FORM_TIMEOUT:?} until {what}; see the logs in {logs}, which end with {last_lines:?}"
                 )));
             }
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -315,6 +320,10 @@ impl Member {
         Ok(command)
     }
 
+    fn last_log_line(&self) -> String {
+        std::fs::read_to_string(&self.log).unwrap_or_default().lines().last().unwrap_or_default().to_string()
+    }
+
     pub fn is_running(&self) -> bool {
         self.child.is_some()
     }
@@ -350,10 +359,34 @@ fn free_addresses() -> io::Result<[SocketAddr; 3]> {
 /// Returns a port below the ephemeral range, so that no outgoing connection takes it before the node does.
 pub fn free_port() -> io::Result<TcpListener> {
     for _ in 0..PORT_TRIES_MAX {
-        match TcpListener::bind(("127.0.0.1", rand::random_range(PORTS))) {
+        match reserve(rand::random_range(PORTS)) {
             Err(error) if error.kind() == io::ErrorKind::AddrInUse => {}
             bound => return bound,
         }
     }
     TcpListener::bind("127.0.0.1:0")
+}
+
+/// Binds a port, and holds the UDP port of the same number. So no other cluster picks it while its node is starting or
+/// stopped.
+fn reserve(port: u16) -> io::Result<TcpListener> {
+    static RESERVED: Mutex<VecDeque<UdpSocket>> = Mutex::new(VecDeque::new());
+    let reservation = UdpSocket::bind(("127.0.0.1", port))?;
+    let listener = TcpListener::bind(("127.0.0.1", port))?;
+    let mut reserved = RESERVED.lock().expect("no holder panics");
+    reserved.push_front(reservation);
+    reserved.truncate(RESERVED_MAX);
+    Ok(listener)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_picked_port_is_free_for_its_node_and_is_not_picked_again() {
+        let address = free_port().unwrap().local_addr().unwrap();
+        assert_eq!(reserve(address.port()).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+        TcpListener::bind(address).unwrap();
+    }
 }
