@@ -127,11 +127,6 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
         let has_sum = dispute == Some(DisputeStatus::Lost) || payment.refunded_minor == line.refunded_minor();
         if !knows_all || !has_sum || dispute != line.dispute {
             let (ours, theirs) = ((payment.refunded_minor, dispute), (line.refunded_minor(), line.dispute));
-            eprintln!(
-                "DBG {intent} {knows_all} {:?} {:?}",
-                payment.status,
-                refunds.iter().map(|(_, it)| (it.reference.clone(), it.amount_minor(), it.status)).collect::<Vec<_>>()
-            );
             return Ok(Some(format!("{intent}: it has {ours:?} as refunded and disputed, the provider {theirs:?}")));
         }
     }

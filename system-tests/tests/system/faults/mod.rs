@@ -3,8 +3,7 @@
 //! equals the outbox. A consumer saw every version once and in order. One charge was captured for each complete order
 //! and none for others, and no charge is left authorised. Every email has the right id.
 //!
-//! `cargo test -p holdfast --test cli fault_table -- --ignored --nocapture` runs them all and prints the table of
-//! `docs/reference/RELIABILITY.md`.
+//! The ignored test `fault_table` runs them all and prints their counts.
 
 mod acks;
 mod broker;

@@ -1,10 +1,10 @@
-//! Prints the table of drills in `docs/reference/RELIABILITY.md` from their results.
+//! Prints a table of the drills' results.
 
 use super::{Outcome, Setting, USUAL, acks, broker, pile, relay, steps, workers};
 use crate::support::OLD_BROKER;
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "prints the table of docs/reference/RELIABILITY.md; some minutes"]
+#[ignore = "prints a table; some minutes"]
 async fn fault_table() {
     let debian = Setting { server: OLD_BROKER, ..USUAL };
     let mut outcomes: Vec<Outcome> = Vec::new();
