@@ -231,6 +231,9 @@ struct Output {
     /// Write every client call to this file, as JSON lines.
     #[arg(long)]
     history: Option<PathBuf>,
+    /// Print what nodes and services log. RUST_LOG selects it, such as `warn,holdfast_services=debug`.
+    #[arg(long)]
+    logs: bool,
     /// Run the schedule twice, and compare the runs.
     #[arg(long)]
     twice: bool,
@@ -353,6 +356,9 @@ fn write(file: &Path, content: &str) -> Result<(), String> {
 fn once(schedule: &Schedule, output: &Output) -> Result<Class, String> {
     if output.unlike {
         plant_divergence();
+    }
+    if output.logs {
+        madsim::runtime::init_logger();
     }
     let report = run(schedule, output.trace.is_some());
     describe(schedule, &report);
