@@ -341,9 +341,11 @@ impl AccountWatch {
 }
 
 /// Returns whether the ledger can record the news of a charge only after the payment's next step. A dispute may be
-/// faster than the record of its capture, and it may be opened while a refund is pending.
+/// faster than the record of its capture, and it may be opened while a refund is pending. Money that a void finds
+/// captured may become a lost charge.
 fn is_early(row: &PaymentRow, step: PaymentStep, intent: &Intent) -> bool {
-    step == PaymentStep::Capture || (intent.disputed && row.dispute.is_none())
+    let is_orphan = step == PaymentStep::Void && intent.standing == ChargeStatus::Captured;
+    step == PaymentStep::Capture || is_orphan || (intent.disputed && row.dispute.is_none())
 }
 
 /// Returns whether the provider has another refund or a dispute, in a cluster that records neither.

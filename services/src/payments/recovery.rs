@@ -15,7 +15,7 @@
 
 use std::collections::BTreeSet;
 
-use futures_util::stream::{self, StreamExt, TryStreamExt};
+use futures_util::future::join_all;
 use holdfast_events::wire::types::PaymentStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::planted::{Bug, at_work};
@@ -34,13 +34,15 @@ const CLOCK_MARGIN_S: u64 = 15 * 60;
 /// Charges that are resolved at the same time.
 const CONCURRENCY: usize = 16;
 
-/// One comparison of the provider's charges with a restored ledger. After an error it resumes at the same page.
+/// One comparison of the provider's charges with a restored ledger. After an error it resumes where it was.
 pub struct Recovery<'a> {
     api: &'a Signed,
     provider: &'a dyn PaymentProvider,
     pub lineage: u16,
     /// The last charge of the pages that are done.
     cursor: Option<String>,
+    /// The charges of the next page that are done.
+    resolved: BTreeSet<String>,
     differences: usize,
     unresolved: usize,
 }
@@ -57,7 +59,7 @@ enum Resolution {
 
 impl<'a> Recovery<'a> {
     pub fn new(api: &'a Signed, provider: &'a dyn PaymentProvider, lineage: u16) -> Recovery<'a> {
-        Recovery { api, provider, lineage, cursor: None, differences: 0, unresolved: 0 }
+        Recovery { api, provider, lineage, cursor: None, resolved: BTreeSet::new(), differences: 0, unresolved: 0 }
     }
 
     /// Resolves the lost charges since `since_s`.
@@ -74,10 +76,7 @@ impl<'a> Recovery<'a> {
             page.retain(|intent| intent.created_s.is_none_or(|created_s| created_s >= since_s));
             let is_last = listed == 0 || page.len() < listed;
             page.retain(|intent| intent.ledger.as_deref().is_none_or(|ledger| names.contains(ledger)));
-            let resolving = stream::iter(page).map(|intent| self.resolve(deployment, intent));
-            let resolutions: Vec<Resolution> = resolving.buffered(CONCURRENCY).try_collect().await?;
-            self.differences += resolutions.iter().filter(|found| **found != Resolution::NoDifference).count();
-            self.unresolved += resolutions.iter().filter(|found| **found == Resolution::Unresolved).count();
+            self.resolve_page(deployment, page).await?;
             self.cursor = cursor;
             if is_last {
                 break;
@@ -91,6 +90,26 @@ impl<'a> Recovery<'a> {
             differences = self.differences,
             "recent charges were compared with the restored ledger"
         );
+        Ok(())
+    }
+
+    /// Resolves the charges of a page. A busy node rejects some of the requests every time, so a retry leaves out the
+    /// charges that are done.
+    async fn resolve_page(&mut self, deployment: &Deployment, mut page: Vec<Intent>) -> Result<(), ReconcileError> {
+        page.retain(|intent| !self.resolved.contains(&intent.id));
+        let mut pending = page.into_iter().peekable();
+        while pending.peek().is_some() {
+            let (ids, resolving): (Vec<_>, Vec<_>) =
+                pending.by_ref().take(CONCURRENCY).map(|it| (it.id.clone(), self.resolve(deployment, it))).unzip();
+            let results = join_all(resolving).await;
+            for (id, resolution) in ids.into_iter().zip(&results).filter_map(|(id, it)| Some((id, it.as_ref().ok()?))) {
+                self.differences += usize::from(*resolution != Resolution::NoDifference);
+                self.unresolved += usize::from(*resolution == Resolution::Unresolved);
+                self.resolved.insert(id);
+            }
+            results.into_iter().try_for_each(|result| result.map(drop))?;
+        }
+        self.resolved.clear();
         Ok(())
     }
 

@@ -18,6 +18,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use tracing::{error, warn};
 
+use super::lost_charges;
 use super::provider::{
     Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
 };
@@ -286,23 +287,33 @@ impl Work<'_> {
             Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
             Err(error) => error.to_string(),
         };
-        match self.inspect(intent_id).await?.standing {
+        let intent = self.inspect(intent_id).await?;
+        match intent.standing {
             ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Refunded => self.record_done("voided").await,
-            ChargeStatus::Captured => self.refund_orphan(intent_id).await,
+            ChargeStatus::Captured => self.refund_orphan(&intent).await,
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }
 
     /// Refunds money that was taken for an order which a restored ledger did not complete. The buyer has got nothing
     /// for it.
-    async fn refund_orphan(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
-        match self.provider.refund(&self.key("refund"), intent_id).await? {
-            Refund::Arrived => self.record_done("voided").await,
-            Refund::Pending => Err(StepError::Waits),
-            Refund::Failed(why) => {
-                Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")))
-            }
+    async fn refund_orphan(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
+        let why = match self.provider.refund(&self.key("refund"), &intent.id).await {
+            Ok(Refund::Arrived) => return self.record_done("voided").await,
+            Ok(Refund::Pending) => return Err(StepError::Waits),
+            Ok(Refund::Failed(why)) => why,
+            Err(ProviderError::Refused(why) | ProviderError::Declined(why)) if intent.disputed => why,
+            Err(error) => return Err(error.into()),
+        };
+        if !self.row.has_refund_records() {
+            return Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")));
         }
+        // A retry would not help, so it becomes a lost charge. If its report fails, the account's watch repeats it.
+        let row = self.record_done("voided").await?;
+        warn!(payment = %row.id, order = %row.order_id, %why,
+            "a charge without an order cannot be given back: an operator has to look");
+        let reported = lost_charges::report(self.api, self.provider, intent, Some(row.order_id), None).await;
+        reported.map(|()| row).map_err(|error| StepError::Unavailable(error.to_string()))
     }
 
     /// Refunds all that is left, as clusters below version 6 request it.

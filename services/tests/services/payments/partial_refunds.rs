@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use holdfast_events::wire::refunds::RefundReason;
-use holdfast_ledger::command::{Command, RefundPart, Service};
+use holdfast_events::wire::types::DisputeStatus;
+use holdfast_ledger::command::{Command, RefundPart, ReportedRefund, ReportedState, Service};
+use holdfast_ledger::entities;
 use holdfast_ledger::id::{Id, RefundId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::{Feature, Version, Versions};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::account::AccountWatch;
-use holdfast_services::payments::provider::{NewRefund, PaymentProvider, ProviderError, RefundTag};
+use holdfast_services::payments::provider::{Dispute, NewRefund, PaymentProvider, ProviderError, RefundTag};
 use holdfast_services::payments::reconcile::{Kind, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use serde_json::{Value, json};
@@ -143,6 +145,20 @@ async fn dashboard_shrinks_ours(mut paid: Paid) {
     assert_eq!(paid.paid_back(), [500, 300, 800, 400]);
     assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 400]], 2_000]));
     assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
+}
+
+#[tokio::test]
+async fn a_refund_that_was_pending_during_a_lost_dispute_counts_once_that_is_won() {
+    let paid = Paid::new().await;
+    let payment = paid.payment.parse().unwrap();
+    paid.bank.give_back(&paid.intent, Some(300)).unwrap();
+    let id = paid.bank.refunds_of(&paid.intent).remove(0).id;
+    let refunds = vec![ReportedRefund { id, amount_minor: 300, state: ReportedState::Pending }];
+    paid.world.as_system(Command::RecordProviderRefunds { payment, version: 0, refunds, disputed_minor: None }).await;
+    paid.world.as_system(Command::RecordDispute { payment, status: entities::Dispute::Lost }).await;
+    paid.bank.dispute(&paid.intent, Dispute { status: DisputeStatus::Won, amount_minor: 2_000 }).unwrap();
+    paid.watch_until(300).await;
+    assert_eq!(paid.recorded().await, json!([[["failed", 1_700]], 300]));
 }
 
 #[tokio::test]

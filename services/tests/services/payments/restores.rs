@@ -3,13 +3,23 @@
 
 use std::sync::Arc;
 
+use axum::Router;
+use axum::body::Body;
+use bytes::Bytes;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::{Id, OrderId, PaymentId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::version::Feature;
-use holdfast_services::payments::provider::{Charge, ChargeStatus, PaymentProvider};
+use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
+use holdfast_services::payments::PaymentProgress;
+use holdfast_services::payments::provider::{Charge, ChargeStatus, Dispute, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_services::system_clock;
 use serde_json::{Value, json};
+use tokio::sync::Semaphore;
 
 use super::world::{World, key, usual};
 
@@ -69,6 +79,55 @@ async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
     world.start(sandbox.clone());
     buyer.settled(&payment, "captured").await;
     assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Voided);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_disputed_charge_that_its_void_finds_captured_is_listed_for_operators() {
+    let world = World::new(usual()).await;
+    let (sandbox, (_, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
+    let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
+    sandbox.dispute(&charge, Dispute { status: DisputeStatus::Opened, amount_minor: 2_000 }).unwrap();
+    let (api, path) = (world.signed(Service::Payments), format!("/api/services/payments/{payment}/authorized"));
+    let stale = api.post::<Value>(&path, &json!({ "fence": "0.0", "intentId": charge })).await;
+    assert_eq!(stale.unwrap_err().code(), Some("stale_fence"));
+    assert_eq!(world.saga(sandbox).drive(payment.parse().unwrap()).await, PaymentProgress::Done);
+    assert_eq!(world.payment(&payment).await["status"], "voided");
+    let lost: Value = api.get("/api/services/lost-charges").await.unwrap();
+    assert_eq!([&lost[0]["intentId"], &lost[0]["status"]], [charge.as_str(), "open"]);
+}
+
+/// The routes of a node that reads one order at a time, and rejects the other reads meanwhile.
+struct Busy(InProcess<Router, Body>, Semaphore);
+
+impl Api for Busy {
+    fn call(&self, request: http::Request<Bytes>) -> BoxFuture<'_, Result<http::Response<Bytes>, Unreachable>> {
+        if !request.uri().path().starts_with("/api/services/orders/") {
+            return self.0.call(request);
+        }
+        async move {
+            let _reading = self.1.try_acquire().map_err(|_| Unreachable("the node is overloaded".into()))?;
+            tokio::task::yield_now().await;
+            self.0.call(request).await
+        }
+        .boxed()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reconciliation_ends_although_a_busy_node_rejects_some_reads_every_time() {
+    let world = World::new(usual()).await;
+    let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
+    for id in (0..3).map(|number| Id::mint(0, 1_000_000, number)) {
+        captured(&sandbox, OrderId(id), PaymentId(id)).await;
+    }
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    let payment = buyer.pay(&order, "tok_visa").await;
+    let api = Arc::new(Busy(world.api(), Semaphore::new(1)));
+    let saga = world.saga_by(Signed::new(api, key(Service::Payments), "holdfast", system_clock()), sandbox);
+    tokio::spawn(async move { saga.run(std::future::pending()).await });
+    buyer.settled(&payment, "captured").await;
+    let lost: Vec<Value> = world.signed(Service::Payments).get("/api/services/lost-charges").await.unwrap();
+    assert_eq!(lost.len(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
