@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
-    BookingKind, Holding, LostChargeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundChannel, RefundRequest,
-    Ticket,
+    BookingKind, Holding, LostChargeStatus, OrderStatus, Payment, PaymentStatus, RefundAnswer, RefundChannel,
+    RefundRequest, Ticket,
 };
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
@@ -97,6 +97,18 @@ fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
     Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
+/// Returns the payment for which a charge was captured. After a restore it may be another one of the order, or none.
+fn captured_payment(state: &State<StateStore>, intent: &str, order: &str) -> Result<Option<Payment>, StoreError> {
+    let order = query::order(state, order.parse().expect("a charge names an order by its id"))?;
+    for id in order.iter().flat_map(|order| &order.payments) {
+        let payment = query::payment(state, *id)?.filter(|it| it.intent_id.as_deref() == Some(intent));
+        if payment.as_ref().is_some_and(|it| it.status != PaymentStatus::Voided) {
+            return Ok(payment);
+        }
+    }
+    Ok(None)
+}
+
 /// Returns whether a restored ledger has found the refunds of its complete orders that the provider paid after the
 /// backup.
 fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, StoreError> {
@@ -104,7 +116,7 @@ fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, 
         return Ok(true);
     }
     for (intent, line) in world.env.bank.lines().iter().filter(|(_, line)| line.refunded_minor() > 0) {
-        let payment = query::payment(state, line.payment)?.filter(|it| it.intent_id.as_ref() == Some(intent));
+        let payment = captured_payment(state, intent, &line.order)?;
         if payment.is_some_and(|it| it.status == PaymentStatus::Captured && it.refunded_minor < line.refunded_minor()) {
             return Ok(false);
         }
@@ -118,7 +130,7 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
         return Ok(None);
     }
     for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| line.mishap_ns.is_some()) {
-        let Some(payment) = query::payment(state, line.payment)? else { continue };
+        let Some(payment) = captured_payment(state, &intent, &line.order)? else { continue };
         let Some(order) = query::order(state, payment.order)? else { continue };
         let refunds = query::refunds_of_order(state, payment.order, &order)?;
         let is_named = |at: usize| refunds.iter().any(|(_, it)| it.reference == Some(format!("re_{at}")));

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_events::wire::types::DisputeStatus;
+
 use super::evidence::{Evidence, OrderEnd, Subject};
 use super::lineages;
 use crate::clients::history::Call;
@@ -23,6 +25,9 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
         if !payments.insert((line.payment, restores_before)) {
             wrong.push(format!("{intent} of order {}: the bank has another charge for the same payment", line.order));
         }
+        if is_charged_back_without_order(evidence, line) || has_reported_mishap(evidence, intent, line) {
+            continue;
+        }
         let problem = charge_problem(evidence, intent, line);
         wrong.extend(problem.map(|problem| format!("{intent} of order {} {problem}", line.order)));
         by_order.entry(&line.order).or_default().push(line);
@@ -33,6 +38,17 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
         wrong.extend(order_problem(evidence, order, &lines).map(|problem| format!("order {id} {problem}")));
     }
     wrong
+}
+
+/// Returns whether a restore has left a charge without a complete order, and a lost dispute has returned its money.
+fn is_charged_back_without_order(evidence: &Evidence, line: &Line) -> bool {
+    let is_sold = evidence.orders.get(&line.order).is_some_and(|order| order.complete);
+    line.dispute == Some(DisputeStatus::Lost) && is_before_restore(evidence, line.created_ns) && !is_sold
+}
+
+/// Returns whether operators are told of a lost charge whose refund a mishap may have prevented.
+fn has_reported_mishap(evidence: &Evidence, intent: &str, line: &Line) -> bool {
+    line.mishap_ns.is_some() && evidence.reported_charges.contains(intent)
 }
 
 /// Returns the statuses with which requests for a refund of the order ended. `None` for one without a response.

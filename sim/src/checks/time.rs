@@ -5,7 +5,8 @@
 
 use super::evidence::Evidence;
 use super::lineages::index_of;
-use crate::clients::history::CallResult;
+use crate::clients::history::{Call, CallResult};
+use crate::clients::request::Request;
 use crate::world::clocks::EPOCH_MS;
 
 /// The amount by which ledger time may be ahead of true time, in milliseconds, and the additional rate while clocks
@@ -16,7 +17,10 @@ const AHEAD_PERCENT_MAX: u64 = 25;
 /// Checks that a later log entry has no earlier ledger time, in events and in responses.
 pub fn ledger_time(evidence: &Evidence) -> Vec<String> {
     let answer = |(_, answer): (_, &CallResult)| Some((index_of(answer.id.as_deref()?)?, answer.created_ms?));
-    let mut moments: Vec<(u64, u64)> = evidence.answered().filter_map(answer).collect();
+    // A payment that takes over a lost charge is dated back to its lock.
+    let is_dated = |call: &Call| evidence.ended_lineages.is_empty() || !matches!(call.request, Request::Pay { .. });
+    let mut moments: Vec<(u64, u64)> =
+        evidence.answered().filter(|(call, _)| is_dated(call)).filter_map(answer).collect();
     moments.extend(evidence.events.rows.iter().map(|row| (row.index, row.time_ms)));
     moments.sort_unstable();
     moments.dedup();
@@ -54,8 +58,6 @@ pub fn pace(evidence: &Evidence) -> Vec<String> {
 mod tests {
     use super::*;
     use crate::checks::evidence::{Row, Subject};
-    use crate::clients::history::Call;
-    use crate::clients::request::Request;
     use crate::clients::tests::{answer, call};
 
     const AT_MS: u64 = 10_000;

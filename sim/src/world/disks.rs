@@ -28,7 +28,10 @@ impl World {
             self.env.machines[&number].disk().set_latency(hung);
             if let Some(status) = status().filter(|status| Some(status.last_log_index) > first_index) {
                 let is_due = *hung_since.get_or_insert_with(elapsed) + HUNG_UNNOTICED_MAX < elapsed();
-                let keeps_leading = status.leader == Some(status.node_id) && self.env.members.count() > 2;
+                // A hung node cannot store its successor's term, so its own status stays as it was for a while.
+                let has_successor = self.statuses().iter().any(|(_, it)| it.term > status.term && it.leader.is_some());
+                let keeps_leading =
+                    status.leader == Some(status.node_id) && !has_successor && self.env.members.count() > 2;
                 if is_due && self.is_still_quiet(quiet) && (status.ready || keeps_leading) {
                     let claim = if keeps_leading { "leads" } else { "is ready" };
                     self.env.observed().violate(format!("n{number} {claim} although its disk hangs"));

@@ -24,6 +24,8 @@ const SILENT_MAX: Duration = Duration::from_millis(650);
 /// The messages and syncs, one after the other, that a failover and its first write may take in addition.
 const MESSAGES_MAX: u32 = 24;
 const SYNCS_MAX: u32 = 12;
+/// The time after a broken link in which its follower may not hear the leader yet, and so agrees with another one.
+const RECONNECT_MAX: Duration = Duration::from_millis(800);
 
 impl World {
     /// Breaks the link between a follower and the leader, which must keep leading until `ends`.
@@ -33,11 +35,12 @@ impl World {
             return self.env.trace.note(format_args!("fault {fault} has no target"));
         };
         self.env.network.sever(fault, (ip(number), ip(leader)), rejected);
-        let is_first = {
-            let faults = self.active_faults();
-            faults.begun == faults.false_evidence
+        let is_alone = {
+            let mut faults = self.active_faults();
+            let earlier_ends = faults.false_evidence_ends.replace(ends);
+            faults.begun == faults.false_evidence && earlier_ends.is_none_or(|at| at + RECONNECT_MAX <= elapsed())
         };
-        let quiet = self.begin_quiet().filter(|_| is_first && self.env.members.count() >= LOSING_NODES_MIN as usize);
+        let quiet = self.begin_quiet().filter(|_| is_alone && self.env.members.count() >= LOSING_NODES_MIN as usize);
         let (world, term) = (self.clone(), self.highest_term());
         self.operate(async move {
             while elapsed() < ends && world.is_still_quiet(quiet) {

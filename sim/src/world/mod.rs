@@ -117,6 +117,8 @@ struct ActiveFaults {
     running: BTreeMap<u32, (FaultKind, Option<u32>)>,
     /// The number of those that have begun and are false evidence.
     false_evidence: u32,
+    /// The time at which the last of them ends.
+    false_evidence_ends: Option<Duration>,
 }
 
 impl ActiveFaults {

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Subject};
 use crate::checks::lineages;
 use crate::checks::trading::Model;
-use crate::clients::request::Request;
 
 /// Returns the templates of the emails that an event requires, each with its reader. [`Context::excuses`] has the
 /// exceptions.
@@ -63,7 +62,6 @@ fn optional(row: &Row) -> &'static [&'static str] {
 struct Context<'a> {
     evidence: &'a Evidence,
     sales: Model<'a>,
-    guests: BTreeSet<&'a str>,
     /// The buyers at the box office, who give no address.
     at_counter: BTreeSet<&'a str>,
     /// The loose tickets and the shows that somebody has tried to move.
@@ -73,11 +71,9 @@ struct Context<'a> {
 impl<'a> Context<'a> {
     fn of(evidence: &'a Evidence) -> Context<'a> {
         let moved = evidence.calls.iter().chain(&evidence.lost).filter_map(|call| call.request.moves()).collect();
-        let begun = evidence.answered().filter(|(call, _)| call.request == Request::BeginGuest);
-        let guests = begun.filter_map(|(_, response)| response.id.as_deref()).collect();
         let issued = evidence.venue.issued.keys().filter_map(|order| evidence.orders.get(order));
         let at_counter = issued.map(|end| end.user.as_str()).collect();
-        Context { evidence, sales: Model::of(evidence), guests, at_counter, moved }
+        Context { evidence, sales: Model::of(evidence), at_counter, moved }
     }
 
     /// Returns the tickets that an event's emails describe.
@@ -108,8 +104,8 @@ impl<'a> Context<'a> {
         let is_change = |it: &&Row| it.seq > row.seq && matches!(it.kind.as_str(), "show:moved" | "show:cancelled");
         match (template, &row.subject) {
             _ if self.at_counter.contains(row.user.as_str()) => true,
-            // A guest who has not paid may have no address.
-            ("expired", _) => self.guests.contains(row.user.as_str()),
+            // A guest who has not paid may have no address. A waiting room creates guests too.
+            ("expired", _) => !self.evidence.events.addresses.contains_key(&row.user),
             // The notice of the cancellation, or of a later move, has to stay the newest email.
             ("confirmed", Subject::Order { tickets, .. }) => tickets.iter().all(is_cancelled),
             ("show-moved", Subject::Notice { show }) => {
@@ -171,7 +167,10 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
             }
             _ => {}
         }
-        if evidence.charges.values().any(|line| line.dispute.is_some() && line.payment.to_string() == row.entity) {
+        // After a restore, another payment of the order may have taken the charge over.
+        if let Subject::Payment { order, .. } = &row.subject
+            && evidence.charges.values().any(|line| line.dispute.is_some() && line.order == *order)
+        {
             possible.insert(format!("charged-back.{}", row.entity));
         }
         if matches!(row.subject, Subject::Order { .. }) && context.may_vary(row) {

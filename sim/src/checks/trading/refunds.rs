@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_ledger::id::RefundId;
+
 use super::model::Model;
 use crate::checks::evidence::{Cause, Evidence, Refund, Resale, ResaleStage, Row, Subject};
 use crate::clients::history::Call;
@@ -103,10 +105,11 @@ fn as_owed<'a>(model: &Model<'a>) -> impl Iterator<Item = (&'a str, &'a Refund)>
     })
 }
 
-/// Finds refunds without a request. Each request for an amount justifies one refund, however often it was sent.
+/// Finds refunds without a request. Each request for an amount justifies one refund, however often it was sent. A
+/// restore can lose its idempotency key, so that holds for each lineage.
 fn requested(evidence: &Evidence, model: &Model) -> Vec<String> {
-    let mut requests: Vec<&Request> = effective(evidence).map(|call| &call.request).collect();
-    let mut wrong = Vec::new();
+    let requests: Vec<&Request> = effective(evidence).map(|call| &call.request).collect();
+    let (mut used, mut wrong) = (BTreeSet::new(), Vec::new());
     for (id, refund) in as_owed(model) {
         let is_requested = |line: &str| requests.iter().any(|request| may_refund(request, refund, line));
         let has_cause = match refund.cause {
@@ -114,8 +117,8 @@ fn requested(evidence: &Evidence, model: &Model) -> Vec<String> {
             _ if model.refunds[id].0.kind == "refund:recorded" => true,
             Cause::Tickets => refund.lines.iter().all(|(ticket, _)| is_requested(ticket)),
             Cause::Amount => {
-                let request = requests.iter().position(|request| is_for_amount(request, refund));
-                request.map(|at| requests.swap_remove(at)).is_some()
+                let lineage = id.parse().ok().map(|id: RefundId| id.0.lineage());
+                (0..requests.len()).any(|at| is_for_amount(requests[at], refund) && used.insert((at, lineage)))
             }
             Cause::Provider => !evidence.ended_lineages.is_empty(),
             // The checks `resales` and `cancellations` judge these.

@@ -154,6 +154,10 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
         }
         _ => FaultKind::Split { nodes: (1..=nodes).filter(|node| (node + other) % nodes < (nodes - 1) / 2).collect() },
     };
+    if matches!(what, FaultKind::SlowCatchUp { .. }) {
+        // Its large entries would need thousands of round trips in tiny parts, also to the healthy followers.
+        schedule.cluster.knobs.0.remove("append_bytes_max");
+    }
     if matches!(what, FaultKind::SlowCatchUp { .. } | FaultKind::CopyBehindPartition { .. }) && rng.random_bool(0.75) {
         // The node that is behind gets entries, and no snapshot.
         (schedule.cluster.snapshot_entries, schedule.cluster.log_entries_kept) = (2_000, 500);
