@@ -20,10 +20,11 @@ pub(super) const BYTES_MAX: usize = 1 << 20;
 const FAST: Duration = Duration::from_secs(1);
 const SLOW: Duration = Duration::from_secs(3);
 
-/// Returns the frame size after a frame of `acknowledged` bytes was in flight for `took`.
-pub(super) fn next_frame_bytes(current: usize, acknowledged: usize, took: Duration) -> usize {
+/// Returns the frame size after a frame of `acknowledged` bytes was in flight for `took`. A frame of twice the size
+/// must stay well within `timeout`, because a long entry begins again after a timeout, and would never arrive.
+pub(super) fn next_frame_bytes(current: usize, acknowledged: usize, took: Duration, timeout: Duration) -> usize {
     let next = match took {
-        _ if took < FAST => current.max(acknowledged * 2),
+        _ if took < FAST.min(timeout / 3) => current.max(acknowledged * 2),
         _ if took > SLOW => current / 2,
         _ => current,
     };
@@ -66,9 +67,16 @@ impl Pace {
     }
 
     /// Records that an append of `bytes` was acknowledged after `took`. Bytes that are sent again are no progress.
-    pub(super) fn note_append(&self, to: NodeId, delivered: Delivered, bytes: usize, took: Duration) {
+    pub(super) fn note_append(
+        &self,
+        to: NodeId,
+        delivered: Delivered,
+        bytes: usize,
+        took: Duration,
+        timeout: Duration,
+    ) {
         self.with(to, |link| {
-            link.append_bytes = next_frame_bytes(link.append_bytes, bytes, took);
+            link.append_bytes = next_frame_bytes(link.append_bytes, bytes, took, timeout);
             if delivered > link.farthest {
                 (link.farthest, link.progressed_at) = (delivered, Some(TypeConfig::now()));
             }
@@ -102,6 +110,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_single_frame_in_flight_never_outgrows_its_timeout() {
+        let timeout = Duration::from_secs(1);
+        for bytes_per_s in (20_000..1_000_000).step_by(10_000) {
+            let took = |bytes: usize| Duration::from_secs_f64(bytes as f64 / f64::from(bytes_per_s));
+            let size = (0..20).fold(BYTES_FIRST, |size, _| next_frame_bytes(size, size, took(size), timeout));
+            assert!(size > BYTES_FIRST || took(size) > timeout / 3, "{size} at {bytes_per_s} B/s");
+            assert!(took(size) < timeout, "{size} at {bytes_per_s} B/s");
+        }
+    }
+
+    #[test]
     fn frames_in_flight_occupy_a_link_for_a_few_seconds_at_most() {
         for bytes_per_s in [20_000, 100_000, 1_000_000, 100_000_000] {
             let (mut in_flight, mut size) = (VecDeque::new(), BYTES_FIRST);
@@ -112,7 +131,7 @@ mod tests {
                 in_flight.push_back((size, took));
                 if in_flight.len() == 4 {
                     let (bytes, took) = in_flight.pop_front().expect("it is full");
-                    size = next_frame_bytes(size, bytes, took);
+                    size = next_frame_bytes(size, bytes, took, 10 * FAST);
                 }
             }
             assert_eq!(size == BYTES_MAX, bytes_per_s == 100_000_000, "{size} at {bytes_per_s} B/s");

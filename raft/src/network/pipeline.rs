@@ -247,10 +247,10 @@ where
             Err(_) if self.counts_a_removed_node() => return Some(Ok(Ok(sent.last))),
             Err(error) => return Some(Err(peer.rpc_error(RPCTypes::AppendEntries, error))),
         };
-        let (sent_bytes, took) = (sent.bytes, TypeConfig::now() - sent.at);
+        let (sent_bytes, took, timeout) = (sent.bytes, TypeConfig::now() - sent.at, self.timeout);
         let note_delivery = |whole: Option<LogId>, bytes| {
             let delivered = Delivered { term, entries: whole.map_or(0, |id| id.index() + 1), bytes };
-            links.pace.note_append(*target, delivered, sent_bytes, took);
+            links.pace.note_append(*target, delivered, sent_bytes, took, timeout);
         };
         if let Some(piece_end) = sent.piece_end {
             note_delivery(sent.prev, piece_end);

@@ -222,7 +222,7 @@ impl Transfer<'_> {
         {
             self.peer.links.within(&self.session, CHUNK_TIMEOUT, call).await?;
             self.peer.links.pace.note_progress(self.peer.target);
-            self.chunk_bytes = pace::next_frame_bytes(self.chunk_bytes, bytes, TypeConfig::now() - sent);
+            self.chunk_bytes = pace::next_frame_bytes(self.chunk_bytes, bytes, TypeConfig::now() - sent, CHUNK_TIMEOUT);
         }
         Ok(())
     }

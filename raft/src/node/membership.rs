@@ -313,7 +313,8 @@ impl Core {
     /// Resumes a change of the voters that was left unfinished. `left` is the log index of such a change and the time
     /// when it was first seen, in milliseconds by the monotonic clock. Returns the value for the next call.
     pub async fn resume_unfinished_change(&self, left: Option<(u64, u64)>) -> Option<(u64, u64)> {
-        let one_at_a_time = self.members.try_lock().ok()?;
+        // Requests that are rejected because of the unfinished change take the lock too. They must not restart the wait.
+        let Ok(one_at_a_time) = self.members.try_lock() else { return left };
         let view = self.view().await.ok()?;
         view.unfinished()?;
         let now_ms = self.guard.monotonic_ms();
