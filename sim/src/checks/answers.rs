@@ -142,9 +142,11 @@ fn statuses_of(trade: &Trade) -> &'static [u16] {
     }
 }
 
-/// Returns whether the call names a show whose publication a restore has undone. Only its organiser and staff see it.
+/// Returns whether the call names a show whose publication a restore has undone, or one of its tickets. Only its
+/// organiser and staff see it.
 fn names_a_restored_draft(evidence: &Evidence, call: &Call) -> bool {
-    let is_named = |show: &str| call.request.names().contains(&show);
+    let is_named =
+        |show: &str| call.request.names().iter().any(|id| *id == show || evidence.shows.is_part_of(id, show));
     evidence.lost.iter().any(|lost| matches!(&lost.request, Request::PublishShow { show } if is_named(show)))
 }
 

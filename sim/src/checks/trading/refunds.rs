@@ -97,6 +97,12 @@ fn is_for_amount(request: &Request, refund: &Refund) -> bool {
         if *order == refund.order && *amount_minor == refund.amount_minor())
 }
 
+/// A restored ledger learns only the amount that the provider has paid, after other refunds have reduced it.
+fn may_have_shrunk(request: &Request, refund: &Refund) -> bool {
+    matches!(request, Request::Trade(Trade::RefundAmount { order, amount_minor })
+        if *order == refund.order && *amount_minor > refund.amount_minor())
+}
+
 /// Returns the refunds as they were first owed. One shrinks if a refund that a restore has lost is found later.
 fn as_owed<'a>(model: &Model<'a>) -> impl Iterator<Item = (&'a str, &'a Refund)> {
     model.refunds.iter().filter_map(|(id, (first, _))| match &first.subject {
@@ -119,6 +125,7 @@ fn requested(evidence: &Evidence, model: &Model) -> Vec<String> {
             Cause::Amount => {
                 let lineage = id.parse().ok().map(|id: RefundId| id.0.lineage());
                 (0..requests.len()).any(|at| is_for_amount(requests[at], refund) && used.insert((at, lineage)))
+                    || evidence.is_lost(id) && requests.iter().any(|request| may_have_shrunk(request, refund))
             }
             Cause::Provider => !evidence.ended_lineages.is_empty(),
             // The checks `resales` and `cancellations` judge these.
