@@ -8,7 +8,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::json;
 
-use crate::support::{WAIT, http, plan};
+use crate::support::{WAIT, http, plan, until};
 
 const SITE: &str = "https://tickets.example";
 
@@ -65,9 +65,9 @@ async fn a_missing_public_url_is_named_in_the_log() {
     let sign_up = http.post(format!("{url}/api/users/signup")).json(&buyer);
     let from_page = sign_up.try_clone().expect("a short body").header("origin", SITE);
     assert_eq!(status(from_page).await, StatusCode::FORBIDDEN);
-    let log = std::fs::read_to_string(&node.members[0].log).expect("the log");
-    let line = log.lines().find(|line| line.contains("--public-url")).expect("a line that names the flag");
-    assert!(line.contains(SITE), "{line}");
+    let log = || std::fs::read_to_string(&node.members[0].log).expect("the log");
+    let names_both = |line: &str| line.contains("--public-url") && line.contains(SITE);
+    until("the log names the flag and the site", async || log().lines().any(names_both)).await;
 
     // A proxy on this machine that nobody trusts opens no way to guess passwords.
     assert_eq!(status(sign_up).await, StatusCode::CREATED);

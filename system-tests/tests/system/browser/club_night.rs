@@ -26,7 +26,7 @@ fn entry(advance_until: &str) -> Value {
 
 /// Buys tickets at the price of so many pounds, as a new guest, on the page that is at `link`.
 async fn buy(browser: &Browser, link: &str, (tickets, pounds): (u32, u32), name: &str) {
-    browser.tell("Network.clearBrowserCookies", json!({})).await;
+    browser.forget_visitor().await;
     let mut taps = Taps::from_page(browser, link).await;
     browser.run("for (const list of document.querySelectorAll('#order select')) list.value = '0'").await;
     taps.pick(&format!("#order select[data-minor='{pounds}00']"), &tickets.to_string()).await;

@@ -17,7 +17,7 @@ async fn each_seat_on_the_map_has_its_own_price() {
     shop.ask(ApiRequest::put(path, priced).by(&shop.seller), 200).await;
     let browser = shop.visitor(DESK).await;
     for (device, row) in [SCREENS[0], SCREENS[1], NO_SCRIPTS].into_iter().zip(["A", "B", "C"]) {
-        browser.tell("Network.clearBrowserCookies", json!({})).await;
+        browser.forget_visitor().await;
         browser.pretend(device).await;
         let mut taps = Taps::from_page(&browser, &format!("{play}/seats?section=Stalls")).await;
         let seat = |number: u32| format!("[data-section=Stalls] [data-row={row}] [aria-label^='Seat {number},']");

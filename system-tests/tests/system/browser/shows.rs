@@ -22,7 +22,7 @@ fn seat(row: &str, number: u32) -> String {
 
 /// Makes the browser that of a new visitor with this device.
 async fn become_new(browser: &Browser, device: Device) {
-    browser.tell("Network.clearBrowserCookies", json!({})).await;
+    browser.forget_visitor().await;
     browser.pretend(device).await;
 }
 

@@ -162,6 +162,13 @@ impl Browser {
         self.client.goto(&format!("{}{path}", self.site)).await.expect(path);
     }
 
+    /// Leaves the site, and deletes its cookies. A live page that lost its session would go to the sign-in page, and
+    /// interrupt the next navigation.
+    pub async fn forget_visitor(&self) {
+        self.client.goto("about:blank").await.expect("an empty page");
+        self.tell("Network.clearBrowserCookies", json!({})).await;
+    }
+
     /// Continues at another node of the same cluster. Cookies belong to the host, so the session stays.
     pub fn at(&mut self, site: &str) {
         self.site = site.trim_end_matches('/').to_string();
