@@ -37,6 +37,9 @@ pub const STATE_DIRECTORY: &str = "state-0";
 
 /// Time limit for closing a database.
 const RELEASE_WAIT: Duration = Duration::from_secs(10);
+/// Timeout for the requests of a node that only raises the lineage, in milliseconds. It waits for nothing but its disk,
+/// which may still be busy with the restored files.
+const DISK_WAIT_MS: u64 = 60_000;
 /// Tick interval of a node that only raises the lineage, in milliseconds. The node ends long before its first tick.
 const NO_TICK_MS: u64 = 24 * 3_600_000;
 /// Memory for the log entries and for the rows while they are read, in bytes each.
@@ -180,7 +183,14 @@ pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {
 /// This is the first decision of the cluster. Until then nothing ticks. Otherwise locks that ran out since the backup
 /// would end under the old lineage, with event numbers that were already used.
 pub async fn raise_lineage(options: Options, lineage: u16) -> Result<(), LineageError> {
-    let settings = Settings { voters_target: 1, tick_interval_ms: NO_TICK_MS, ..options.settings };
+    let settings = Settings {
+        voters_target: 1,
+        tick_interval_ms: NO_TICK_MS,
+        leader_wait_ms: DISK_WAIT_MS,
+        read_timeout_ms: DISK_WAIT_MS,
+        proposal_timeout_ms: DISK_WAIT_MS,
+        ..options.settings
+    };
     let options = Options { settings, ..options };
     let mut node = Node::start(options.clone()).await?;
     // A recovered node has to apply its log before that can skip.
