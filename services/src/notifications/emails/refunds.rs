@@ -28,6 +28,7 @@ const REPEATED_VERSION_MIN: u64 = 3;
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 struct MoneyBack {
+    status: Option<OrderStatus>,
     refunds: Vec<ListedRefund>,
     refund_request: Option<Request>,
     charged_back: bool,
@@ -37,6 +38,7 @@ struct MoneyBack {
 #[serde(rename_all = "camelCase")]
 struct ListedRefund {
     version: u64,
+    status: Option<RefundState>,
     reason: Option<RefundReason>,
     #[serde(default)]
     channel: RefundChannel,
@@ -55,6 +57,13 @@ struct Request {
 impl MoneyBack {
     async fn read(mailer: &Mailer, order: OrderId) -> Result<MoneyBack, HandlerError> {
         Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
+    }
+
+    /// Returns whether the buyer still has tickets, or waits for money. An event that says otherwise was undone by a
+    /// restore.
+    fn is_not_repaid(&self) -> bool {
+        let is_unpaid = |it: &ListedRefund| matches!(it.status, Some(RefundState::Owed | RefundState::Requested));
+        self.status == Some(OrderStatus::Complete) || self.refunds.iter().any(is_unpaid)
     }
 
     /// Returns whether a refund's own event reports this change of the order.
@@ -151,7 +160,7 @@ async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Res
         }
         (OrderStatus::Refunded, _) => {
             let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
-            if back.refunds.is_empty() || back.charged_back {
+            if back.refunds.is_empty() || back.charged_back || back.is_not_repaid() {
                 return told;
             }
             told.and(mailer.tell_buyer(body.id, |order| refunded(about, order.purchase())).await)

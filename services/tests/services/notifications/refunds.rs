@@ -55,6 +55,22 @@ async fn a_refund_is_told_once_with_its_tickets_and_amount() {
 }
 
 #[tokio::test]
+async fn a_refund_that_a_restore_has_undone_is_not_told_to_the_buyer() {
+    for (order, refund, emails) in [("complete", "done", 0), ("refunded", "requested", 0), ("refunded", "done", 1)] {
+        let listed = json!({ "version": 1, "status": refund, "amountMinor": 500 });
+        let (sent, mut running) = started(&routes_with(json!({ "status": order, "refunds": [listed] }))).await;
+        running.publish(&order_event(EventType::OrderRefunded, 5, OrderStatus::Refunded)).await;
+        running.has_handled_all().await;
+        assert_eq!(
+            sent.names().iter().filter(|name| name.starts_with("refunded.")).count(),
+            emails,
+            "{order} {refund}"
+        );
+        running.end().await;
+    }
+}
+
+#[tokio::test]
 async fn a_seller_is_told_of_a_request_that_waits_for_them() {
     let routes = routes_with(json!({ "refundRequest": { "reason": "We are ill", "openTicketIds": [ticket()] } }));
     let (sent, mut running) = started(&routes).await;
