@@ -32,6 +32,7 @@ score  runs the SIMULATOR that was built from DIR/source; a second call continue
   --sample N       number of mutations, of those that a seed reaches [100]
   --sample-seed N  seed of the sample [1]
   --seeds N        run the seeds from 0 to N - 1 [200]
+  --tries N        run a mutation on at most N of the seeds that reach it [all]
   --only PREFIX    sample only mutations whose FILE:LINE begins like this
   --jobs N         runs at a time [the number of cores]";
 
@@ -63,6 +64,7 @@ fn parse(mut arguments: Arguments) -> Result<Task> {
                 sample: arguments.opt_value_from_str("--sample")?.unwrap_or(100),
                 sample_seed: arguments.opt_value_from_str("--sample-seed")?.unwrap_or(1),
                 seeds: arguments.opt_value_from_str("--seeds")?.unwrap_or(200),
+                tries: arguments.opt_value_from_str("--tries")?.unwrap_or(usize::MAX),
                 only: arguments.opt_value_from_str("--only")?.unwrap_or_default(),
                 jobs: arguments.opt_value_from_str("--jobs")?.unwrap_or(thread::available_parallelism()?),
             };

@@ -72,6 +72,9 @@ pub fn score(verdicts: &[(&Site, Verdict)], plan: &Plan) -> String {
         let score = share(caught, changing);
         text += &format!("{} seeds catch {score}; the 95 % interval is {least:.0} to {most:.0} %.\n", plan.seeds);
     }
+    if (plan.tries as u64) < plan.seeds {
+        text += &format!("Each mutation ran on at most {} of the seeds.\n", plan.tries);
+    }
     text
 }
 
@@ -115,7 +118,8 @@ mod tests {
         let site = site(1, Kind::Negate);
         let mut verdicts = vec![(&site, Verdict::Caught { seed: 0, by: "locks".into() }); 8];
         verdicts.extend([0, 1, 3].map(|changed| (&site, Verdict::Passed { reached: 3, changed })));
-        let plan = Plan { sample: 11, sample_seed: 1, seeds: 3, only: String::new(), jobs: NonZeroUsize::MIN };
+        let plan =
+            Plan { sample: 11, sample_seed: 1, seeds: 3, tries: 3, only: String::new(), jobs: NonZeroUsize::MIN };
         let text = score(&verdicts, &plan);
         assert!(text.ends_with("3 seeds catch 8 of 10 (80 %); the 95 % interval is 49 to 94 %.\n"), "{text}");
     }

@@ -20,6 +20,8 @@ pub struct Plan {
     pub sample_seed: u64,
     /// The number of seeds, from 0.
     pub seeds: u64,
+    /// The number of seeds after which a mutation counts as passed.
+    pub tries: usize,
     /// The beginning of the places from which the sample is drawn.
     pub only: String,
     pub jobs: NonZeroUsize,
@@ -51,7 +53,7 @@ impl Baseline {
 pub enum Verdict {
     /// A seed fails, and all before it pass.
     Caught { seed: u64, by: String },
-    /// All seeds pass. Of the `reached` seeds, `changed` have another trace than without the mutation.
+    /// All tried seeds pass. Of the `reached` seeds, `changed` have another trace than without the mutation.
     Passed { reached: usize, changed: usize },
 }
 
@@ -63,7 +65,7 @@ pub fn judge_sample<'a>(
     run: &(impl Fn(u32, &Run) -> Result<Run> + Sync),
 ) -> Result<Vec<(&'a Site, Verdict)>> {
     in_parallel(plan.jobs, sample(sites, &baseline.reached, plan), &|site| {
-        let verdict = judge(site.number, &baseline.passed, run)?;
+        let verdict = judge(site.number, &baseline.passed, plan.tries, run)?;
         eprintln!("{} {}: {verdict}", site.kind.name(), site.place());
         Ok((site, verdict))
     })
@@ -85,9 +87,9 @@ fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'
     drawn.into_iter().take(plan.sample).map(|(_, site)| site).collect()
 }
 
-fn judge(mutation: u32, seeds: &[Run], run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
+fn judge(mutation: u32, seeds: &[Run], tries: usize, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
     let (mut reached, mut changed) = (0, 0);
-    for unchanged in seeds.iter().filter(|unchanged| unchanged.reached.contains(&mutation)) {
+    for unchanged in seeds.iter().filter(|unchanged| unchanged.reached.contains(&mutation)).take(tries) {
         let mutant = run(mutation, unchanged)?;
         if let Some(by) = mutant.noticed_by {
             return Ok(Verdict::Caught { seed: unchanged.seed, by });
@@ -126,7 +128,14 @@ mod tests {
     use crate::site::Kind;
 
     fn plan(sample: usize, sample_seed: u64) -> Plan {
-        Plan { sample, sample_seed, seeds: 4, only: String::new(), jobs: NonZeroUsize::new(2).expect("not zero") }
+        Plan {
+            sample,
+            sample_seed,
+            seeds: 4,
+            tries: 4,
+            only: String::new(),
+            jobs: NonZeroUsize::new(2).expect("not zero"),
+        }
     }
 
     #[test]
@@ -141,9 +150,13 @@ mod tests {
             assert_eq!(run.seed, 2);
             Ok(Run { noticed_by: Some("sales".into()), ..run.clone() })
         };
-        assert_eq!(judge(7, &baseline.passed, &fails).expect("runs"), Verdict::Caught { seed: 2, by: "sales".into() });
+        assert_eq!(
+            judge(7, &baseline.passed, 4, &fails).expect("runs"),
+            Verdict::Caught { seed: 2, by: "sales".into() }
+        );
         let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.seed as usize - 2), ..run.clone() });
-        assert_eq!(judge(7, &baseline.passed, &differs).expect("runs"), Verdict::Passed { reached: 2, changed: 1 });
+        assert_eq!(judge(7, &baseline.passed, 4, &differs).expect("runs"), Verdict::Passed { reached: 2, changed: 1 });
+        assert_eq!(judge(7, &baseline.passed, 1, &differs).expect("runs"), Verdict::Passed { reached: 1, changed: 0 });
     }
 
     #[test]
