@@ -21,7 +21,7 @@ use holdfast_raft::state::StateStore;
 
 use crate::checks::evidence::{
     CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, Receipt, RequestEnd, Row,
-    ShowEvidence, ShowTicket, Subject, TicketEnd,
+    ShowEvidence, ShowTicket, Subject, TicketEnd, VenueEvidence,
 };
 use crate::clients::history::Call;
 use crate::clients::request::{Listing, Request};
@@ -79,6 +79,9 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if Feature::Shows.enabled(meta.version) && !is_migrated {
         return Some(format!("the migration is at {:?}", meta.shows.migration));
     }
+    if let Some(user) = meta.guests_upto {
+        return Some(format!("the addresses of guests are indexed only up to {user}"));
+    }
     events_in_flight(world, meta.lineage, meta.event_seq)
 }
 
@@ -115,7 +118,11 @@ fn knows_lost_refunds(state: &State<StateStore>, world: &World) -> Result<bool, 
     if state.meta().lineage == 0 {
         return Ok(true);
     }
-    for (intent, line) in world.env.bank.lines().iter().filter(|(_, line)| line.refunded_minor() > 0) {
+    for (intent, line) in &world.env.bank.lines() {
+        // A lost dispute takes the place of the refunds that were pending.
+        if line.refunded_minor() == 0 || line.dispute == Some(DisputeStatus::Lost) {
+            continue;
+        }
         let payment = captured_payment(state, intent, &line.order)?;
         if payment.is_some_and(|it| it.status == PaymentStatus::Captured && it.refunded_minor < line.refunded_minor()) {
             return Ok(false);
@@ -249,7 +256,7 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
         users.push(order.user);
     }
     for user in &users {
-        evidence.venue.receipts.extend(receipts(state, *user)?);
+        note_bookings(state, *user, &mut evidence.venue)?;
         for (id, ticket) in all(|after| query::tickets_of_seller(state, *user, after, PAGE_ROWS_MAX))? {
             evidence.events.tickets.insert(id.to_string(), to_copy(&ticket));
             let (sold_to, locked_by) = match ticket.holding {
@@ -280,17 +287,18 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
     Ok(())
 }
 
-fn receipts(state: &State<StateStore>, seller: UserId) -> Result<Vec<Receipt>, StoreError> {
-    let bookings = all(|after| query::bookings_of_seller(state, seller, (0, u64::MAX), after, PAGE_ROWS_MAX))?;
-    let numbered = bookings.into_iter().filter_map(|(order, booking)| Some((order, booking.receipt?, booking.kind)));
-    let receipts = numbered.map(|(order, receipt, kind)| Receipt {
-        seller: seller.to_string(),
-        order: order.to_string(),
-        series: receipt.series_name(),
-        number: receipt.number,
-        is_sale: kind == BookingKind::Sale,
-    });
-    Ok(receipts.collect())
+fn note_bookings(state: &State<StateStore>, seller: UserId, venue: &mut VenueEvidence) -> Result<(), StoreError> {
+    for (order, booking) in all(|after| query::bookings_of_seller(state, seller, (0, u64::MAX), after, PAGE_ROWS_MAX))?
+    {
+        let (seller, order, is_sale) = (seller.to_string(), order.to_string(), booking.kind == BookingKind::Sale);
+        match booking.receipt {
+            Some(it) => {
+                venue.receipts.push(Receipt { seller, order, series: it.series_name(), number: it.number, is_sale })
+            }
+            None => _ = venue.unnumbered.insert((seller, order)),
+        }
+    }
+    Ok(())
 }
 
 fn note_show(id: String, ticket: &Ticket, shows: &mut ShowEvidence) {

@@ -71,7 +71,7 @@ fn run_here(schedule: &Schedule, keeps_lines: bool) -> (Report, Weak<Environment
         on_sale: Mutex::default(),
         market: Mutex::default(),
         rooms: Mutex::default(),
-        exchanges: Mutex::default(),
+        errands: Mutex::default(),
         sent_mail: env.sent_mail.clone(),
         closing: Closing::default(),
     });
@@ -205,6 +205,12 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     if timeout(LAST_RESPONSES_MAX, responses).await.is_err() {
         progress.find(Class::Liveness, format!("a client has no response {LAST_RESPONSES_MAX:?} after healing"));
     }
+    let have_time = |world: &World| world.env.live().values().all(|node| node.agreed_time_ms() > 0);
+    let clocks_agree =
+        schedule.clock_error_ms().is_some() && schedule.cluster.clock_offset_ms < world.env.settings.clock_tolerance_ms;
+    if clocks_agree && world.wait_until(RECOVERY_MAX, have_time).await.is_none() {
+        progress.find(Class::Liveness, "all clocks agree, and a node does not know the cluster's time".into());
+    }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();
     if world.wait_until(settling_max, collect::is_settled).await.is_none() {
         let open = collect::work_in_progress(world).unwrap_or_else(|| {
@@ -216,11 +222,14 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     let mut evidence: Evidence = collect::collect(world).await;
     evidence.rooms = RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms().clone() };
     evidence.inside = world.env.witness.evidence();
-    evidence.errands.exchanges = world.clients.exchanges().clone();
-    evidence.errands.has_roamers = schedule.workload.pressing.as_ref().is_some_and(|pressing| pressing.roamers > 0);
+    evidence.errands = world.clients.errands().clone();
+    evidence.errands.has_roamers = schedule.workload.has_roamers();
+    evidence.errands.is_older_version = schedule.cluster.version.is_some();
     evidence.ended_lineages = world.env.ended_lineages.all();
     (evidence.calls, evidence.lost) = lineages::split(world.clients.history.calls().clone(), &evidence.ended_lineages);
-    evidence.order_tickets_max = Some(configuration(schedule).policy.tickets_per_order_max);
+    let policy = configuration(schedule).policy;
+    evidence.order_tickets_max = Some(policy.tickets_per_order_max);
+    evidence.user_locks_max = Some(policy.locks_per_user_max);
     *progress.index.lock().expect("nothing panics while it reports") =
         evidence.ends.iter().map(|end| end.index).max().unwrap_or(0);
     let survey = linearizability::survey(&evidence);

@@ -91,16 +91,18 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::Office(office) => office.statuses(),
         }
     };
-    // A banned user is signed out and cannot sign in.
+    // A banned user is signed out and cannot sign in. A waiting room then takes them for a new guest.
     let (users, banned) = (evidence.users(), evidence.banned());
     let sales = Model::of(evidence);
     let may_be_banned = |call: &Call| users.get(&call.client).is_some_and(|user| banned.contains(user));
     let is_allowed = |call: &Call, status: u16| {
         allowed(&call.request).contains(&status)
-            || matches!(status, 401 | 403) && may_be_banned(call)
+            || (matches!(status, 401 | 403) || has_code(call, "email_required")) && may_be_banned(call)
             || matches!(status, 400 | 401 | 404) && names_a_lost_entity(evidence, call)
             || status == 400 && repeats_a_move(evidence, call)
-            || status == 404 && names_a_restored_draft(evidence, call)
+            || status == 401 && has_lost_session(evidence, call)
+            || (status == 404 || has_code(call, "show_not_published")) && names_a_restored_draft(evidence, call)
+            || status == 404 && refunds_an_undone_sale(evidence, call)
             || status == 404 && enters_a_closed_room(evidence, call)
             || status == 409 && reprices_a_resold_ticket(&sales, call)
             || status == 410 && names_a_withdrawn_ticket(evidence, &sales, call)
@@ -109,6 +111,29 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
     unexpected
         .map(|(call, answer)| format!("{:?} got the response {} {:?}", call.request, answer.status, answer.code))
         .collect()
+}
+
+fn has_code(call: &Call, code: &str) -> bool {
+    call.answer.as_ref().is_some_and(|answer| answer.code.as_deref() == Some(code))
+}
+
+/// Returns whether a restore has undone the client's last sign-in before the call.
+fn has_lost_session(evidence: &Evidence, call: &Call) -> bool {
+    let last_sign_in = |calls: &[Call]| {
+        let own = calls.iter().filter(|other| other.client == call.client && account(other).is_some());
+        own.map(|other| other.invoked_ns).filter(|at_ns| *at_ns < call.invoked_ns).max()
+    };
+    last_sign_in(&evidence.lost) > last_sign_in(&evidence.calls)
+}
+
+/// Returns whether staff refund an order whose sale a restore has undone. They see only sold orders.
+fn refunds_an_undone_sale(evidence: &Evidence, call: &Call) -> bool {
+    let Request::Office(Office::RefundShowOrder { order, .. } | Office::RecordRepaid { order, .. }) = &call.request
+    else {
+        return false;
+    };
+    let mut lost = evidence.events.lost.iter().filter(|row| row.entity == *order);
+    lost.any(|row| matches!(row.kind.as_str(), "order:completed" | "order:reinstated"))
 }
 
 /// Returns whether another call moves the same show to the same day. A move that changes nothing is rejected.

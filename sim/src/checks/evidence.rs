@@ -92,6 +92,8 @@ pub struct Evidence {
     pub clocks_misled: bool,
     /// The most tickets that the policy allows in one order. `None` if it is not known.
     pub order_tickets_max: Option<u32>,
+    /// The same for all locks of one user.
+    pub user_locks_max: Option<u32>,
     /// The result of the linearizability checker, once it has run.
     pub survey: OnceLock<Survey>,
 }
@@ -137,7 +139,7 @@ impl Evidence {
 }
 
 /// An event in the ledger.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Row {
     pub seq: u64,
     /// The index of the entry that emitted it, and its time, in milliseconds of ledger time.
@@ -279,6 +281,8 @@ pub struct VenueEvidence {
     /// The orders that staff have issued, each with the account that did.
     pub issued: BTreeMap<String, String>,
     pub receipts: Vec<Receipt>,
+    /// The seller and the order of each booking without a number.
+    pub unnumbered: BTreeSet<(String, String)>,
 }
 
 /// A receipt or a credit note.

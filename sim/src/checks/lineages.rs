@@ -85,6 +85,12 @@ pub fn is_lost(ended: &[EndedLineage], id: &str) -> bool {
     place_of(id).is_some_and(is_after)
 }
 
+/// Returns whether a restore has undone the entry at this log index.
+pub fn is_undone(ended: &[EndedLineage], index: u64) -> bool {
+    // The indexes of a lineage begin at its number times 2^32.
+    ended.iter().any(|end| index >> 32 == u64::from(end.lineage) && index > end.index)
+}
+
 /// Returns the lineage in an event's id: `{cluster}:{lineage}:{number}`.
 pub fn lineage_of_event(id: &str) -> Option<u16> {
     id.rsplit(':').nth(1)?.parse().ok()
@@ -111,6 +117,9 @@ fn fate(call: &Call, ended: &[EndedLineage]) -> Fate {
     let Some(end) = ended.iter().find(|end| returned_ns < end.until_ns) else { return Fate::Stands };
     if index <= end.index {
         return Fate::Stands;
+    }
+    if matches!(call.request, Request::SignUp { .. }) && answer.id.as_ref().is_some_and(|id| is_lost(ended, id)) {
+        return Fate::Lost;
     }
     let is_unkeyed = matches!(call.request, Request::SignUp { .. } | Request::CancelOrder { .. });
     let decided_earlier = answer.replayed || is_unkeyed && call.attempts > 1;

@@ -18,6 +18,7 @@ pub mod lineages;
 pub mod linearizability;
 mod listings;
 mod locks;
+mod policy;
 mod room;
 pub mod room_evidence;
 mod sales;
@@ -68,8 +69,11 @@ pub const CHECKS: &[Check] = &[
     Check::safety("purchases", sales::purchases),
     Check::safety("sold once", sales::sold_once),
     Check::safety("charges", charges::charges),
+    Check::safety("authorisations", inside::authorizations),
     Check::safety("at most once", sales::at_most_once),
     Check::safety("leases", locks::leases),
+    Check::safety("lock limits", policy::lock_limits),
+    Check::safety("restrictions", policy::restrictions),
     Check::safety("real time", answers::real_time).in_every_run(),
     Check::safety("answers", answers::answers),
     Check::safety("503 codes", answers::unavailable).in_every_run(),
@@ -120,6 +124,7 @@ pub const CHECKS: &[Check] = &[
     Check::safety("waiting lists", inside::waiting_lists).in_every_run(),
     Check::safety("server errors", errands::server_errors).in_every_run(),
     Check::safety("rules", errands::rules).in_every_run(),
+    Check::safety("valid requests", errands::valid_requests).in_every_run(),
 ];
 
 /// Returns the findings of all checks that apply to the run.
@@ -134,10 +139,12 @@ pub fn judge(evidence: &Evidence) -> Vec<Finding> {
         .collect()
 }
 
-/// Checks that a full scan of every machine's state finds no violation.
+/// Checks that full scans find no violation: of every machine's last state, and of some states during the run, in which
+/// locks, payments and jobs are still open.
 fn invariants(evidence: &Evidence) -> Vec<String> {
     let of = |end: &End| end.violations.iter().map(|what| format!("n{}: {what}", end.number)).collect::<Vec<_>>();
-    evidence.ends.iter().flat_map(of).collect()
+    let earlier = evidence.inside.violations.iter().map(|(index, what)| format!("at index {index}: {what}"));
+    evidence.ends.iter().flat_map(of).chain(earlier).collect()
 }
 
 /// Checks that all machines have the same state at the same index.

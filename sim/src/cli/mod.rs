@@ -103,6 +103,9 @@ enum Command {
         /// Use plain seeds for every bug, also for one that has a scenario.
         #[arg(long)]
         no_scenarios: bool,
+        /// For a bug with a scenario, try only the N seeds of one series that resemble it most. Prints each bug's seed.
+        #[arg(long, value_name = "N", requires = "no_scenarios", conflicts_with = "series")]
+        likeliest: Option<usize>,
         /// Number of independent series of seeds for each bug.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=1_000))]
         series: u32,
@@ -264,9 +267,18 @@ pub fn main() -> ExitCode {
             Bug::ALL.iter().for_each(|bug| println!("{bug}"));
             Ok(Class::Passed)
         }
-        Command::Mutants { bugs, list: false, no_scenarios, series, seeds_max, jobs, size } => {
+        Command::Mutants { bugs, list: false, no_scenarios, likeliest, series, seeds_max, jobs, size } => {
+            let series = if likeliest.is_some() { 1 } else { series };
             named(&bugs).and_then(|bugs| {
-                hunt(&mutants::MutantSearch { bugs, no_scenarios, series, seeds_max, jobs, size: size.size() })
+                hunt(&mutants::MutantSearch {
+                    bugs,
+                    no_scenarios,
+                    likeliest,
+                    series,
+                    seeds_max,
+                    jobs,
+                    size: size.size(),
+                })
             })
         }
         Command::Sensitivity { bugs, seeds, jobs, size } => named(&bugs).map(|bugs| {

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use holdfast_ledger::command::Submitted;
-use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::outcome::{Refusal, Reply};
 use madsim::net::Endpoint;
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -19,7 +19,7 @@ use super::office::Office;
 use super::request::Request;
 use super::trade::Trade;
 use super::wire::read;
-use crate::checks::errands::Exchange;
+use crate::checks::errands::ErrandEvidence;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::random::stream;
 use crate::trace::Trace;
@@ -58,7 +58,7 @@ pub struct Clients {
     pub market: Mutex<Market>,
     pub rooms: Mutex<RoomEvidence>,
     /// The responses to errands.
-    pub exchanges: Mutex<Vec<Exchange>>,
+    pub errands: Mutex<ErrandEvidence>,
     /// The mail server, where clients read their emails.
     pub sent_mail: Arc<RecordedEmail>,
     /// Whether the clients have to finish their work.
@@ -74,8 +74,8 @@ impl Clients {
         self.rooms.lock().expect("nothing panics while it holds the rooms")
     }
 
-    pub fn exchanges(&self) -> MutexGuard<'_, Vec<Exchange>> {
-        self.exchanges.lock().expect("nothing panics while it holds the exchanges")
+    pub fn errands(&self) -> MutexGuard<'_, ErrandEvidence> {
+        self.errands.lock().expect("nothing panics while it holds the errands")
     }
 
     fn market(&self) -> MutexGuard<'_, Market> {
@@ -253,8 +253,8 @@ impl Client {
         self.attempt(call, PAYMENT_WAIT).await
     }
 
-    /// Proposes a command at one node, once. Returns its reply if the ledger accepts it.
-    pub(super) async fn propose(&mut self, submitted: Submitted) -> Option<Reply> {
+    /// Proposes a command at one node, once. Returns the ledger's decision.
+    pub(super) async fn propose(&mut self, submitted: Submitted) -> Option<Result<Reply, Refusal>> {
         self.shared.trace.note(format_args!("c{} proposes {:?}", self.number, submitted.command));
         let proposed = self.endpoint.call_timeout(http_addr(self.node), Propose(submitted), PAYMENT_WAIT).await;
         let Ok(Ok(response)) = proposed else {
@@ -262,7 +262,7 @@ impl Client {
             return None;
         };
         self.shared.trace.note(format_args!("c{} gets {:?}", self.number, response.outcome.settled));
-        response.outcome.settled.ok()
+        Some(response.outcome.settled)
     }
 
     async fn attempt(&mut self, call: &HttpCall, wait: Duration) -> Option<HttpResponse> {

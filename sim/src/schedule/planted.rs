@@ -74,11 +74,14 @@ traps! {
     FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",
 }
 
+/// Returns the scenario that reveals a bug, if it has one.
+pub fn scenario_of(bug: Bug) -> Option<Schedule> {
+    let trap = TRAPS.iter().find(|trap| trap.bug == bug)?;
+    Some(Schedule::parse(trap.text).expect("the tests run every scenario"))
+}
+
 /// Returns a run with the bug: its scenario under `seed` if it has one, and otherwise the schedule of `seed`.
 pub fn with_bug(bug: Bug, seed: u64, size: Size) -> Schedule {
-    let schedule = match TRAPS.iter().find(|trap| trap.bug == bug) {
-        Some(trap) => Schedule::parse(trap.text).expect("the tests run every scenario"),
-        None => from_seed(seed, size),
-    };
+    let schedule = scenario_of(bug).unwrap_or_else(|| from_seed(seed, size));
     Schedule { planted: Some(Planted(bug)), seed, ..schedule }
 }

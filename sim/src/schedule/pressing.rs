@@ -19,7 +19,8 @@ pub struct Pressing {
     pub pause_ms: u64,
     /// Percentage of an errand's requests that are sent again at another node, under the same key.
     pub repeat_percent: u32,
-    /// Percentage of an errand's requests that another of its requests follows, out of order.
+    /// Percentage of an errand's requests that another of its requests follows, out of order. Roamers do that in every
+    /// third errand.
     pub stray_percent: u32,
 }
 

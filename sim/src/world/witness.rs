@@ -7,6 +7,7 @@ use bytes::BytesMut;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{CategoryId, OrderId, UserId};
+use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::storage::codec;
@@ -20,6 +21,9 @@ use holdfast_raft::witness::RequestNumber;
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::checks::inside::evidence::{Committed, InsideEvidence, NewOrder, ProposalStep, WaitingList, kind_of};
+
+/// The entries between two full scans of the state, at least.
+const SCAN_GAP_ENTRIES_MIN: usize = 30;
 
 /// The record of all steps so far.
 #[derive(Default)]
@@ -37,6 +41,8 @@ pub(super) struct Witnessed {
     /// The end that each machine's log has last reported as synced, and the number of such reports.
     pub synced_ends: BTreeMap<u32, u64>,
     pub syncs: u64,
+    /// The number of entries after which the state is scanned again.
+    next_scan: usize,
     /// The users who may be on the waiting list of each category.
     waiting: BTreeMap<CategoryId, BTreeSet<UserId>>,
 }
@@ -116,6 +122,12 @@ impl Witnessed {
             }
         }
         self.evidence.log.push(entry);
+        if self.evidence.log.len() >= self.next_scan {
+            // A scan takes longer as the state grows, so the gaps grow too.
+            self.next_scan = self.evidence.log.len() * 3 / 2 + SCAN_GAP_ENTRIES_MIN;
+            let violations = check_invariants(state).err().unwrap_or_default();
+            self.evidence.violations.extend(violations.into_iter().map(|violation| (applied.index, violation)));
+        }
         Ok(())
     }
 

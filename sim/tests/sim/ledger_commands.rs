@@ -58,7 +58,7 @@ fn all_commands() -> BTreeSet<String> {
 
 #[test]
 fn a_run_with_a_roamer_commits_every_command() {
-    let mut schedule = Schedule::plain(0, 16_000);
+    let mut schedule = Schedule::plain(0, 26_000);
     (schedule.workload.buyers, schedule.workload.reading_ms, schedule.workload.operator_ms) = (1, 0, 0);
     schedule.workload.pressing = Some(Pressing { roamers: 1, pause_ms: 50, ..Pressing::default() });
     let report = run(&schedule, false);
@@ -73,9 +73,7 @@ fn a_run_with_a_roamer_commits_every_command() {
 
 #[test]
 fn seeds_have_roamers_at_the_newest_version() {
-    let has_roamers = |schedule: &Schedule| {
-        schedule.cluster.version.is_none() && schedule.workload.pressing.as_ref().is_some_and(|it| it.roamers > 0)
-    };
+    let has_roamers = |schedule: &Schedule| schedule.cluster.version.is_none() && schedule.workload.has_roamers();
     let seeds = (0..200).map(|seed| from_seed(seed, Size::default())).filter(has_roamers).count();
     assert!(seeds >= 10, "only {seeds} of 200 seeds");
 }

@@ -121,13 +121,13 @@ impl<'a> Context<'a> {
         let is_before_restore = |at_ns| lineages::is_before(&self.evidence.ended_lineages, at_ns);
         let mut refunds =
             self.evidence.charges.values().filter(|line| line.order == order).flat_map(|line| &line.refunds);
-        refunds.any(|refund| refund.tag.is_none() || is_before_restore(refund.at_ns))
-            || self.evidence.events.rows.iter().any(|row| match &row.subject {
-                Subject::Refund(it) => {
-                    it.order == order && it.channel.is_some_and(|channel| channel.is_providers_own())
-                }
-                _ => false,
-            })
+        refunds.any(|refund| {
+            refund.tag.as_ref().is_none_or(|tag| self.evidence.is_lost(&tag.id.to_string()))
+                || is_before_restore(refund.at_ns)
+        }) || self.evidence.events.rows.iter().any(|row| match &row.subject {
+            Subject::Refund(it) => it.order == order && it.channel.is_some_and(|channel| channel.is_providers_own()),
+            _ => false,
+        })
     }
 
     /// Returns whether the event is about a payment whose refunds have emails of their own.

@@ -16,6 +16,8 @@ pub struct InsideEvidence {
     /// In the order in which they happened.
     pub proposals: Vec<ProposalStep>,
     pub claims: Vec<DiskClaim>,
+    /// What full scans of the state have found during the run, each with its log index.
+    pub violations: Vec<(u64, String)>,
 }
 
 impl InsideEvidence {

@@ -1,6 +1,7 @@
 //! Checks of the steps inside the nodes. They notice a broken promise of replication even if no client meets its
 //! consequence, and judge the committed log itself.
 
+mod authorizations;
 pub mod evidence;
 mod keys;
 mod queues;
@@ -9,6 +10,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+pub(super) use authorizations::authorizations;
 use evidence::{Committed, DiskClaim, ProposalStep, ReadIndex, Reliance};
 pub(super) use keys::keys;
 pub(super) use queues::{lines, waiting_lists};

@@ -1,11 +1,14 @@
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
-use holdfast_ledger::entities::{PlaceStatus, SignedIn};
-use holdfast_ledger::id::{CategoryId, Id, OrderId, PlaceId, TicketId, UserId};
+use holdfast_ledger::entities::{Fence, PlaceStatus, SignedIn};
+use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, TicketId, UserId};
 use holdfast_ledger::outcome::{Outcome, Refusal, Reply, Settled};
 
 use super::evidence::{InsideEvidence, NewOrder, WaitingList};
 use super::*;
+use crate::checks::evidence::{Row, Stage, Subject};
 use crate::checks::lineages::EndedLineage;
+use crate::clients::request::Request;
+use crate::clients::tests::{answer, call};
 
 fn run(inside: InsideEvidence) -> Evidence {
     Evidence { inside, ..Evidence::default() }
@@ -28,6 +31,45 @@ fn entry(index: u64, user: u32, command: Command, settled: Settled) -> Committed
         decisions: vec![(Submitted { actor, idempotency: None, command }, outcome)],
         ..Committed::default()
     }
+}
+
+#[test]
+fn an_order_that_stays_locked_after_its_authorisation_is_seen() {
+    let (payment, order) = (PaymentId(id(1)), OrderId(id(2)));
+    let findings = |stage| {
+        let command = Command::RecordAuthorized { payment, fence: Fence { index: 1, ordinal: 2 } };
+        let mut evidence = of_log(vec![entry(5, 1, command, Ok(Reply::Payment { payment, order }))]);
+        let subject = Subject::Order { tickets: Vec::new(), prices_minor: Vec::new(), stage, refunded_minor: 0 };
+        evidence.events.rows.push(Row { index: 5, entity: order.to_string(), subject, ..Row::default() });
+        authorizations(&evidence).len()
+    };
+    assert_eq!([Stage::Locked, Stage::Sold, Stage::Released].map(findings), [1, 0, 0]);
+}
+
+#[test]
+fn an_expired_order_is_reinstated_unless_its_ticket_has_changed() {
+    let (payment, order) = (PaymentId(id(1)), OrderId(id(2)));
+    let command = Command::RecordAuthorized { payment, fence: Fence { index: 1, ordinal: 2 } };
+    let mut evidence = of_log(vec![entry(5, 1, command, Ok(Reply::Payment { payment, order }))]);
+    evidence.calls.push(call(0, Request::CreateTicket { price_minor: 500, seat: 1 }, (0, 1), answer(201, 1, "t")));
+    let subject = Subject::Order {
+        tickets: vec!["t".into()],
+        prices_minor: vec![500],
+        stage: Stage::Released,
+        refunded_minor: 0,
+    };
+    let expiry = Row { index: 3, entity: order.to_string(), detail: "expired".into(), subject, ..Row::default() };
+    let change = |index| Row { index, entity: "t".into(), ..Row::default() };
+    evidence.events.rows.extend([expiry, change(3)]);
+    assert_eq!(authorizations(&evidence).len(), 1);
+    evidence.events.rows.push(change(4));
+    assert_eq!(authorizations(&evidence), [""; 0]);
+}
+
+#[test]
+fn a_violation_that_has_ended_before_the_last_state_is_seen() {
+    let evidence = run(InsideEvidence { violations: vec![(7, "a lock is lost".into())], ..InsideEvidence::default() });
+    assert_eq!(crate::checks::invariants(&evidence), ["at index 7: a lock is lost"]);
 }
 
 #[test]

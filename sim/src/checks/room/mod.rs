@@ -9,6 +9,7 @@ use holdfast_ledger::lineage::is_before_restore;
 use sha2::{Digest, Sha256};
 
 use super::evidence::Evidence;
+use super::lineages::is_undone;
 use super::room_evidence::{Entrance, Entry, Status, Token};
 
 /// The lottery is tested for independence from this many tokens on, in a table of this many rows and columns at most.
@@ -28,7 +29,8 @@ fn rank_of(token: &Token, (secret, opens_ms): (&str, u64)) -> String {
     format!("{time_ms:016x}{}", &sha256(&format!("{secret}{}", token.subject))[..16])
 }
 
-/// Checks that nobody locks a ticket without a pass, and that no rank gives two users one.
+/// Checks that nobody locks a ticket without a pass, and that no rank gives two users one, unless a restore has undone
+/// the first.
 pub fn passes(evidence: &Evidence) -> Vec<String> {
     let (rooms, users) = (&evidence.rooms, evidence.users());
     let mut wrong = Vec::new();
@@ -43,7 +45,7 @@ pub fn passes(evidence: &Evidence) -> Vec<String> {
         }
     }
     let mut holders = BTreeMap::new();
-    for (entry, rank, _) in rooms.passes() {
+    for (entry, rank, _) in rooms.passes().filter(|(.., index)| !is_undone(&evidence.ended_lineages, *index)) {
         let first = *holders.entry((&entry.token.show, rank)).or_insert(entry.client);
         if first != entry.client {
             wrong.push(format!("rank {rank} gave passes to c{first} and c{}", entry.client));

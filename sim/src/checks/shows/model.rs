@@ -37,9 +37,9 @@ pub struct State<'a> {
     capacities: BTreeMap<&'a str, u64>,
     /// The orders and tickets that a refund has parted, while the order keeps others.
     returned: BTreeSet<(&'a str, &'a str)>,
-    /// The tickets that resales keep out of the stock: unsold listings, and resold tickets.
+    /// The tickets that resales keep out of the stock: unsold listings, and resold tickets, each with the order of its reseller.
     listings: BTreeSet<&'a str>,
-    resold: BTreeSet<&'a str>,
+    resold: BTreeMap<&'a str, &'a str>,
 }
 
 impl<'a> State<'a> {
@@ -75,7 +75,7 @@ impl<'a> State<'a> {
             Subject::Resale(resale) if resale.stage == ResaleStage::Listed => _ = self.listings.insert(&resale.listing),
             Subject::Resale(resale) if resale.stage == ResaleStage::Sold => {
                 self.listings.remove(resale.listing.as_str());
-                self.resold.insert(&resale.ticket);
+                self.resold.insert(&resale.ticket, &resale.order);
             }
             _ => return false,
         }
@@ -154,10 +154,12 @@ impl<'a> Model<'a> {
 
     /// Returns the number of a show's tickets that a user has locked or bought. A resale does not lower it.
     pub fn held_by(&self, state: &State, show: &str, user: &str) -> u64 {
-        let counts = |ticket, stage| stage != Stage::Refunded || state.resold.contains(ticket);
-        let own = state.lines().filter(|(ticket, buyer, stage)| *buyer == user && counts(*ticket, *stage));
+        let kept = state.lines().filter(|(_, buyer, stage)| *buyer == user && *stage != Stage::Refunded);
+        let resold =
+            state.resold.iter().filter(|(_, order)| state.orders.get(*order).is_some_and(|it| it.user == user));
+        let own: BTreeSet<&str> = kept.map(|line| line.0).chain(resold.map(|(ticket, _)| *ticket)).collect();
         let categories = self.candidates(show, None);
-        own.filter(|(ticket, ..)| categories.iter().any(|category| category.has(ticket))).count() as u64
+        own.iter().filter(|ticket| categories.iter().any(|category| category.has(ticket))).count() as u64
     }
 }
 
@@ -184,7 +186,7 @@ impl<'a> Category<'a> {
     /// Counts its tickets. A refunded seat stays off sale; a refunded standing ticket leaves room for another.
     pub fn stock(&self, state: &State) -> Stock {
         let is_in_stock =
-            |ticket| self.has(ticket) && !state.listings.contains(ticket) && !state.resold.contains(ticket);
+            |ticket| self.has(ticket) && !state.listings.contains(ticket) && !state.resold.contains_key(ticket);
         let stages: Vec<Stage> = state.lines().filter(|(ticket, ..)| is_in_stock(*ticket)).map(|line| line.2).collect();
         let count = |wanted| stages.iter().filter(|stage| **stage == wanted).count() as u64;
         let (locked, sold) = (count(Stage::Locked), count(Stage::Sold));

@@ -87,7 +87,8 @@ pub fn payouts(evidence: &Evidence) -> Vec<String> {
 }
 
 /// Checks that each seller's numbers run from 1 without a gap or a repeat in each series, that each paid order of the venue
-/// has one receipt, and that a number which a buyer has seen stays with their order.
+/// has one receipt and each of its refunds a credit note, and that a number which a buyer has seen stays with their
+/// order.
 pub fn receipts(evidence: &Evidence) -> Vec<String> {
     let all = &evidence.venue.receipts;
     let mut series: BTreeMap<(&str, &str), Vec<u64>> = BTreeMap::new();
@@ -97,6 +98,11 @@ pub fn receipts(evidence: &Evidence) -> Vec<String> {
         numbers.sort_unstable();
         if let Some((next, number)) = (1..).zip(numbers).find(|(next, number)| next != number) {
             wrong.push(format!("series {series} of {seller} has the number {number} where {next} is next"));
+        }
+    }
+    for sale in all.iter().filter(|it| it.is_sale) {
+        if evidence.venue.unnumbered.contains(&(sale.seller.clone(), sale.order.clone())) {
+            wrong.push(format!("order {} has a receipt, and a refund without a credit note", sale.order));
         }
     }
     let shows: BTreeSet<&str> = calls(&evidence.calls)

@@ -145,7 +145,11 @@ fn a_gap_a_repeat_and_a_changed_receipt_number_are_seen() {
     assert_eq!(receipts(&sold().receipt(6, 2).0), [""; 0]);
     let read = CallResult { receipts: vec![("A".into(), 1)], ..answer(200, 9, "") };
     let changed = sold().receipt(6, 2).respond(Office::ReadReceipts { order: id(6) }, read);
-    for run in [sold(), sold().receipt(6, 1), sold().receipt(6, 3), sold().receipt(6, 2).receipt(6, 3), changed] {
+    let mut uncredited = sold().receipt(6, 2);
+    uncredited.0.venue.unnumbered.insert((USER.into(), id(6)));
+    for run in
+        [uncredited, sold(), sold().receipt(6, 1), sold().receipt(6, 3), sold().receipt(6, 2).receipt(6, 3), changed]
+    {
         assert_eq!(receipts(&run.0).len(), 1, "{:?}", run.0.venue.receipts);
     }
 }

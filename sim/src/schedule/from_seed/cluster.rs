@@ -11,6 +11,8 @@ const FASTEST_US: u64 = 10;
 const SLOWEST_US: u64 = 100_000;
 /// The bound of the time that all links or disks have in common. If all are slow, a run does little work.
 const COMMON_US_MAX: u64 = 20_000;
+/// What the knobs must let through the slowest link. With less, a follower cannot catch up with the clients.
+const ENTRIES_PER_S_MIN: f64 = 30.0;
 
 pub(super) fn draw(seed: u64, nodes: u32) -> Cluster {
     let rng = &mut stream(seed, "cluster");
@@ -35,6 +37,12 @@ pub(super) fn draw(seed: u64, nodes: u32) -> Cluster {
     // The manual demands a heartbeat above the round trip.
     let heartbeat_ms = (3 * cluster.message_max()).as_millis() as u64;
     cluster.heartbeat_ms = (heartbeat_ms > HEARTBEAT_MS).then_some(heartbeat_ms);
+    let knob = |name: &str| cluster.knobs.0.get(name).copied();
+    if let Some((entries, appends)) = knob("append_entries_max").zip(knob("appends_in_flight_max"))
+        && ((entries * appends) as f64) < ENTRIES_PER_S_MIN * 2.0 * cluster.message_max().as_secs_f64()
+    {
+        cluster.knobs.0.remove("appends_in_flight_max");
+    }
     cluster
 }
 

@@ -154,6 +154,10 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
         }
         _ => FaultKind::Split { nodes: (1..=nodes).filter(|node| (node + other) % nodes < (nodes - 1) / 2).collect() },
     };
+    if matches!(what, FaultKind::SlowFailover { .. }) {
+        // With one or two commands for each slow sync, the clients alone would overload the cluster.
+        schedule.cluster.knobs.0.remove("entry_commands_max");
+    }
     if matches!(what, FaultKind::SlowCatchUp { .. }) {
         // Its large entries would need thousands of round trips in tiny parts, also to the healthy followers.
         schedule.cluster.knobs.0.remove("append_bytes_max");

@@ -1,0 +1,78 @@
+//! Checks of the ledger's limits and restrictions: those that are set hold, and no other rejects a request.
+
+use std::collections::BTreeMap;
+
+use super::evidence::{Evidence, Stage, Subject};
+
+/// The rejections by restrictions that only roamers set, or by dates that no run reaches.
+const UNFOUNDED_CODES: &[&str] = &[
+    "account_too_new",
+    "charge_too_old",
+    "currencies_differ",
+    "gate_revoked",
+    "organiser_not_approved",
+    "resale_forbidden",
+    "sale_ended",
+    "seller_not_approved",
+    "verified_account_required",
+];
+
+/// Checks that no buyer locks more tickets than the policy allows, in one order or in all.
+pub fn lock_limits(evidence: &Evidence) -> Vec<String> {
+    let mut locks: BTreeMap<&str, BTreeMap<&str, u32>> = BTreeMap::new();
+    let mut wrong = Vec::new();
+    for row in evidence.events.rows.iter().filter(|row| !evidence.venue.issued.contains_key(&row.entity)) {
+        let Subject::Order { tickets, stage, .. } = &row.subject else { continue };
+        let (own, quantity) = (locks.entry(&row.user).or_default(), tickets.len() as u32);
+        own.insert(&row.entity, if *stage == Stage::Locked { quantity } else { 0 });
+        let locked: u32 = own.values().sum();
+        if evidence.order_tickets_max.is_some_and(|max| quantity > max)
+            || evidence.user_locks_max.is_some_and(|max| locked > max)
+        {
+            wrong.push(format!("order {} has {quantity} tickets, and its buyer {locked} locks", row.entity));
+        }
+    }
+    wrong
+}
+
+/// Checks that nobody is rejected by a restriction that does not apply.
+pub fn restrictions(evidence: &Evidence) -> Vec<String> {
+    let rejections = evidence.answered().filter_map(|(call, response)| Some((call, response.code.as_deref()?)));
+    let unfounded = rejections.filter(|(_, code)| UNFOUNDED_CODES.contains(code) && !evidence.clocks_misled);
+    unfounded.map(|(call, code)| format!("{:?} was rejected with {code}", call.request)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::checks::evidence::Row;
+    use crate::clients::history::CallResult;
+    use crate::clients::request::Request;
+    use crate::clients::tests::{answer, call};
+
+    #[test]
+    fn locks_beyond_either_limit_are_seen() {
+        let findings = |events: &[(&str, usize, Stage)]| {
+            let mut evidence = Evidence { order_tickets_max: Some(2), user_locks_max: Some(3), ..Evidence::default() };
+            for &(order, quantity, stage) in events {
+                let tickets = vec![String::new(); quantity];
+                let subject = Subject::Order { tickets, prices_minor: Vec::new(), stage, refunded_minor: 0 };
+                evidence.events.rows.push(Row { entity: order.into(), subject, ..Row::default() });
+            }
+            lock_limits(&evidence).len()
+        };
+        assert_eq!(findings(&[("a", 2, Stage::Locked), ("a", 2, Stage::Sold), ("b", 2, Stage::Locked)]), 0);
+        assert_eq!(findings(&[("a", 2, Stage::Locked), ("b", 2, Stage::Locked)]), 1);
+        assert_eq!(findings(&[("a", 3, Stage::Locked)]), 1);
+    }
+
+    #[test]
+    fn a_sale_that_ends_years_early_is_seen() {
+        let findings = |code: &str| {
+            let request = Request::PlaceOrder { ticket: "t1".into(), price_minor: 500 };
+            let response = CallResult { code: Some(code.into()), ..answer(409, 1, "") };
+            restrictions(&Evidence { calls: vec![call(1, request, (0, 1), response)], ..Evidence::default() }).len()
+        };
+        assert_eq!(["ticket_sold", "sale_ended"].map(findings), [0, 1]);
+    }
+}
