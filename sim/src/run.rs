@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use holdfast_ledger::planted;
+use holdfast_raft::node::Node;
 use madsim::runtime::{NodeHandle, Runtime};
 use madsim::task::JoinHandle;
 use tokio::time::{sleep, timeout};
@@ -205,7 +206,9 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     if timeout(LAST_RESPONSES_MAX, responses).await.is_err() {
         progress.find(Class::Liveness, format!("a client has no response {LAST_RESPONSES_MAX:?} after healing"));
     }
-    let have_time = |world: &World| world.env.live().values().all(|node| node.agreed_time_ms() > 0);
+    // A newcomer that still waits for its snapshot knows nobody to ask.
+    let has_time = |node: &Node| node.agreed_time_ms() > 0 || node.status().members.is_empty();
+    let have_time = |world: &World| world.env.live().values().all(has_time);
     let clocks_agree =
         schedule.clock_error_ms().is_some() && schedule.cluster.clock_offset_ms < world.env.settings.clock_tolerance_ms;
     if clocks_agree && world.wait_until(RECOVERY_MAX, have_time).await.is_none() {

@@ -103,7 +103,7 @@ enum Command {
         /// Use plain seeds for every bug, also for one that has a scenario.
         #[arg(long)]
         no_scenarios: bool,
-        /// For a bug with a scenario, try only the N seeds of one series that resemble it most. Prints each bug's seed.
+        /// Try only N seeds of one series: those most like the bug's scenario, or else the first. Prints each bug's seed.
         #[arg(long, value_name = "N", requires = "no_scenarios", conflicts_with = "series")]
         likeliest: Option<usize>,
         /// Number of independent series of seeds for each bug.

@@ -24,7 +24,7 @@ pub struct MutantSearch {
     pub bugs: Vec<Bug>,
     /// Whether a bug that has a scenario runs on plain seeds too.
     pub no_scenarios: bool,
-    /// How many of the seeds such a bug runs on, if only on those that resemble its scenario most.
+    /// How many of the seeds a bug runs on, if not on all: those that resemble its scenario most, or else the first.
     pub likeliest: Option<usize>,
     pub series: u32,
     /// Seeds of one series before the bug counts as missed in it.
@@ -72,9 +72,11 @@ fn first_seed(series: u32) -> u64 {
 /// Returns the seeds of a series, in the order in which they are tried.
 fn seeds_of(hunt: &MutantSearch, bug: Bug, series: u32) -> Vec<u64> {
     let seeds = (0..hunt.seeds_max).map(|at| first_seed(series) + at);
-    let Some((count, scenario)) = hunt.likeliest.zip(scenario_of(bug)) else { return seeds.collect() };
+    let Some(count) = hunt.likeliest else { return seeds.collect() };
     let mut schedules: Vec<Schedule> = seeds.map(|seed| from_seed(seed, hunt.size)).collect();
-    sort_by_resemblance(&mut schedules, &scenario);
+    if let Some(scenario) = scenario_of(bug) {
+        sort_by_resemblance(&mut schedules, &scenario);
+    }
     schedules.iter().take(count).map(|schedule| schedule.seed).collect()
 }
 
