@@ -206,7 +206,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     if timeout(LAST_RESPONSES_MAX, responses).await.is_err() {
         progress.find(Class::Liveness, format!("a client has no response {LAST_RESPONSES_MAX:?} after healing"));
     }
-    // A newcomer that still waits for its snapshot knows nobody to ask.
+    // A joining node that still waits for its snapshot knows nobody to ask.
     let has_time = |node: &Node| node.agreed_time_ms() > 0 || node.status().members.is_empty();
     let have_time = |world: &World| world.env.live().values().all(has_time);
     let clocks_agree =

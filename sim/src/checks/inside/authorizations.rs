@@ -1,4 +1,4 @@
-//! The check that a payment buys its tickets. A ledger that voided every payment would pass all other checks.
+//! The check that a payment buys its tickets. The checks of money alone would allow voiding every payment.
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Reply;
