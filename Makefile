@@ -135,9 +135,10 @@ screens: tools-tests
 	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
 # Measures the build that people install, and rewrites the tables of docs/reference/PERFORMANCE.md. QUICK=1 has fewer rounds and
-# shorter loads.
+# shorter loads. OF=FILE measures another build, and only prints its tables.
 RELEASE := $(CARGO_TARGET_DIR)/release
-WRITE := --write docs/reference/PERFORMANCE.md
+MEASURED := $(or $(OF),$(RELEASE)/holdfast)
+WRITE := $(if $(OF),,--write docs/reference/PERFORMANCE.md)
 bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders
 
 bench-build: tools-bench tools-run
@@ -146,33 +147,33 @@ bench-build: tools-bench tools-run
 
 # Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and only prints their tables.
 bench-compare: bench-build
-	"$(RELEASE)/holdfast-bench" compare --holdfast "$(RELEASE)/holdfast" \
+	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" \
 		$(if $(QUICK),--rounds 3 --minutes 6) $(if $(ONLY),--only $(ONLY),$(WRITE))
 
 bench-sale: bench-build
-	"$(RELEASE)/holdfast" bench sale $(if $(QUICK),--seconds 30) $(WRITE)
+	"$(MEASURED)" bench sale $(if $(QUICK),--seconds 30) $(WRITE)
 
 # The provider allows eight purchases per second, so a whole stadium would take an hour.
 bench-room: bench-build
-	"$(RELEASE)/holdfast" bench sale --room --provider-rate 25 --seats 1000 --standing 200 $(if $(QUICK),--seconds 30) $(WRITE)
+	"$(MEASURED)" bench sale --room --provider-rate 25 --seats 1000 --standing 200 $(if $(QUICK),--seconds 30) $(WRITE)
 
 bench-failover: bench-build
-	"$(RELEASE)/holdfast-bench" failover --holdfast "$(RELEASE)/holdfast" --times $(if $(QUICK),5,10) $(WRITE)
-	"$(RELEASE)/holdfast" bench failover --new-nodes --times $(if $(QUICK),5,10) $(WRITE)
+	"$(RELEASE)/holdfast-bench" failover --holdfast "$(MEASURED)" --times $(if $(QUICK),5,10) $(WRITE)
+	"$(MEASURED)" bench failover --new-nodes --times $(if $(QUICK),5,10) $(WRITE)
 
 # The log archive: its cost in throughput, the time of a replay, and the loss when all nodes are destroyed.
 bench-archive: bench-build
-	"$(RELEASE)/holdfast-bench" archive --holdfast "$(RELEASE)/holdfast" $(if $(QUICK),,--rounds 9) $(WRITE)
+	"$(RELEASE)/holdfast-bench" archive --holdfast "$(MEASURED)" $(if $(QUICK),,--rounds 9) $(WRITE)
 
 bench-greedy: bench-build
-	"$(RELEASE)/holdfast-bench" greedy --holdfast "$(RELEASE)/holdfast" $(if $(QUICK),--rounds 4) $(WRITE)
+	"$(RELEASE)/holdfast-bench" greedy --holdfast "$(MEASURED)" $(if $(QUICK),--rounds 4) $(WRITE)
 
 bench-orders: bench-build
-	"$(RELEASE)/holdfast-bench" orders --holdfast "$(RELEASE)/holdfast" $(WRITE)
+	"$(RELEASE)/holdfast-bench" orders --holdfast "$(MEASURED)" $(WRITE)
 
-# Counts what a lock and a purchase cost. OF=FILE measures another build, and only prints its table.
+# Counts what a lock and a purchase cost.
 bench-cost: bench-build
-	"$(RELEASE)/holdfast" bench cost $(if $(OF),--holdfast "$(OF)",$(WRITE))
+	"$(RELEASE)/holdfast" bench cost --holdfast "$(MEASURED)" $(WRITE)
 
 # Prints the purchases per second that one and three payments services get from a test double with the limits of Stripe.
 bench-provider: tools-tests

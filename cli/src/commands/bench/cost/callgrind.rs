@@ -18,42 +18,54 @@ case "$1 $2" in
 "payments sandbox") ;;
 "serve "* | "payments "* | "notifications "*)
     exec strace -D -f -qq --seccomp-bpf -o /dev/null -e trace=prctl -e inject=prctl:error=EINVAL \
+        -E ALLOCATED_DIR="$here" -E LD_PRELOAD="$here/allocated.so" \
         valgrind --tool=callgrind --quiet --fair-sched=yes --compress-strings=no --dump-line=no \
         --vgdb-prefix="$here/vgdb" --callgrind-out-file="$here/callgrind.%p" "$here/measured" "$@" ;;
 esac
 exec "$here/measured" "$@"
 "#;
 
-/// The functions whose calls are counted: those through which Rust's code and RocksDB allocate, the one that reads a
-/// row, and the one that writes or deletes a row.
-const COUNTED: [&[&str]; 3] = [
-    &["mi_malloc_aligned", "mi_zalloc_aligned", "mi_realloc_aligned", "malloc", "calloc", "realloc"],
-    &["<holdfast_raft::state::store::StateStore as holdfast_ledger::storage::store::Read>::get"],
-    &["holdfast_raft::state::store::StateStore::set"],
+/// The source and the name of the library that counts allocations.
+const COUNTER_SOURCE: &str = include_str!("allocated.c");
+const COUNTER: &str = "allocated.so";
+
+/// The functions whose calls are counted: the one that reads a row, and the one that writes or deletes a row.
+const COUNTED: [&str; 2] = [
+    "<holdfast_raft::state::store::StateStore as holdfast_ledger::storage::store::Read>::get",
+    "holdfast_raft::state::store::StateStore::set",
 ];
 
 /// What a process has executed since its last profile.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Profile {
+    /// Without those of the library that counts allocations.
     pub instructions: u64,
-    /// Allocations, rows read, and rows written.
-    pub calls: [u64; 3],
+    /// Rows read, and rows written.
+    pub calls: [u64; 2],
 }
 
 impl Profile {
-    /// Reads Callgrind's format, in which a line `calls=COUNT …` follows the name of the function that was called.
+    /// Reads Callgrind's format (<https://valgrind.org/docs/manual/cl-format.html>). A line `calls=COUNT …` follows the
+    /// name of the function that was called. Other lines without a name have a position and the instructions there,
+    /// which include those of the called function after a line `calls=`.
     fn parse(text: &str) -> Option<Profile> {
-        let (mut instructions, mut calls, mut kind) = (None, [0; 3], None);
+        let (mut total, mut of_counter, mut calls) = (None, 0, [0; 2]);
+        let (mut kind, mut is_counter, mut is_call) = (None, false, false);
         for line in text.lines() {
-            if let Some(function) = line.strip_prefix("cfn=") {
-                kind = COUNTED.iter().position(|functions| functions.contains(&function));
+            if let Some(object) = line.strip_prefix("ob=") {
+                is_counter = object.ends_with(COUNTER);
+            } else if let Some(function) = line.strip_prefix("cfn=") {
+                kind = COUNTED.iter().position(|counted| *counted == function);
             } else if let Some((count, kind)) = line.strip_prefix("calls=").zip(kind) {
                 calls[kind] += count.split(' ').next()?.parse::<u64>().ok()?;
-            } else if let Some(total) = line.strip_prefix("totals: ") {
-                instructions = total.trim().parse().ok();
+            } else if let Some(count) = line.strip_prefix("totals: ") {
+                total = count.trim().parse::<u64>().ok();
+            } else if let Some((_, count)) = line.split_once(' ').filter(|_| is_counter && !is_call) {
+                of_counter += count.parse().unwrap_or(0);
             }
+            is_call = line.starts_with("calls=");
         }
-        Some(Profile { instructions: instructions?, calls })
+        Some(Profile { instructions: total?.checked_sub(of_counter)?, calls })
     }
 }
 
@@ -64,7 +76,7 @@ pub struct Callgrind {
 impl Callgrind {
     /// Prepares `dir` for the processes of `program`.
     pub async fn prepare(program: &Path, dir: &Path) -> Result<Callgrind, Failure> {
-        for tool in ["valgrind", "strace"] {
+        for tool in ["valgrind", "strace", "cc"] {
             let version = Command::new(tool).arg("--version").output().await;
             version
                 .map_err(|error| Failure::cannot_start(format!("{tool}: {error}; `make tools-bench` installs it")))?;
@@ -75,11 +87,32 @@ impl Callgrind {
         let write = || -> io::Result<()> {
             fs::create_dir_all(dir)?;
             symlink(&program, dir.join("measured"))?;
+            fs::write(dir.join("allocated.c"), COUNTER_SOURCE)?;
             fs::write(callgrind.launcher(), LAUNCHER)?;
             fs::set_permissions(callgrind.launcher(), fs::Permissions::from_mode(0o755))
         };
         write().map_err(|error| Failure::cannot_start(format!("{}: {error}", dir.display())))?;
+        callgrind.compile_counter().await?;
         Ok(callgrind)
+    }
+
+    async fn compile_counter(&self) -> Result<(), Failure> {
+        let to_failure = |error: &dyn std::fmt::Display| Failure::cannot_start(format!("compiling {COUNTER}: {error}"));
+        let arguments = ["-shared", "-fPIC", "-O2", "-o", COUNTER, "allocated.c"];
+        let output = Command::new("cc").args(arguments).current_dir(&self.dir).output().await;
+        match output.map_err(|error| to_failure(&error))? {
+            output if output.status.success() => Ok(()),
+            output => Err(to_failure(&String::from_utf8_lossy(&output.stderr))),
+        }
+    }
+
+    /// Returns the allocations of a process since its start, and their bytes.
+    pub fn allocated(&self, pid: u32) -> Result<[u64; 2], Failure> {
+        let bytes = fs::read(self.dir.join(format!("allocated.{pid}"))).unwrap_or_default();
+        match bytes.as_chunks() {
+            (&[allocations, bytes], []) => Ok([allocations, bytes].map(u64::from_ne_bytes)),
+            _ => Err(Failure::failed(format!("process {pid} does not count its allocations"))),
+        }
     }
 
     /// Returns the file to start instead of the program.
@@ -121,13 +154,15 @@ impl Callgrind {
 mod tests {
     use super::*;
 
-    const PROFILE: &str = "events: Ir\nfn=main\n0 20\ncfn=mi_malloc_aligned\ncalls=3 0\n0 90\ncfn=mi_free\ncalls=3 0\n0 40\n\
-                           fn=mi_malloc_aligned\n0 90\nfn=operator new(unsigned long)\ncfn=malloc\ncalls=2 0\n0 70\n";
+    const PROFILE: &str = "events: Ir\nob=/a/allocated.so\nfn=malloc\n0 30\ncob=/a/libc.so.6\ncfn=malloc\ncalls=2 0\n0 70\n\
+                           ob=/a/libc.so.6\nfn=malloc\n3281 70\nob=/a/measured\nfn=main\n0 20\ncfn=malloc\ncalls=2 0\n0 100\n\
+                           cfn=holdfast_raft::state::store::StateStore::set\ncalls=3 0\n0 90\n\
+                           fn=holdfast_raft::state::store::StateStore::set\n0 90\n";
 
     #[test]
-    fn only_calls_of_allocators_are_counted() {
-        let profile = Profile::parse(&format!("{PROFILE}\ntotals: 220\n"));
-        assert_eq!(profile, Some(Profile { instructions: 220, calls: [5, 0, 0] }));
+    fn rows_are_counted_and_the_counting_of_allocations_is_not() {
+        let profile = Profile::parse(&format!("{PROFILE}\ntotals: 210\n"));
+        assert_eq!(profile, Some(Profile { instructions: 180, calls: [0, 3] }));
     }
 
     #[test]

@@ -17,7 +17,9 @@ const SETTLING: Duration = Duration::from_secs(3);
 /// How long the processes are watched without work. With the settling, it is a multiple of their timers' periods.
 const IDLE: Duration = Duration::from_secs(27);
 /// The meanings of a profile's calls.
-const COUNTED_CALLS: [Quantity; 3] = [Quantity::Allocations, Quantity::RowsRead, Quantity::RowsWritten];
+const COUNTED_CALLS: [Quantity; 2] = [Quantity::RowsRead, Quantity::RowsWritten];
+/// The meanings of a process's counters of allocations.
+const ALLOCATED: [Quantity; 2] = [Quantity::Allocations, Quantity::AllocatedBytes];
 const REQUESTS: &str = "holdfast_http_requests_total";
 
 /// Something that is counted.
@@ -25,6 +27,7 @@ const REQUESTS: &str = "holdfast_http_requests_total";
 pub enum Quantity {
     Instructions(Role),
     Allocations,
+    AllocatedBytes,
     RowsRead,
     RowsWritten,
     Commands,
@@ -43,6 +46,12 @@ impl Counts {
     pub fn add(&mut self, other: &Counts, factor: f64) {
         for (quantity, count) in &other.0 {
             *self.0.entry(*quantity).or_default() += count * factor;
+        }
+    }
+
+    fn add_each(&mut self, quantities: [Quantity; 2], counts: [u64; 2]) {
+        for (quantity, count) in quantities.into_iter().zip(counts) {
+            *self.0.entry(quantity).or_default() += count as f64;
         }
     }
 
@@ -114,13 +123,15 @@ impl<'a> Meter<'a> {
         name: &str,
         work: impl Future<Output = Result<(), Failure>>,
     ) -> Result<(Counts, Duration), Failure> {
-        let before = self.read_metrics().await?;
+        let mut before = self.read_metrics().await?;
         self.take_profiles(None).await?;
+        before.add(&self.read_allocated()?, 1.0);
         let started = Instant::now();
         work.await?;
         sleep(SETTLING).await;
         let mut counts = self.take_profiles(Some(name)).await?;
         let took = started.elapsed();
+        counts.add(&self.read_allocated()?, 1.0);
         counts.add(&self.read_metrics().await?, 1.0);
         counts.add(&before, -1.0);
         Ok((counts, took))
@@ -132,17 +143,27 @@ impl<'a> Meter<'a> {
         metrics.map(Counts::of_metrics).ok_or_else(|| Failure::unreachable("the node's metrics cannot be read"))
     }
 
+    /// Returns the processes that run under Callgrind.
+    fn processes(&self) -> impl Iterator<Item = &(Role, u32)> {
+        self.site.pids().iter().filter(|(role, _)| matches!(role, Role::Leader | Role::Payments | Role::Notifications))
+    }
+
+    fn read_allocated(&self) -> Result<Counts, Failure> {
+        let mut counts = Counts::default();
+        for (_, pid) in self.processes() {
+            counts.add_each(ALLOCATED, self.callgrind.allocated(*pid)?);
+        }
+        Ok(counts)
+    }
+
     async fn take_profiles(&self, name: Option<&str>) -> Result<Counts, Failure> {
         let mut counts = Counts::default();
-        let is_ours = |role: &Role| matches!(role, Role::Leader | Role::Payments | Role::Notifications);
-        for (role, pid) in self.site.pids().iter().filter(|(role, _)| is_ours(role)) {
+        for (role, pid) in self.processes() {
             let file = |name| format!("{name}.{role:?}.callgrind").to_lowercase();
             let copy = self.profiles.as_ref().zip(name).map(|(dir, name)| dir.join(file(name)));
             let profile = self.callgrind.take(*pid, copy).await?;
             counts.0.insert(Quantity::Instructions(*role), profile.instructions as f64);
-            for (quantity, calls) in COUNTED_CALLS.into_iter().zip(profile.calls) {
-                *counts.0.entry(quantity).or_default() += calls as f64;
-            }
+            counts.add_each(COUNTED_CALLS, profile.calls);
         }
         Ok(counts)
     }

@@ -39,7 +39,7 @@ fn interval(stage: Stage) -> Duration {
     Duration::from_millis(if stage == Stage::Payment { 700 } else { 150 })
 }
 
-/// Count the instructions, allocations, commands and requests of one lock and one purchase (needs Valgrind and strace)
+/// Count the instructions, allocations, commands and requests of one lock and one purchase (needs Valgrind, strace and cc)
 #[derive(Debug, Args)]
 pub struct CostArgs {
     /// The program to measure, such as an older release [default: this one]

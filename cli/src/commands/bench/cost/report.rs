@@ -46,6 +46,7 @@ fn form(quantity: Quantity) -> (&'static str, f64, usize) {
         Quantity::Instructions(Role::Notifications) => ("… of notifications", 1e6, 2),
         Quantity::Instructions(_) => ("… of the node", 1e6, 2),
         Quantity::Allocations => ("allocations", 1.0, 0),
+        Quantity::AllocatedBytes => ("kB allocated", 1e3, 0),
         Quantity::RowsRead => ("rows read by key", 1.0, 0),
         Quantity::RowsWritten => ("rows written", 1.0, 0),
         Quantity::Commands => ("commands of clients", 1.0, 1),
