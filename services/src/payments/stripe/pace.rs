@@ -21,12 +21,13 @@ use tokio::time::{Instant, sleep_until, timeout};
 /// Requests are counted over this time. It is a little more than a second, because they do not arrive as evenly as they
 /// are sent.
 const WINDOW: Duration = Duration::from_millis(1_100);
+/// The shortest window of an instance whose part of a limit is rounded down.
+const WINDOW_MIN: Duration = Duration::from_millis(1_050);
 /// The longest time for which a capture lets buyers' requests go first.
 const CAPTURE_YIELD_MAX: Duration = Duration::from_secs(3);
 /// The number of instances that are assumed to share the limits until the cluster has told it.
 const INSTANCES_ASSUMED: usize = 2;
-/// The part of shared limits that is reported as usable. The instances' parts are rounded down, and their payments are
-/// not quite evenly divided.
+/// The part of shared limits that is reported as usable, because the payments are not quite evenly divided.
 const SHARED_PART_USABLE: f64 = 0.9;
 const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(16);
@@ -61,10 +62,13 @@ impl Window {
 
     /// Waits for a free place in the part of one of `instances`. Others wait in their order meanwhile.
     async fn enter(&self, instances: usize) {
+        let places = (self.max / instances).max(1);
+        // Three instances use 24 of 25 places. A shorter window makes up for the one that is left.
+        let window = (WINDOW * (places * instances) as u32 / self.max.max(1) as u32).clamp(WINDOW_MIN, WINDOW);
         let mut times = self.times.lock().await;
-        while times.len() >= (self.max / instances).max(1) {
+        while times.len() >= places {
             // The place is taken after the wait, because a caller may give up meanwhile.
-            sleep_until(times[0] + WINDOW).await;
+            sleep_until(times[0] + window).await;
             times.pop_front();
         }
         times.push_back(Instant::now());
@@ -156,6 +160,8 @@ impl Pace {
 
 #[cfg(test)]
 mod tests {
+    use tokio::time::timeout_at;
+
     use super::*;
 
     #[tokio::test(start_paused = true)]
@@ -205,6 +211,23 @@ mod tests {
         }
         assert_eq!(in_one_window(&own, 3).await, 25);
         assert_eq!([shared, Pace::new(25, 25).shared()].map(|pace| pace.payments_per_s()), [20, 6]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn instances_together_use_the_rate_of_one_and_no_more() {
+        for (instances, expected) in [(1, 2_500), (2, 2_520), (3, 2_520), (5, 2_500), (7, 2_205)] {
+            let (pace, started, mut sent) = (Pace::new(25, 100).shared(), Instant::now(), Vec::new());
+            pace.divide_by(instances);
+            while timeout_at(started + WINDOW * 100 - Duration::from_millis(10), pace.enter(Endpoint::Confirm))
+                .await
+                .is_ok()
+            {
+                sent.push(Instant::now());
+            }
+            assert_eq!(sent.len() * instances, expected, "{instances}");
+            let too_many = sent.windows(25 / instances + 1);
+            assert!(too_many.into_iter().all(|times| times[times.len() - 1] - times[0] >= WINDOW_MIN), "{instances}");
+        }
     }
 
     #[tokio::test(start_paused = true)]
