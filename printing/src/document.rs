@@ -3,8 +3,8 @@
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 
 use crate::Code;
-use crate::runs::Shaped;
-use crate::subset::{self, Subset, deflated};
+use crate::shaping::{Drawing, Shaped};
+use crate::subset::{self, Addition, Subset, deflated};
 
 pub(crate) const PAGE_WIDTH: f32 = 595.0;
 const PAGE_HEIGHT: f32 = 842.0;
@@ -68,14 +68,16 @@ impl Document {
         let (scale, page) = (side / code.side() as f32, self.page());
         page.save_state().transform([scale, 0.0, 0.0, -scale, left, PAGE_HEIGHT - top - scale / 2.0]);
         // A bar is a line of width 1, which has fewer bytes than a rectangle. In one path, adjacent bars have no seams.
+        let mut path = Vec::with_capacity(code.bars().len() * 20);
         for bar in code.bars() {
-            page.op("m").operands([bar.x as i32, bar.y as i32]);
-            page.op("l").operands([(bar.x + bar.length) as i32, bar.y as i32]);
+            add_point(&mut path, [bar.x, bar.y], b'm');
+            add_point(&mut path, [bar.x + bar.length, bar.y], b'l');
         }
+        page.op(str::from_utf8(&path).expect("digits and letters are ASCII").trim_end());
         page.stroke().restore_state();
     }
 
-    /// Draws glyphs that were shaped from a part of `text`.
+    /// Draws glyphs that were shaped from a part of `text`. They must have the same size each time.
     pub fn glyphs(&mut self, shaped: &Shaped, text: &str, size: f32, left: f32, baseline: f32) {
         let known = self.subsets.iter().position(|subset| subset.is_of(shaped.typeface));
         let slot = known.unwrap_or_else(|| {
@@ -84,29 +86,15 @@ impl Document {
         });
         let (subset, page) = (&mut self.subsets[slot], self.pages.last_mut().expect("a page is added first"));
         page.begin_text().set_font(Name(font_name(slot).as_bytes()), size).next_line(left, PAGE_HEIGHT - baseline);
-        let mut pen = Pen { page, queued: Vec::with_capacity(shaped.glyphs.len()), gap: 0.0, rise: 0.0 };
-        for cluster in shaped.glyphs.chunk_by(|left, right| left.text == right.text) {
-            let meaning = &text[cluster[0].text.clone()];
-            // Where the font's table does not give the text, the page names it (ISO 32000-1, section 14.9.4).
-            let is_named = !subset.add(cluster[0].id, meaning).1 || cluster.len() > 1;
-            if is_named {
-                pen.flush()
-                    .begin_marked_content_with_properties(Name(b"Span"))
-                    .properties()
-                    .actual_text(TextStr(meaning));
-            }
-            for glyph in cluster {
-                pen.raise(glyph.y_offset * size);
-                pen.gap += glyph.x_offset;
-                pen.queue(subset.add(glyph.id, "").0);
-                pen.gap += glyph.x_advance - glyph.x_offset - glyph.width;
-            }
-            if is_named {
-                pen.flush().end_marked_content();
+        match shaped.drawing.get().filter(|drawing| subset.repeat(&drawing.additions)) {
+            Some(drawing) => drop(page.op(&drawing.operations)),
+            None => {
+                let drawing = drawing(shaped, text, size, subset);
+                page.op(&drawing.operations);
+                shaped.drawing.get_or_init(|| drawing);
             }
         }
-        pen.raise(0.0);
-        pen.flush().end_text();
+        page.end_text();
     }
 
     pub fn finish(self, title: &str) -> Result<Vec<u8>, PdfError> {
@@ -138,6 +126,56 @@ impl Document {
         }
         Ok(pdf.finish())
     }
+}
+
+/// Adds an operation with a point of a code. A code has a thousand of them, for which the general writer is too slow.
+fn add_point(path: &mut Vec<u8>, point: [usize; 2], operator: u8) {
+    for number in point.map(|number| u8::try_from(number).expect("a code has at most 185 modules a side")) {
+        if number >= 100 {
+            path.push(b'0' + number / 100);
+        }
+        if number >= 10 {
+            path.push(b'0' + number / 10 % 10);
+        }
+        path.extend_from_slice(&[b'0' + number % 10, b' ']);
+    }
+    path.extend_from_slice(&[operator, b'\n']);
+}
+
+/// Adds glyphs to their subset, and returns the operations that draw them.
+fn drawing(shaped: &Shaped, text: &str, size: f32, subset: &mut Subset) -> Drawing {
+    let (mut operations, mut additions) = (Content::new(), Vec::new());
+    let mut add = |id: u16, meaning: &str| {
+        let result = subset.add(id, meaning);
+        if !subset.is_common(result.0) {
+            additions.push(Addition { id, meaning: meaning.into(), result });
+        }
+        result
+    };
+    let mut pen = Pen { page: &mut operations, queued: Vec::with_capacity(shaped.glyphs.len()), gap: 0.0, rise: 0.0 };
+    for cluster in shaped.glyphs.chunk_by(|left, right| left.text == right.text) {
+        let meaning = &text[cluster[0].text.clone()];
+        let (first, is_spelled) = add(cluster[0].id, meaning);
+        // Where the font's table does not give the text, the page names it (ISO 32000-1, section 14.9.4).
+        let is_named = !is_spelled || cluster.len() > 1;
+        if is_named {
+            pen.flush().begin_marked_content_with_properties(Name(b"Span")).properties().actual_text(TextStr(meaning));
+        }
+        for (at, glyph) in cluster.iter().enumerate() {
+            pen.raise(glyph.y_offset * size);
+            pen.gap += glyph.x_offset;
+            pen.queue(if at == 0 { first } else { add(glyph.id, "").0 });
+            pen.gap += glyph.x_advance - glyph.x_offset - glyph.width;
+        }
+        if is_named {
+            pen.flush().end_marked_content();
+        }
+    }
+    pen.raise(0.0);
+    pen.flush();
+    let operations =
+        String::from_utf8(operations.finish().into_vec()).expect("strings beyond ASCII are written in hex");
+    Drawing { operations, additions }
 }
 
 fn font_name(slot: usize) -> String {
@@ -212,6 +250,31 @@ mod tests {
         let file = file("AV", 1);
         let shown = file.lines().find(|line| line.ends_with("] TJ")).expect("text");
         assert!(shown.contains(") 64 ("), "{shown}");
+    }
+
+    #[test]
+    fn a_paragraph_is_drawn_alike_whatever_an_earlier_document_had() {
+        let style = Style { size: 10.0, is_bold: false, width_max: WIDTH, height_max: 100.0 };
+        let file = |fonts: &Fonts, lines: &[&str]| {
+            let mut document = Document::default();
+            document.add_page();
+            for line in lines {
+                Paragraph::new(line, style, fonts).draw(&mut document, Align::Left(MARGIN), MARGIN);
+            }
+            document.finish("").unwrap()
+        };
+        let (used, line) = (Fonts::built_in(), "5 € for Zoë");
+        for lines in [&[line][..], &[line, line], &["£", line], &["ë", line], &["€", line]] {
+            assert!(file(&used, lines) == file(&Fonts::built_in(), lines), "{lines:?}");
+        }
+    }
+
+    #[test]
+    fn points_have_up_to_three_digits() {
+        let mut path = Vec::new();
+        add_point(&mut path, [4, 10], b'm');
+        add_point(&mut path, [100, 181], b'l');
+        assert_eq!(path, b"4 10 m\n100 181 l\n");
     }
 
     #[test]

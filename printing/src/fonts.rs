@@ -13,6 +13,7 @@ use fontdb::{Database, FaceInfo, Source};
 use rustybuzz::ttf_parser::{self, GlyphId, Permissions};
 use rustybuzz::{Direction, Face, ShapePlan, script};
 
+use crate::shaping::Words;
 use crate::subset::Subsets;
 use crate::text::Paragraphs;
 
@@ -29,16 +30,20 @@ pub(crate) struct Typeface {
     /// The position in a collection of fonts.
     pub index: u32,
     pub face: Face<'static>,
+    /// Which characters of ASCII it has.
+    ascii: [bool; 128],
     /// Planning costs more than shaping a line, and most lines are Latin.
     pub latin: ShapePlan,
     pub subsets: Subsets,
+    pub words: Words,
 }
 
 impl Typeface {
     fn new(file: &'static [u8], index: u32) -> Option<Typeface> {
         let face = Face::from_slice(file, index)?;
         let latin = ShapePlan::new(&face, Direction::LeftToRight, Some(script::LATIN), None, &[]);
-        Some(Typeface { file, index, subsets: Subsets::new(&face), face, latin })
+        let ascii = std::array::from_fn(|code| face.glyph_index(char::from(code as u8)).is_some());
+        Some(Typeface { file, index, subsets: Subsets::new(&face), words: Words::default(), ascii, face, latin })
     }
 
     pub fn built_in(file: &'static [u8]) -> Typeface {
@@ -46,7 +51,7 @@ impl Typeface {
     }
 
     pub fn has(&self, character: char) -> bool {
-        self.face.glyph_index(character).is_some()
+        self.ascii.get(character as usize).copied().unwrap_or_else(|| self.face.glyph_index(character).is_some())
     }
 
     /// Returns the built-in font of this weight.

@@ -10,6 +10,7 @@ mod fonts;
 pub mod pdf;
 pub mod receipt;
 mod runs;
+mod shaping;
 mod subset;
 mod text;
 

@@ -1,4 +1,4 @@
-//! Splits a text into runs, each of one script and one font, and shapes them.
+//! Splits a text into runs, each of one script and one font.
 //!
 //! Letters that join or stack need one font, so a font is chosen for all letters of a script that follow each other. A
 //! character that no font has becomes [`MISSING`].
@@ -7,12 +7,11 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Mutex;
 
-use rustybuzz::ttf_parser::GlyphId;
-use rustybuzz::{Direction, UnicodeBuffer, script};
 use unicode_script::{Script, UnicodeScript};
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::fonts::{Fonts, Preference, Typeface};
+use crate::shaping::Shaped;
 
 /// Printed in place of a character that no font has.
 pub(crate) const MISSING: char = '□';
@@ -42,6 +41,11 @@ impl Runs {
         for part in by_script(text) {
             let letters: Vec<char> = part.chars().filter(|character| script_of(*character).is_some()).collect();
             let (of_letters, first_run) = (fonts.with_all(&letters, preference), runs.runs.len());
+            let has_all = |typeface: &&Typeface| !part.is_empty() && part.chars().all(|it| typeface.has(it));
+            if let Some(typeface) = of_letters.filter(has_all) {
+                runs.push(part, typeface, first_run);
+                continue;
+            }
             for grapheme in part.graphemes(true) {
                 let drawn: Vec<char> = grapheme.chars().filter(|character| !is_invisible(*character)).collect();
                 let whole = of_letters.filter(|typeface| drawn.iter().all(|character| typeface.has(*character)));
@@ -77,8 +81,14 @@ impl Runs {
     pub fn shape(&self, range: Range<usize>, is_rtl: bool) -> Vec<Shaped> {
         let within = |run: &Run| (run.typeface, run.range.start.max(range.start)..run.range.end.min(range.end));
         let parts = self.runs.iter().map(within).filter(|(_, part)| !part.is_empty());
-        let mut shaped: Vec<_> =
-            parts.map(|(typeface, part)| Shaped::new(typeface, &self.text, part, is_rtl)).collect();
+        let shape = |(typeface, part): (&'static Typeface, Range<usize>)| {
+            let is_latin = self.text[part.clone()].chars().filter_map(script_of).all(|script| script == Script::Latin);
+            match is_latin && !is_rtl {
+                true => Shaped::latin(typeface, &self.text, part),
+                false => Shaped::new(typeface, &self.text, part, is_rtl),
+            }
+        };
+        let mut shaped: Vec<_> = parts.map(shape).collect();
         if is_rtl {
             shaped.reverse();
         }
@@ -86,58 +96,12 @@ impl Runs {
     }
 }
 
-/// A positioned glyph, with lengths in ems.
-pub(crate) struct Glyph {
-    pub id: u16,
-    /// Its advance in the font, without kerning.
-    pub width: f32,
-    pub x_advance: f32,
-    pub x_offset: f32,
-    pub y_offset: f32,
-    /// Its cluster in the text.
-    pub text: Range<usize>,
-}
-
-/// Glyphs of one font from left to right.
-pub(crate) struct Shaped {
-    pub typeface: &'static Typeface,
-    pub glyphs: Vec<Glyph>,
-}
-
-impl Shaped {
-    fn new(typeface: &'static Typeface, text: &str, run: Range<usize>, is_rtl: bool) -> Shaped {
-        let mut buffer = UnicodeBuffer::new();
-        buffer.push_str(&text[run.clone()]);
-        buffer.set_direction(if is_rtl { Direction::RightToLeft } else { Direction::LeftToRight });
-        buffer.guess_segment_properties();
-        let shaped = if !is_rtl && [script::LATIN, script::UNKNOWN].contains(&buffer.script()) {
-            buffer.set_script(script::LATIN);
-            rustybuzz::shape_with_plan(&typeface.face, &typeface.latin, buffer)
-        } else {
-            rustybuzz::shape(&typeface.face, &[], buffer)
-        };
-        let mut starts: Vec<usize> = shaped.glyph_infos().iter().map(|info| info.cluster as usize).collect();
-        starts.sort_unstable();
-        let ems = |units: i32| units as f32 / typeface.face.units_per_em() as f32;
-        let glyphs = shaped.glyph_infos().iter().zip(shaped.glyph_positions()).map(|(info, at)| {
-            let start = info.cluster as usize;
-            let end = starts.get(starts.partition_point(|other| *other <= start)).copied().unwrap_or(run.len());
-            let id = info.glyph_id as u16;
-            let width = typeface.face.glyph_hor_advance(GlyphId(id)).unwrap_or(0).into();
-            let [width, x_advance, x_offset, y_offset] = [width, at.x_advance, at.x_offset, at.y_offset].map(ems);
-            Glyph { id, width, x_advance, x_offset, y_offset, text: run.start + start..run.start + end }
-        });
-        Shaped { typeface, glyphs: glyphs.collect() }
-    }
-
-    pub fn width(&self) -> f32 {
-        self.glyphs.iter().map(|glyph| glyph.x_advance).sum()
-    }
-}
-
 /// Returns `None` for characters that several scripts share, such as digits, punctuation and accents.
 fn script_of(character: char) -> Option<Script> {
-    let script = if character.is_ascii_alphabetic() { Script::Latin } else { character.script() };
+    if character.is_ascii() {
+        return character.is_ascii_alphabetic().then_some(Script::Latin);
+    }
+    let script = character.script();
     (![Script::Common, Script::Inherited, Script::Unknown].contains(&script)).then_some(script)
 }
 

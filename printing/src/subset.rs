@@ -52,6 +52,13 @@ impl Subsets {
     }
 }
 
+/// A glyph beyond the common ones that was added to a subset, with what [`Subset::add`] has returned.
+pub(crate) struct Addition {
+    pub id: u16,
+    pub meaning: String,
+    pub result: (u16, bool),
+}
+
 /// The glyphs of a font in one document. A glyph's code is its position among them.
 pub(crate) struct Subset {
     typeface: &'static Typeface,
@@ -79,6 +86,16 @@ impl Subset {
             self.further.len() - 1
         });
         ((common.len() + at) as u16, self.further[at].1 == meaning)
+    }
+
+    /// Returns whether this code is the same glyph in all subsets of the font.
+    pub fn is_common(&self, code: u16) -> bool {
+        usize::from(code) < self.typeface.subsets.common.len()
+    }
+
+    /// Repeats what was added to another subset, and returns whether all results are the same.
+    pub fn repeat(&mut self, additions: &[Addition]) -> bool {
+        additions.iter().all(|addition| self.add(addition.id, &addition.meaning) == addition.result)
     }
 
     /// Returns the font's objects, which are numbered from `first`.

@@ -9,7 +9,8 @@ use unicode_bidi::ParagraphBidiInfo;
 
 use crate::document::Document;
 use crate::fonts::Fonts;
-use crate::runs::{Runs, Shaped};
+use crate::runs::Runs;
+use crate::shaping::Shaped;
 
 /// The distance between baselines, in ems.
 const LEADING: f32 = 1.25;
