@@ -69,6 +69,12 @@ pub struct Shown {
 impl Zone {
     /// Reads the name of a zone, such as `America/Los_Angeles`, that of a city or a country, or what people call their time.
     pub fn read(text: &str) -> Result<Zone, ParseError> {
+        // Each page and email reads the stored name of its show's zone.
+        if names().binary_search_by(|name| name.as_str().cmp(text)).is_ok()
+            && let Ok(zone) = tz::db().get(text)
+        {
+            return Ok(Zone(zone));
+        }
         let text = tidy(text);
         let name = text.replace(' ', "_");
         let named = |known: &&str| known.eq_ignore_ascii_case(&name);
@@ -168,6 +174,10 @@ impl std::fmt::Display for Shown {
 
 /// Returns the names of zones that have a region and a city, and `UTC`, in alphabetical order.
 pub fn zones() -> Vec<&'static str> {
+    names().iter().map(String::as_str).collect()
+}
+
+fn names() -> &'static [String] {
     const REGIONS: [&str; 10] = [
         "Africa/",
         "America/",
@@ -181,14 +191,13 @@ pub fn zones() -> Vec<&'static str> {
         "Pacific/",
     ];
     static NAMES: std::sync::OnceLock<Vec<String>> = std::sync::OnceLock::new();
-    let names = NAMES.get_or_init(|| {
+    NAMES.get_or_init(|| {
         let known = tz::db().available().map(|name| name.as_str().to_string());
         let mut names: Vec<String> =
             known.filter(|name| name == "UTC" || REGIONS.iter().any(|region| name.starts_with(region))).collect();
         names.sort();
         names
-    });
-    names.iter().map(String::as_str).collect()
+    })
 }
 
 #[cfg(test)]
@@ -216,6 +225,7 @@ mod tests {
         assert_eq!(Zone::read("San Juan").unwrap_err().code, "ambiguous", "the zone of that name is in Argentina");
         assert_eq!(Zone::read("America/Argentina/San_Juan").unwrap().city(), "San Juan");
         assert!(zones().len() > 300 && zones().contains(&"Europe/Berlin"));
+        assert!(zones().iter().all(|name| Zone::read(name).unwrap() == Zone::read(&name.to_lowercase()).unwrap()));
         assert!(TIMES.iter().all(|(_, name)| Zone::read(name).is_ok()));
     }
 
