@@ -3,10 +3,12 @@
 //! The `Message-ID`, the date and the boundary are derived from the email's name and its event. So the recipient's
 //! server sees a resent email as a duplicate. The only remote content is the picture of a show, which the shop serves.
 
+use std::fmt::Write as _;
 use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template as _;
 use base64::Engine as _;
+use bytes::Bytes;
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::pdf;
 use lettre::address::Envelope;
@@ -23,6 +25,10 @@ use super::content::{EmailContent, EmailLine, Unsubscribe};
 const ENCODED_WORD_BYTES: usize = 39;
 /// The length of a line of base64 (RFC 2045, section 6.8).
 const BASE64_LINE_BYTES: usize = 76;
+/// The lines that are encoded at once. lettre would encode each by itself, which is too short for vector instructions.
+const BASE64_LINES_AT_ONCE: usize = 16;
+/// The longest line of a text that is sent without an encoding. RFC 5322, section 2.1.1, allows 998 characters.
+const PLAIN_LINE_BYTES_MAX: usize = 900;
 
 /// The maximum number of emails whose attachments are rendered concurrently. Each occupies a core, and the service may
 /// share a node's process.
@@ -51,12 +57,12 @@ impl std::str::FromStr for Sender {
     }
 }
 
-/// An encoded email, ready to be sent.
+/// An encoded email, ready to be sent. Clones share its bytes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Email {
     name: String,
     envelope: Envelope,
-    bytes: Vec<u8>,
+    bytes: Bytes,
 }
 
 /// The recipient's address is not valid.
@@ -117,8 +123,9 @@ impl Rendering<'_> {
 
     fn body(&self) -> MultiPart {
         let boundary = |level: &str| format!("{level}-{:032x}", xxh3_128(self.content.name.as_bytes()));
-        let plain = SinglePart::plain(Plain { view: self }.render().expect("an email has a plain form"));
-        let html = SinglePart::html(Html { view: self }.render().expect("an email has an HTML form"));
+        let plain = Plain { view: self }.render().expect("an email has a plain form");
+        let html = with_references(Html { view: self }.render().expect("an email has an HTML form"));
+        let (plain, html) = (text_part(plain, ContentType::TEXT_PLAIN), text_part(html, ContentType::TEXT_HTML));
         let text = MultiPart::alternative().boundary(boundary("text")).singlepart(plain);
         let Attachments { pictures, pdf, calendar, receipts } = self.files;
         let text = if pictures.is_empty() {
@@ -145,14 +152,49 @@ impl Rendering<'_> {
     }
 }
 
+/// Returns HTML in ASCII, with a numeric reference for each other character.
+fn with_references(html: String) -> String {
+    if html.is_ascii() {
+        return html;
+    }
+    let (mut ascii, mut copied) = (String::with_capacity(2 * html.len()), 0);
+    for (at, other) in html.char_indices().filter(|(_, character)| !character.is_ascii()) {
+        write!(ascii, "{}&#{};", &html[copied..at], u32::from(other)).expect("a string takes all text");
+        copied = at + other.len_utf8();
+    }
+    ascii + &html[copied..]
+}
+
+/// Returns a part with text, which is encoded only if it has to be. lettre would choose quoted-printable for any line of
+/// more than 76 characters, and that costs several times as much as rendering the text.
+fn text_part(text: String, content_type: ContentType) -> SinglePart {
+    let lines: Vec<&str> = text.split('\n').collect();
+    // Without an early exit, the compiler checks many bytes at once.
+    let is_plain = |line: &&str| {
+        line.len() <= PLAIN_LINE_BYTES_MAX && line.bytes().fold(true, |all, byte| all & matches!(byte, b' '..=b'~'))
+    };
+    let body = match lines.iter().all(is_plain) {
+        true => Body::dangerous_pre_encoded(lines.join("\r\n").into(), ContentTransferEncoding::SevenBit),
+        false => Body::new(text),
+    };
+    SinglePart::builder().header(content_type).body(body)
+}
+
 fn file(attachment: Attachment, bytes: &[u8], content_type: &str) -> SinglePart {
     #[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
     let engine = base64::engine::Simd::standard(base64::engine::general_purpose::PAD);
     #[cfg(not(any(target_arch = "x86_64", target_arch = "aarch64")))]
     let engine = base64::engine::general_purpose::STANDARD;
-    // lettre would encode each line by itself, which is too short for vector instructions.
-    let encoded = engine.encode(bytes);
-    let lines = encoded.as_bytes().chunks(BASE64_LINE_BYTES).collect::<Vec<_>>().join(&b"\r\n"[..]);
+    let mut encoded = [0; BASE64_LINES_AT_ONCE * BASE64_LINE_BYTES];
+    let mut lines = Vec::with_capacity(bytes.len() * 3 / 2 + BASE64_LINE_BYTES);
+    for block in bytes.chunks(encoded.len() / 4 * 3) {
+        let length = engine.encode_slice(block, &mut encoded).expect("a block fits");
+        for line in encoded[..length].chunks(BASE64_LINE_BYTES) {
+            lines.extend_from_slice(line);
+            lines.extend_from_slice(b"\r\n");
+        }
+    }
+    lines.truncate(lines.len().saturating_sub(2));
     let body = Body::dangerous_pre_encoded(lines, ContentTransferEncoding::Base64);
     attachment.body(body, ContentType::parse(content_type).expect("our own content type is valid"))
 }
@@ -202,7 +244,11 @@ impl Email {
             .raw_header(HeaderValue::new(automatic, "auto-generated".into()))
             .multipart(body)
             .map_err(|_| NoAddress)?;
-        Ok(Email { name: content.name.clone(), envelope: message.envelope().clone(), bytes: message.formatted() })
+        Ok(Email {
+            name: content.name.clone(),
+            envelope: message.envelope().clone(),
+            bytes: message.formatted().into(),
+        })
     }
 
     /// Returns the email's name, which consists of letters, digits, `.` and `-`.
@@ -250,6 +296,27 @@ fn subject(text: &str) -> HeaderValue {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn html_is_written_in_ascii() {
+        assert_eq!(
+            with_references("<p>Dvořák, 東京 🎵</p>€".into()),
+            "<p>Dvo&#345;&#225;k, &#26481;&#20140; &#127925;</p>&#8364;"
+        );
+    }
+
+    #[test]
+    fn only_text_that_a_server_could_change_is_encoded() {
+        let is_encoded = |text: &str| {
+            let part = text_part(text.into(), ContentType::TEXT_PLAIN);
+            part.headers().get::<ContentTransferEncoding>() != Some(ContentTransferEncoding::SevenBit)
+        };
+        let longest = "a=".repeat(PLAIN_LINE_BYTES_MAX / 2);
+        assert!(!is_encoded(&longest) && is_encoded(&format!("{longest}a")));
+        assert!(is_encoded("5 €") && is_encoded(&format!("{longest}\n\r")));
+        let part = text_part(format!("{longest}\n\nb"), ContentType::TEXT_PLAIN);
+        assert_eq!(part.raw_body(), format!("{longest}\r\n\r\nb").as_bytes());
+    }
 
     #[test]
     fn domains_are_written_in_ascii() {

@@ -104,6 +104,11 @@ class Conversation(socketserver.StreamRequestHandler):
             lines.append(line[1:] if line.startswith(b"..") else line)
         if not line:
             return
+        if any(len(line) > 1000 for line in lines):
+            # https://www.rfc-editor.org/rfc/rfc5321#section-4.5.3.1.6
+            self.sender, self.readers = None, []
+            self.refuse("a mail", "500 5.5.2 a line is too long")
+            return
         text = b"".join(lines)
         found = re.search(rb"(?im)^message-id:\s*<?([^>\r\n]+)", text)
         name = found[1].decode() if found else "without-an-id"

@@ -61,9 +61,9 @@ impl EmailTransport for DirectoryTransport {
     }
 
     fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        let (place, name, bytes) = (self.place.clone(), email.name().to_string(), email.bytes().to_vec());
+        let (place, email) = (self.place.clone(), email.clone());
         async move {
-            let written = tokio::task::spawn_blocking(move || place.put(&name, &bytes)).await;
+            let written = tokio::task::spawn_blocking(move || place.put(email.name(), email.bytes())).await;
             match written {
                 Ok(Ok(())) => Ok(()),
                 Ok(Err(error)) => Err(DeliveryError::Later(format!("the email directory: {error}"))),

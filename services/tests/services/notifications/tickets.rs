@@ -92,7 +92,7 @@ async fn the_confirmation_has_each_code_the_pdf_and_the_calendar_file() {
     assert!(calendar.contains("SEQUENCE:4\r\n") && calendar.contains("DTSTART:20270213T183000Z"), "{calendar}");
 
     let number = holdfast_events::order_number::order_number(&order().to_string());
-    for body in [html.split_once("<body").expect("a body").1, &text(&email, "text/plain")] {
+    for body in [&html.split_once("<body").expect("a body").1.replace("&#8364;", "€"), &text(&email, "text/plain")] {
         for words in ["Riverside Tickets", "Stalls, row C, seat 12", "€1,250.00", "€2,500.00", &number] {
             assert!(body.contains(words), "{words} in {body}");
         }

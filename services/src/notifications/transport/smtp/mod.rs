@@ -16,7 +16,6 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use lettre::address::Envelope;
 use tokio::sync::{Semaphore, oneshot};
 
 use self::conversation::Server;
@@ -73,13 +72,14 @@ impl Smtp {
     }
 
     /// Sends an email on a separate thread, which the process does not join at exit.
-    async fn send_on_thread(&self, envelope: Envelope, bytes: Vec<u8>) -> Result<(), DeliveryError> {
+    async fn send_on_thread(&self, email: Email) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let ((ready_tx, ready_rx), (result_tx, result_rx)) = (oneshot::channel(), oneshot::channel());
         let server = self.server.clone();
         let conversation = move || {
             // The receivers are gone if the service has stopped.
-            let _ = result_tx.send(server.send(&envelope, &bytes, || ready_tx.send(()).unwrap_or_default()));
+            let _ =
+                result_tx.send(server.send(email.envelope(), email.bytes(), || ready_tx.send(()).unwrap_or_default()));
         };
         std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;
         self.watch_greeting(ready_rx).await;
@@ -115,7 +115,7 @@ impl EmailTransport for Smtp {
     fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let _place = self.places.acquire().await.expect("the places are never closed");
-            let handed_over = self.send_on_thread(email.envelope().clone(), email.bytes().to_vec()).await;
+            let handed_over = self.send_on_thread(email.clone()).await;
             self.note(&handed_over);
             handed_over
         }
