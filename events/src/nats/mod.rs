@@ -13,6 +13,7 @@ mod pull;
 mod stats;
 mod stream;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -276,7 +277,7 @@ impl NatsConnection {
     ) -> Result<Acknowledged, BrokerError> {
         self.check()?;
         let mut publish =
-            PublishMessage::build().payload(message.body).headers(headers(&message.headers)?).expected_stream(stream);
+            PublishMessage::build().payload(message.body).headers(headers(message.headers)?).expected_stream(stream);
         if let Some(last) = expected_last {
             publish = publish.expected_last_sequence(last);
         }
@@ -301,12 +302,15 @@ fn broken() -> BrokerError {
     BrokerError::Unavailable("the connection broke".into())
 }
 
-fn headers(pairs: &[(std::borrow::Cow<'static, str>, String)]) -> Result<HeaderMap, BrokerError> {
+fn headers(pairs: Vec<(Cow<'static, str>, String)>) -> Result<HeaderMap, BrokerError> {
     let refused = |error: &dyn std::fmt::Display| BrokerError::Refused(format!("a header: {error}"));
     let mut headers = HeaderMap::new();
     for (name, value) in pairs {
-        let name = HeaderName::from_str(name).map_err(|error| refused(&error))?;
-        headers.insert(name, HeaderValue::from_str(value).map_err(|error| refused(&error))?);
+        let name = match name {
+            Cow::Borrowed(name) => HeaderName::from_static(name),
+            Cow::Owned(name) => HeaderName::from_str(&name).map_err(|error| refused(&error))?,
+        };
+        headers.insert(name, HeaderValue::from_str(&value).map_err(|error| refused(&error))?);
     }
     Ok(headers)
 }
@@ -336,11 +340,11 @@ fn message(subject: &str, headers: Option<&HeaderMap>, body: bytes::Bytes) -> Me
     let pairs = headers.into_iter().flat_map(HeaderMap::iter);
     let headers = pairs.filter_map(|(name, values)| {
         let value = values.first()?;
-        Some((name.to_string().into(), value.as_str().to_string()))
+        Some((AsRef::<str>::as_ref(name).to_owned().into(), value.as_str().to_owned()))
     });
     let mut headers: Vec<_> = headers.collect();
     // The client does not preserve header order.
-    headers.sort();
+    headers.sort_unstable();
     Message { subject: subject.to_string(), headers, body }
 }
 

@@ -10,7 +10,7 @@ use async_nats::jetstream::{self};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, StreamExt};
 use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::{NatsConnection, REQUEST_TIMEOUT, broken, message, with_cause, within};
 use crate::broker::{Acker, BrokerError, Delivery, Pull, PullSettings, StartAt, Verdict};
@@ -19,7 +19,7 @@ use crate::wire::time::rfc3339;
 /// Extra time for the server's response, beyond the requested wait.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The server keeps a pull request open while the consumer is at its limit of unacknowledged messages. So this much
-/// time without a message is taken to mean that no more are available.
+/// time without a further message is taken to mean that no more are available.
 const SILENCE_MAX: Duration = Duration::from_secs(1);
 /// The server deletes an ephemeral consumer after this time without a request.
 const INACTIVE: Duration = Duration::from_secs(60);
@@ -102,16 +102,19 @@ fn config(settings: &PullSettings) -> Config {
 }
 
 impl NatsPull {
-    /// Returns the messages that are available at once, or else the first one that arrives.
+    /// Waits for a first message, and returns it with those that are available then. That is one request with both
+    /// `no_wait` and `expires`.
     async fn take(&self, limit: usize, wait: Duration) -> Result<Vec<Delivery>, BrokerError> {
         let failed = |error: jetstream::consumer::pull::BatchError| BrokerError::Unavailable(with_cause(&error));
-        let there = self.consumer.fetch().max_messages(limit).messages().await.map_err(failed)?;
-        let there = collect(there, SILENCE_MAX).await?;
-        if !there.is_empty() || wait.is_zero() {
-            return Ok(there);
+        let (request, ends) = (self.consumer.fetch().max_messages(limit), Instant::now() + wait);
+        let request = if wait.is_zero() { request } else { request.expires(wait) };
+        let taken = collect(request.messages().await.map_err(failed)?, wait).await?;
+        let left = ends.saturating_duration_since(Instant::now());
+        if !taken.is_empty() || left <= wait / 2 {
+            return Ok(taken);
         }
-        let first = self.consumer.batch().max_messages(1).expires(wait).messages().await.map_err(failed)?;
-        collect(first, wait + RESPONSE_TIMEOUT).await
+        // The server rejects `no_wait` at once while the requests of other workers would take all pending messages.
+        collect(self.consumer.batch().max_messages(1).expires(left).messages().await.map_err(failed)?, left).await
     }
 }
 
@@ -131,10 +134,11 @@ impl Pull for NatsPull {
     }
 }
 
-/// Returns the messages of a request, until it ends or nothing has come for `silence_max`.
-async fn collect(mut batch: Batch, silence_max: Duration) -> Result<Vec<Delivery>, BrokerError> {
-    let mut deliveries = Vec::new();
+/// Returns the messages of a request that waits for `wait`, until it ends or the server is silent.
+async fn collect(mut batch: Batch, wait: Duration) -> Result<Vec<Delivery>, BrokerError> {
+    let (mut deliveries, mut silence_max) = (Vec::new(), wait + SILENCE_MAX);
     while let Ok(Some(fetched)) = timeout(silence_max, batch.next()).await {
+        silence_max = SILENCE_MAX;
         match fetched {
             Ok(fetched) => deliveries.push(delivery(fetched)?),
             // The messages so far are handled, and the next fetch reports the error.

@@ -92,8 +92,8 @@ fn fraction(text: &str) -> Option<(i64, &str)> {
     if !(1..=9).contains(&length) {
         return None;
     }
-    let milli = format!("{:0<3}", &rest[..length.min(3)]);
-    Some((number(&milli)?, &rest[length..]))
+    let digits = length.min(3);
+    Some((number(&rest[..digits])? * 10_i64.pow(3 - digits as u32), &rest[length..]))
 }
 
 /// Converts `Z` or `±hh:mm` to seconds east of Greenwich.

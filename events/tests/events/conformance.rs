@@ -256,6 +256,40 @@ async fn a_full_consumer_gets_repeats_alone(broker: &SharedBroker, first: u64) {
     assert_eq!(seqs(&*pull, 2, SOON).await, [(first + 2, 1)]);
 }
 
+async fn waiting_workers_get_each_message_without_waiting_for_more(broker: &SharedBroker, first: u64) {
+    const LONG: Duration = Duration::from_secs(60);
+    const MESSAGES: usize = 50;
+    let (connection, stream) = (broker.connect().await.expect("a broker"), ledger_stream(3));
+    connection.ensure(&StreamSettings::ledger(3, first)).await.expect("a stream");
+    let (arrived, mut arrivals) = tokio::sync::mpsc::unbounded_channel();
+    let work = async || {
+        let worker = pull(&*connection, &stream, Some("waiting"), StartAt::First).await;
+        loop {
+            let fetched = worker.fetch(100, LONG).await.expect("a fetch");
+            assert!(!fetched.is_empty(), "a fetch has ended before its time");
+            for delivery in fetched {
+                delivery.ack().await.expect("sent");
+                arrived.send(delivery.seq).expect("the test waits");
+            }
+        }
+    };
+    let publishing = async {
+        let mut seqs = std::collections::BTreeSet::new();
+        for number in 0..MESSAGES {
+            publish(&*connection, &stream, ticket(&format!("waited for {number}")), None).await.expect("stored");
+        }
+        while seqs.len() < MESSAGES {
+            seqs.insert(arrivals.recv().await.expect("the workers run"));
+        }
+    };
+    tokio::select! {
+        biased;
+        () = work() => {}
+        () = work() => {}
+        arrived = tokio::time::timeout(LONG / 2, publishing) => arrived.expect("no fetch waits for a full batch"),
+    }
+}
+
 async fn conforms(broker: SharedBroker, first: u64) {
     a_stream_accepts_only_the_next_number(&broker, first).await;
     publishes_in_flight_keep_their_order(&broker).await;
@@ -267,6 +301,7 @@ async fn conforms(broker: SharedBroker, first: u64) {
     a_consumer_gets_its_present_limits(&broker, first).await;
     a_full_consumer_gets_repeats_alone(&broker, first).await;
     a_deleted_stream_can_be_created_again(&broker, first).await;
+    waiting_workers_get_each_message_without_waiting_for_more(&broker, first).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
