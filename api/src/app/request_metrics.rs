@@ -4,16 +4,17 @@ use std::collections::HashMap;
 use std::sync::RwLock;
 use std::time::Duration;
 
+use foldhash::fast::RandomState;
 use metrics::{Counter, Histogram};
 
 /// The handles of all routes. Routes, methods and statuses are few, so the handles are too.
 ///
 /// The recorder must be installed before the first request, because a handle belongs to the recorder that made it.
 #[derive(Default)]
-pub struct RequestMetrics(RwLock<HashMap<String, RouteHandles>>);
+pub struct RequestMetrics(RwLock<HashMap<String, RouteHandles, RandomState>>);
 
 /// The handles of one route, by method and status.
-type RouteHandles = HashMap<(&'static str, u16), Handles>;
+type RouteHandles = HashMap<(&'static str, u16), Handles, RandomState>;
 
 struct Handles {
     seconds: Histogram,

@@ -180,7 +180,8 @@ async fn accept(
             activity: place.activity.clone(),
             router: router.clone(),
         };
-        tokio::spawn(hold(place, open(limits, security.clone(), stream, client, graceful.watcher())));
+        // The future has many kilobytes, which would be copied several times on their way into the task.
+        tokio::spawn(hold(place, Box::pin(open(limits, security.clone(), stream, client, graceful.watcher()))));
     };
     loop {
         let accept = async {

@@ -23,6 +23,8 @@ pub const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-re
 
 /// A size that most responses fit in, in bytes.
 const JSON_BYTES_USUAL: usize = 1_024;
+/// The headers that most responses have once the middleware has added its own.
+const HEADERS_USUAL: usize = 12;
 
 /// The timeout for a read to reach the index in `min-index`.
 pub const MIN_INDEX_WAIT: Duration = Duration::from_secs(2);
@@ -34,6 +36,7 @@ pub fn json(status: StatusCode, body: &impl Serialize, log_index: u64) -> Respon
     let mut response = Response::new(Bytes::from(bytes).into());
     *response.status_mut() = status;
     let headers = response.headers_mut();
+    headers.reserve(HEADERS_USUAL);
     headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json; charset=utf-8"));
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.insert(LOG_INDEX, log_index.into());

@@ -16,7 +16,7 @@ use serde_json::json;
 
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
-use crate::client::api::{encoded, read_or_stale};
+use crate::client::api::{encoded, query, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
@@ -117,7 +117,7 @@ impl OrderPage {
 
     /// Returns whether the buyer has a code for one of the order's tickets.
     fn has_code(&self) -> bool {
-        self.bought.iter().any(|ticket| ticket.token.is_some())
+        self.bought.iter().any(|ticket| ticket.qr.is_some())
     }
 
     /// Returns whether the show, date or seat of a paid ticket has changed since the sale. A move has its own notice.
@@ -220,8 +220,9 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         Some(payment) => visit.api.get(format!("/api/payments/{payment}{freshness}")).json().await.ok(),
         None => None,
     };
+    let unsigned = query(&[("signed", "false"), ("consistency", if paused { "stale" } else { "" })]);
     let bought = match order.is_complete() {
-        true => visit.api.get(format!("{path}/tickets{freshness}")).json().await.unwrap_or_default(),
+        true => visit.api.get(format!("{path}/tickets{unsigned}")).json().await.unwrap_or_default(),
         false => Vec::new(),
     };
     let is_email_withheld = order.is_complete() && order.is_free() && {

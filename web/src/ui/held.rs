@@ -40,8 +40,8 @@ pub trait HeldExt {
     /// Returns its QR code; `None` while it is listed. `site` is the URL of the pages.
     fn qr_code(&self, site: &str) -> Result<Option<Code>, PageError>;
     /// Returns the visitor's tickets, newest order first, and whether those are all. Only the first request counts
-    /// towards their rate limit, and only if `is_counted`.
-    async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError>;
+    /// towards their rate limit, and only if `is_counted`. Each request has the parameters `options`.
+    async fn all(api: &Api, options: &[(&str, &str)], is_counted: bool) -> Result<(Vec<Held>, bool), PageError>;
 }
 
 impl HeldExt for Held {
@@ -74,10 +74,10 @@ impl HeldExt for Held {
         code.transpose().map_err(|CodeTooLong| PageError::ours())
     }
 
-    async fn all(api: &Api, consistency: &str, is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
+    async fn all(api: &Api, options: &[(&str, &str)], is_counted: bool) -> Result<(Vec<Held>, bool), PageError> {
         let (mut tickets, mut cursor) = (Vec::new(), String::new());
         for _ in 0..REQUESTS_MAX {
-            let asked = query(&[("limit", ORDERS_PER_REQUEST), ("cursor", &cursor), ("consistency", consistency)]);
+            let asked = query(&[&[("limit", ORDERS_PER_REQUEST), ("cursor", cursor.as_str())], options].concat());
             let request = api.get(format!("/api/users/me/tickets{asked}"));
             let response = if is_counted && cursor.is_empty() { request } else { request.uncounted() }.send().await?;
             tickets.extend(response.json::<Vec<Held>>()?);

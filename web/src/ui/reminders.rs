@@ -10,8 +10,8 @@ use super::views::{Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, Wai
 use super::when;
 use crate::client::api::Api;
 
-/// The newest orders, among which are those that wait for payment.
-const ORDERS: &str = "/api/orders?limit=10&consistency=stale";
+/// Those of the newest orders that wait for payment.
+const ORDERS: &str = "/api/orders?limit=10&locked=true&consistency=stale";
 const LINES: &str = "/api/line?consistency=stale";
 const REMINDERS_MAX: usize = 3;
 
@@ -89,11 +89,13 @@ fn named(title: &str, seat: &Seat) -> String {
 }
 
 impl Reminders {
-    pub async fn read(api: &Api, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
+    /// Reads the visitor's reminders. Only an account `can_wait` in a list or a line.
+    pub async fn read(api: &Api, can_wait: bool, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
         // A turn moves from a waiting list to an order. Read in this order, it is never missed.
-        let parties = Waiting::all(api).await;
+        let parties = if can_wait { Waiting::all(api).await } else { Vec::new() };
         let orders: Vec<Order> = api.get(ORDERS).uncounted().json().await.unwrap_or_default();
-        let places: Vec<Place> = api.get(LINES).uncounted().json().await.unwrap_or_default();
+        let places: Vec<Place> =
+            if can_wait { api.get(LINES).uncounted().json().await.unwrap_or_default() } else { Vec::new() };
         let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
         all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
         all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));

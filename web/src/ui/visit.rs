@@ -164,7 +164,8 @@ impl Visit {
         let now_ms = pages.app.now_s() * 1_000;
         let reminders = match viewer.as_ref().filter(|_| needs_reminders) {
             Some(viewer) => {
-                Reminders::read(&api, pages.cache::<NextShows>().of(&api, &viewer.id, now_ms).await, now_ms).await
+                let shows = pages.cache::<NextShows>().of(&api, &viewer.id, now_ms).await;
+                Reminders::read(&api, !viewer.guest, shows, now_ms).await
             }
             None => Reminders::default(),
         };

@@ -98,8 +98,7 @@ enum SessionState {
 
 /// Authenticates a request. Every request passes through here, so no route can forget to check an API key's scopes.
 pub async fn identify(app: &App, parts: &Parts) -> Identity {
-    let headers = &parts.headers;
-    let Some((token, by_cookie)) = token_of(app, headers) else { return Identity::Anonymous };
+    let Some((token, by_cookie)) = token_of(app, &parts.headers) else { return Identity::Anonymous };
     if !by_cookie && app.tokens.remembered(token).is_none() && is_service_token(token) {
         return match verify_service(app, token).await {
             Ok(service) => service.map_or(Identity::Anonymous, Identity::Service),
@@ -110,7 +109,7 @@ pub async fn identify(app: &App, parts: &Parts) -> Identity {
         let need = Need::of(parts.method.is_safe(), parts.uri.path());
         api_key::look_up(app, token, need).await.map(|found| found.map(|holder| Caller::program(holder, app.now_s())))
     } else {
-        look_up(app, headers).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
+        look_up_token(app, token).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
     };
     match found {
         Ok(Some(caller)) => Identity::SignedIn(caller),
@@ -153,6 +152,10 @@ async fn verify_service_here(app: &App, token: &str) -> Option<Service> {
 /// how long other services trust it offline, but this node looks up the session each time.
 pub async fn look_up(app: &App, headers: &HeaderMap) -> Result<Option<Verified>, ApiError> {
     let Some((token, _)) = token_of(app, headers) else { return Ok(None) };
+    look_up_token(app, token).await
+}
+
+async fn look_up_token(app: &App, token: &str) -> Result<Option<Verified>, ApiError> {
     let Some(verified) = verify(app, token).await? else { return Ok(None) };
     Ok(counts(app, &verified).await?.then_some(verified))
 }

@@ -12,6 +12,8 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, Page};
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
+use serde::Deserialize;
+use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -22,7 +24,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PageQuery, PathText, ReadQuery, address_quota, idempotency};
+use crate::extract::{Fresh, Limited, PageQuery, PathText, QueryOf, ReadQuery, address_quota, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::price_codes;
@@ -207,14 +209,30 @@ pub fn owned(order: Option<Order>, caller: &Caller, log_index: u64) -> Result<Or
     Ok(order)
 }
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct ListQuery {
+    /// `true`: only those of the page's orders that have a lock.
+    locked: Option<bool>,
+}
+
 /// `GET /api/orders`: returns the caller's orders of every status. With `limit` or `cursor` the response is one page,
 /// newest first. Without both it has up to 1,000 orders, in the order of creation.
 #[utoipa::path(
-    get, path = "/api/orders", tag = "orders", security(("session" = [])), params(PageQuery),
+    get, path = "/api/orders", tag = "orders", security(("session" = [])), params(ListQuery, PageQuery),
     responses((status = 200, description = "The orders", body = Vec<OrderView>))
 )]
-pub async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
+pub async fn list(
+    State(app): State<App>,
+    caller: Caller,
+    QueryOf(filter): QueryOf<ListQuery>,
+    listing: Paging,
+) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
-    let seen = listing.read_whole(&app, |state, after, limit| query::orders_of_user(state, user, after, limit)).await?;
+    let mut seen =
+        listing.read_whole(&app, |state, after, limit| query::orders_of_user(state, user, after, limit)).await?;
+    if filter.locked == Some(true) {
+        seen.value.rows.retain(|(_, order)| order.status.holds_tickets());
+    }
     Ok(respond_page(&app, &listing, &seen).await)
 }

@@ -15,12 +15,14 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::{Code, Void};
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
+use serde::Deserialize;
+use utoipa::IntoParams;
 
 use super::{Completion, code, is_paid};
 use crate::app::{App, Ledger};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PageQuery, PathText, ReadQuery};
+use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
 use crate::model::held::{HeldState, HeldView, ResaleView};
 use crate::model::seat::SeatView;
 use crate::routes::orders::owned;
@@ -29,8 +31,21 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(super) struct SignaturesQuery {
+    /// `false`: leaves out `token` and `code`, whose signatures cost more than the rest of the response.
+    signed: Option<bool>,
+}
+
+impl SignaturesQuery {
+    fn is_signed(&self) -> bool {
+        self.signed != Some(false)
+    }
+}
+
 impl<'a> HeldView<'a> {
-    fn new(app: &App, held: &'a HeldTicket, completion: Completion) -> HeldView<'a> {
+    fn new(app: &App, held: &'a HeldTicket, completion: Completion, is_signed: bool) -> HeldView<'a> {
         let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
         let has_code = held.resale.is_none();
         let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
@@ -53,8 +68,8 @@ impl<'a> HeldView<'a> {
             received: held.paid_minor.is_none(),
             issue,
             admitted_at: held.admission.as_ref().map(|admission| rfc3339(admission.admitted_ms)),
-            token: has_code.then(|| completion.token(app, held)),
-            code: has_code.then(|| code(app, held.code)).flatten(),
+            token: (has_code && is_signed).then(|| completion.token(app, held)),
+            code: (has_code && is_signed).then(|| code(app, held.code)).flatten(),
             qr: address("svg"),
             file: address("jws"),
             transfer_id: held.transfer,
@@ -83,8 +98,8 @@ impl HeldOrder {
         Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, held })
     }
 
-    fn views<'a>(&'a self, app: &'a App) -> impl Iterator<Item = HeldView<'a>> {
-        self.held.tickets.iter().map(|held| HeldView::new(app, held, self.completion))
+    fn views<'a>(&'a self, app: &'a App, is_signed: bool) -> impl Iterator<Item = HeldView<'a>> {
+        self.held.tickets.iter().map(move |held| HeldView::new(app, held, self.completion, is_signed))
     }
 }
 
@@ -129,14 +144,15 @@ pub async fn respond_with_held(app: &App, holder: UserId, id: OrderId) -> Result
         held.map(|held| HeldOrder::read(state, held)).transpose()
     };
     let seen = app.read(Consistency::Stale, find).await?;
-    let views: Vec<HeldView> = seen.value.iter().flat_map(|order| order.views(app)).collect();
+    let views: Vec<HeldView> = seen.value.iter().flat_map(|order| order.views(app, true)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }
 
 /// `GET /api/orders/:orderId/tickets`: returns the signed tickets of a complete order that the caller holds. Its payer
 /// does not get those that they have transferred or resold.
 #[utoipa::path(
-    get, path = "/api/orders/{id}/tickets", tag = "orders", security(("session" = [])), params(ReadQuery),
+    get, path = "/api/orders/{id}/tickets", tag = "orders", security(("session" = [])),
+    params(SignaturesQuery, ReadQuery),
     responses(
         (status = 200, description = "A signed ticket for each ticket that the caller holds", body = Vec<HeldView>),
         (status = 409, description = "The order is not complete, or was refunded", body = Problem),
@@ -146,25 +162,32 @@ pub(super) async fn of_order(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
+    QueryOf(query): QueryOf<SignaturesQuery>,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let (order, index) = held_of_order(&app, &caller, path_id(&id, "orderId")?, freshness).await?;
-    Ok(json(StatusCode::OK, &order.views(&app).collect::<Vec<_>>(), index))
+    Ok(json(StatusCode::OK, &order.views(&app, query.is_signed()).collect::<Vec<_>>(), index))
 }
 
 /// `GET /api/users/me/tickets`: returns the signed tickets that the caller has bought or received and still holds, the
 /// newest order first. `limit` counts orders. Refunded tickets and those of cancelled shows are left out.
 #[utoipa::path(
-    get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])), params(PageQuery),
+    get, path = "/api/users/me/tickets", tag = "orders", security(("session" = [])),
+    params(SignaturesQuery, PageQuery),
     responses((status = 200, description = "The tickets of a page of orders", body = Vec<HeldView>))
 )]
-pub(super) async fn held(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
+pub(super) async fn held(
+    State(app): State<App>,
+    caller: Caller,
+    QueryOf(query): QueryOf<SignaturesQuery>,
+    listing: Paging,
+) -> Result<Response, ApiError> {
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let Page { rows, next } = query::tickets_held(state, caller.signed_in.user, state.meta().now_ms, after, limit)?;
         Ok(Page { rows: rows.into_iter().map(|held| HeldOrder::read(state, held)).collect::<Result<_, _>>()?, next })
     };
     let seen = listing.read(&app, find).await?;
-    let rows = seen.value.rows.iter().flat_map(|order| order.views(&app)).collect();
+    let rows = seen.value.rows.iter().flat_map(|order| order.views(&app, query.is_signed())).collect();
     Ok(listing.respond_with_page(&Page { rows, next: seen.value.next.clone() }, seen.index, |view| view))
 }
 
@@ -189,5 +212,5 @@ pub(super) async fn held_ticket(
     };
     let seen = app.read(freshness, find).await?;
     let (completion, held) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, completion), seen.index))
+    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, completion, true), seen.index))
 }

@@ -72,6 +72,15 @@ async fn named_prices_share_a_stock_and_a_free_order_needs_no_payment() {
     assert_eq!(each(&held, "ticketId"), each(&free.body["tickets"], "id"));
     assert_eq!(buyer.post("/api/tickets/verify", json!({"token": held[0]["code"]})).await.body["valid"], true);
     assert_eq!(show.stock().await, [4, 3, 2]);
+
+    assert_eq!(each(&buyer.get("/api/orders?locked=true").await.is(200).body, "id"), [&json!(mixed.id())]);
+    let mut unsigned = held;
+    for ticket in unsigned.as_array_mut().unwrap().iter_mut().filter_map(Value::as_object_mut) {
+        assert!(ticket.remove("token").is_some() && ticket.remove("code").is_some());
+    }
+    for path in ["/api/users/me/tickets".into(), format!("/api/orders/{}/tickets", free.id())] {
+        assert_eq!(buyer.get(&format!("{path}?signed=false")).await.is(200).body, unsigned, "{path}");
+    }
 }
 
 #[tokio::test]

@@ -18,8 +18,10 @@ pub struct Wallet {
 impl Wallet {
     pub async fn read(visit: &Visit) -> Result<Wallet, PageError> {
         let user = &visit.buyer()?.id;
-        let ((tickets, is_whole), paused) = match Held::all(&visit.api, "", true).await {
-            Err(error) if error.is_unavailable() => (Held::all(&visit.api, "stale", false).await?, true),
+        let ((tickets, is_whole), paused) = match Held::all(&visit.api, &[], true).await {
+            Err(error) if error.is_unavailable() => {
+                (Held::all(&visit.api, &[("consistency", "stale")], false).await?, true)
+            }
             found => (found?, false),
         };
         let groups = Group::all(tickets);
