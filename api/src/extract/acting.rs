@@ -11,24 +11,37 @@ use crate::extract::session::Caller;
 use crate::wire::error::{ApiError, refused};
 
 /// Returns the organiser for whom the caller works, or 403 if their role there lacks the permission.
-pub async fn workplace(app: &App, caller: &Caller, permission: Permission) -> Result<UserId, ApiError> {
-    permitted(app, caller, permission, query::workplace).await
+pub async fn workplace(
+    app: &App,
+    caller: &Caller,
+    permission: Permission,
+    freshness: Consistency,
+) -> Result<UserId, ApiError> {
+    permitted(app, caller, permission, freshness, query::workplace).await
 }
 
 /// Returns the seller for whom the caller works in a show, or 403 if their role there lacks the permission.
-pub async fn seller_in(app: &App, caller: &Caller, show: ShowId, permission: Permission) -> Result<UserId, ApiError> {
-    permitted(app, caller, permission, |state, user| Ok(query::door_of_user(state, user, show)?.seller)).await
+pub async fn seller_in(
+    app: &App,
+    caller: &Caller,
+    show: ShowId,
+    permission: Permission,
+    freshness: Consistency,
+) -> Result<UserId, ApiError> {
+    permitted(app, caller, permission, freshness, |state, user| Ok(query::door_of_user(state, user, show)?.seller))
+        .await
 }
 
 async fn permitted(
     app: &App,
     caller: &Caller,
     permission: Permission,
+    freshness: Consistency,
     seller: impl Fn(&Ledger, UserId) -> Result<UserId, StoreError> + Send + Sync,
 ) -> Result<UserId, ApiError> {
     let user = caller.signed_in.user;
-    // Most users are on no staff. Their own lists need no leader.
-    if app.read(Consistency::Stale, |state| query::memberships(state, user)).await?.value.is_empty() {
+    // Most users are on no staff. Their stale reads need no leader.
+    if app.read(freshness, |state| query::memberships(state, user)).await?.value.is_empty() {
         return Ok(user);
     }
     // Only a linearizable read is sure to see a removal.

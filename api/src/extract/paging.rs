@@ -37,7 +37,7 @@ pub struct Paging {
     pub after: Option<Cursor>,
     /// Whether neither `limit` nor `cursor` is given.
     is_whole: bool,
-    freshness: Consistency,
+    pub freshness: Consistency,
     uri: Uri,
 }
 

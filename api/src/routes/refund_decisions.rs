@@ -101,7 +101,7 @@ impl OpenRequest {
     responses((status = 200, description = "A page of requests", body = Vec<RequestView>))
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
-    let seller = acting::workplace(&app, &caller, Permission::Refunds).await?;
+    let seller = acting::workplace(&app, &caller, Permission::Refunds, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit| -> Result<Page<OpenRequest>, StoreError> {
         let Page { rows, next } = query::refund_requests_of_seller(state, seller, after, limit)?;
         let rows = rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;

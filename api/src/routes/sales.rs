@@ -93,7 +93,7 @@ impl StatementLine {
     responses((status = 200, description = "A page of sales", body = Vec<SaleView>))
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
-    let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
+    let seller = acting::workplace(&app, &caller, Permission::Sales, listing.freshness).await?;
     let seen = listing.read(&app, |state, after, limit| statement(state, seller, after, limit)).await?;
     Ok(listing.respond(&seen, StatementLine::view))
 }

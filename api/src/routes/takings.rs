@@ -114,7 +114,7 @@ fn required<T>(seen: &Reading<Option<T>>) -> Result<&T, ApiError> {
     )
 )]
 async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
-    let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
+    let seller = acting::workplace(&app, &caller, Permission::Sales, freshness).await?;
     let seen = app.read(freshness, |state| recorded(state, || query::takings_of_seller(state, seller))).await?;
     Ok(json(StatusCode::OK, &required(&seen)?.iter().map(TakingsView::new).collect::<Vec<_>>(), seen.index))
 }
@@ -128,7 +128,7 @@ async fn totals(State(app): State<App>, caller: Caller, Fresh(freshness): Fresh)
     )
 )]
 async fn by_show(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
-    let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
+    let seller = acting::workplace(&app, &caller, Permission::Sales, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         recorded(state, || {
             let Page { rows, next } = query::takings_by_show(state, seller, after, limit)?;
@@ -161,7 +161,7 @@ fn show_takings((row, show): &(TakingsRow, Option<Show>)) -> ShowTakingsView<'_>
     )
 )]
 async fn by_day(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
-    let seller = acting::workplace(&app, &caller, Permission::Sales).await?;
+    let seller = acting::workplace(&app, &caller, Permission::Sales, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         recorded(state, || query::takings_by_day(state, seller, after, limit))
     };
@@ -184,7 +184,7 @@ async fn of_show(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
-    let seller = acting::seller_in(&app, &caller, id, Permission::Sales).await?;
+    let seller = acting::seller_in(&app, &caller, id, Permission::Sales, freshness).await?;
     let read = |state: &Ledger| {
         recorded(state, || {
             let Some(show) = super::shows::visible(state, id, Some(&caller))? else { return Ok(None) };
@@ -213,7 +213,7 @@ async fn by_hour(
     listing: Paging,
 ) -> Result<Response, ApiError> {
     let id: ShowId = path_id(&id, "id")?;
-    let seller = acting::seller_in(&app, &caller, id, Permission::Sales).await?;
+    let seller = acting::seller_in(&app, &caller, id, Permission::Sales, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         recorded(state, || {
             let show = super::shows::visible(state, id, Some(&caller))?;

@@ -1,4 +1,5 @@
 //! Tests of a node that reaches the others, but cannot be reached. Its writes succeed, and its clients learn this.
+//! It decides nothing by its outdated state.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,13 +12,18 @@ use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{Consistency, JoinRequest, Node, Options, Start};
 use holdfast_raft::transport::memory::MemoryNetwork;
 use holdfast_raft::types::Intent;
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
-use crate::client::Client;
+use crate::client::{Client, TestResponse};
+use crate::harness::people::Person;
+use crate::harness::shows::Show;
 use crate::server::{SEED, settings};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
+const THIRD: &str = "node-3:4000";
+/// How long the third node stays behind after it has got a request.
+const LAG: Duration = Duration::from_millis(500);
 
 async fn start(network: &MemoryNetwork, disk: &SimDisk, number: usize, start: Start) -> Node {
     let options = Options {
@@ -46,13 +52,13 @@ async fn join(network: &MemoryNetwork, disk: &SimDisk, number: usize, through: &
     start(network, disk, number, Start::Joined(place)).await
 }
 
-async fn serve(node: &Node) -> Client {
-    let settings = Settings { payment_wait: Duration::from_millis(300), ..settings() };
+async fn serve(node: &Node) -> String {
+    let settings = Settings { payment_wait: Duration::from_millis(300), charges_cards: true, ..settings() };
     let app = App::new(node.clone(), SigningKey::from_seed(&SEED), settings);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     tokio::spawn(holdfast_api::server::serve(listener, holdfast_api::router(app), std::future::pending()));
-    Client::anonymous(&url)
+    url
 }
 
 async fn eventually(what: &str, holds: impl Fn() -> bool) {
@@ -64,27 +70,70 @@ async fn eventually(what: &str, holds: impl Fn() -> bool) {
     assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "waited in vain: {what}");
 }
 
+struct Cluster {
+    network: MemoryNetwork,
+    disks: [SimDisk; 3],
+    nodes: [Node; 3],
+    leader_url: String,
+}
+
+impl Cluster {
+    async fn start() -> Cluster {
+        let (network, disks) = (MemoryNetwork::default(), [1, 2, 3].map(SimDisk::new));
+        let leader = start(&network, &disks[0], 1, Start::Bootstrap).await;
+        let register = SigningKey::from_seed(&SEED).register();
+        let register = Submitted { actor: Actor::System, idempotency: None, command: register };
+        leader.propose(register).await.expect("a lone node leads");
+        let second = join(&network, &disks[1], 2, &leader).await;
+        let third = join(&network, &disks[2], 3, &leader).await;
+        let votes = || leader.status().members.iter().filter(|(_, _, votes)| *votes).count() == 3;
+        eventually("all vote", votes).await;
+        Cluster { network, disks, leader_url: serve(&leader).await, nodes: [leader, second, third] }
+    }
+
+    /// Lets the third node apply all entries so far, and no later one. Returns its URL.
+    async fn cut_off_third(&mut self) -> String {
+        let [leader, _, third] = &mut self.nodes;
+        let last = leader.read(Consistency::Linearizable, |state| Ok(state.meta().index)).await.unwrap();
+        eventually("the third node has caught up", || third.status().applied_index >= last).await;
+        third.shutdown().await;
+        self.network.cut(THIRD);
+        *third = start(&self.network, &self.disks[2], 3, Start::Continue).await;
+        serve(third).await
+    }
+
+    /// Sends a request until it is decided. The third node catches up only after the first attempt has begun.
+    async fn send_lagging(&self, mut client: Client, method: &str, path: &str, body: Option<Value>) -> TestResponse {
+        let decided = async {
+            loop {
+                let response = client.send(method, path, body.clone()).await;
+                if response.status != 503 {
+                    return response;
+                }
+            }
+        };
+        let healed = async {
+            tokio::time::sleep(LAG).await;
+            self.network.heal(THIRD);
+        };
+        tokio::join!(tokio::time::timeout(TIMEOUT, decided), healed).0.expect("the node catches up")
+    }
+
+    async fn stop(self) {
+        for node in self.nodes.iter().rev() {
+            node.shutdown().await;
+        }
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn writes_are_acknowledged_by_a_node_that_cannot_catch_up() {
-    let (network, disks) = (MemoryNetwork::default(), [1, 2, 3].map(SimDisk::new));
-    let leader = start(&network, &disks[0], 1, Start::Bootstrap).await;
-    let register = SigningKey::from_seed(&SEED).register();
-    let register = Submitted { actor: Actor::System, idempotency: None, command: register };
-    leader.propose(register).await.expect("a lone node leads");
-    let second = join(&network, &disks[1], 2, &leader).await;
-    let third = join(&network, &disks[2], 3, &leader).await;
-    let votes = || leader.status().members.iter().filter(|(_, _, votes)| *votes).count() == 3;
-    eventually("all vote", votes).await;
-
+    let mut cluster = Cluster::start().await;
     // Users sign in while the third node still receives entries.
-    let url = serve(&leader).await.url;
-    let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
-    let signed_in = leader.status().applied_index;
-    eventually("the third node knows them", || third.status().applied_index >= signed_in).await;
-    third.shutdown().await;
-    network.cut("node-3:4000");
-    let third = start(&network, &disks[2], 3, Start::Continue).await;
-    let url = serve(&third).await.url;
+    let url = &cluster.leader_url;
+    let (mut seller, mut buyer) = (Client::signed_up(url).await, Client::signed_up(url).await);
+    let url = cluster.cut_off_third().await;
+    let [_, second, third] = &cluster.nodes;
     (seller, buyer) = (seller.at(&url), buyer.at(&url));
 
     let mut last = third.status().applied_index;
@@ -105,7 +154,56 @@ async fn writes_are_acknowledged_by_a_node_that_cannot_catch_up() {
     // Another node has the same state.
     let has = second.read(Consistency::Linearizable, |state| Ok(state.meta().index)).await;
     assert!(has.is_ok_and(|index| index >= last));
-    for node in [third, second, leader] {
-        node.shutdown().await;
-    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lagging_node_corrects_a_ticket_that_has_just_been_locked() {
+    let mut cluster = Cluster::start().await;
+    let mut seller = Client::signed_up(&cluster.leader_url).await;
+    let ticket = seller.ticket("20").await;
+    let url = cluster.cut_off_third().await;
+    Client::signed_up(&cluster.leader_url).await.order(&ticket).await;
+    let (path, edit) = (format!("/api/tickets/{ticket}"), json!({"title": "Corrected", "price": "20"}));
+    let edited = cluster.send_lagging(seller.at(&url), "PUT", &path, Some(edit)).await.is(200).body;
+    assert_eq!([&edited["title"], &edited["status"]], ["Corrected", "locked"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lagging_node_changes_a_time_zone_back() {
+    let mut cluster = Cluster::start().await;
+    let mut seller = Client::signed_up(&cluster.leader_url).await;
+    let ticket = |zone| json!({"title": "Opera", "price": "20", "startsAt": "2099-01-01T20:00", "timeZone": zone});
+    let path = format!("/api/tickets/{}", seller.post("/api/tickets", ticket("Europe/Berlin")).await.is(201).id());
+    let url = cluster.cut_off_third().await;
+    seller.put(&path, ticket("Europe/London")).await.is(200);
+    let edited = cluster.send_lagging(seller.at(&url), "PUT", &path, Some(ticket("Europe/Berlin"))).await.is(200);
+    assert_eq!(edited.body["timeZone"], "Europe/Berlin");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lagging_node_checks_the_price_of_a_ticket_that_it_lacks() {
+    let mut cluster = Cluster::start().await;
+    let mut seller = Client::signed_up(&cluster.leader_url).await;
+    let url = cluster.cut_off_third().await;
+    let path = format!("/api/tickets/{}/next-price", seller.ticket("20").await);
+    let rejected = cluster.send_lagging(seller.at(&url), "PUT", &path, Some(json!({"price": "0.49"}))).await.is(400);
+    assert_eq!(rejected.body["errors"][0]["code"], "price_too_small");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lagging_node_knows_the_role_of_new_staff() {
+    let mut cluster = Cluster::start().await;
+    let (mut organiser, mut clerk) = (Person::at(&cluster.leader_url).await, Person::at(&cluster.leader_url).await);
+    let show = Show::draft(&organiser.client, json!({})).await;
+    let url = cluster.cut_off_third().await;
+    organiser.employ(&mut clerk, "box_office").await;
+    let gates = show.path("/gates");
+    let get = |path| cluster.send_lagging(clerk.client.at(&url), "GET", path, None);
+    let (gates, profile) = tokio::join!(get(gates.as_str()), get("/api/organisers/me"));
+    assert_eq!((gates.status, profile.id()), (403, organiser.id));
+    cluster.stop().await;
 }

@@ -447,3 +447,14 @@ async fn d16_the_list_is_filtered_by_event() {
     let listed = nobody().get("/api/tickets?event=otter+night").await.is(200).body;
     assert_eq!((listed.as_array().unwrap().len(), &listed[0]["id"]), (1, &json!(ticket)));
 }
+
+#[tokio::test]
+async fn a_correction_succeeds_while_a_buyer_locks_the_ticket() {
+    let mut seller = Client::new().await;
+    for _ in 0..20 {
+        let (mut buyer, ticket) = (Client::new().await, seller.ticket("20").await);
+        let (path, edit) = (format!("/api/tickets/{ticket}"), json!({"title": "Corrected", "price": "20"}));
+        let (_, edited) = tokio::join!(buyer.order(&ticket), seller.put(&path, edit));
+        assert_eq!(edited.is(200).body["title"], "Corrected");
+    }
+}

@@ -9,6 +9,7 @@ use holdfast_ledger::id::{GateId, ShowId};
 use holdfast_ledger::limits::GATE_CHARS_MAX;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -121,7 +122,7 @@ pub async fn list(
     listing: Paging,
 ) -> Result<Response, ApiError> {
     // A link outlives the membership of whoever has seen it, so the box office does not get them.
-    acting::seller_in(&app, &caller, path_id(&id, "id")?, Permission::Shows).await?;
+    acting::seller_in(&app, &caller, path_id(&id, "id")?, Permission::Shows, Consistency::Linearizable).await?;
     let door = Credentials::Session(Ok(caller)).check(&app, &id).await?.door;
     let seen = listing.read_long(&app, |state, after, limit| query::gates(state, door, after, limit)).await?;
     Ok(listing.respond(&seen, |(id, gate)| GateView::new(&app, *id, gate)))

@@ -138,7 +138,7 @@ pub async fn show_profile(
     caller: Caller,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
-    let organiser = acting::workplace(&app, &caller, Permission::View).await?;
+    let organiser = acting::workplace(&app, &caller, Permission::View, freshness).await?;
     app.read(freshness, |state| Ok((organiser, query::profile(state, organiser)?))).await.map(respond)
 }
 

@@ -271,7 +271,9 @@ pub async fn show(State(app): State<App>, identity: Identity, PathText(id): Path
         return Ok(public(document));
     }
     let reader = match identity.caller() {
-        Some(caller) => Some(acting::seller_in(&app, caller, path_id(&id, "id")?, Permission::View).await?),
+        Some(caller) => {
+            Some(acting::seller_in(&app, caller, path_id(&id, "id")?, Permission::View, Consistency::Stale).await?)
+        }
         None => None,
     };
     let is_visible = |show: &Show| show.status != ShowStatus::Draft || show.organiser == reader;

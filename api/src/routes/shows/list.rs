@@ -98,11 +98,16 @@ impl ShowsQuery {
     }
 
     /// Returns the index of a seller's shows or of a name, if the request asks for one.
-    async fn source(&self, app: &App, caller: Result<Caller, ApiError>) -> Result<Option<Source>, ApiError> {
+    async fn source(
+        &self,
+        app: &App,
+        caller: Result<Caller, ApiError>,
+        freshness: Consistency,
+    ) -> Result<Option<Source>, ApiError> {
         match (given(&self.seller), given(&self.name), time_ms(&self.starts_at, "startsAt")?) {
             (None, None, None) => Ok(None),
             (Some("me"), None, None) => {
-                Ok(Some(Source::OfSeller(acting::workplace(app, &caller?, Permission::View).await?)))
+                Ok(Some(Source::OfSeller(acting::workplace(app, &caller?, Permission::View, freshness).await?)))
             }
             (None, Some(name), starts_ms) => Ok(Some(Source::Named(name.to_string(), starts_ms))),
             (None, None, Some(_)) => Err(ApiError::bad_field("startsAt", "invalid", "startsAt needs name")),
@@ -240,7 +245,7 @@ pub async fn list(
     QueryOf(query): QueryOf<ShowsQuery>,
     mut listing: Paging,
 ) -> Result<Response, ApiError> {
-    let (wanted, named) = (query.wanted()?, query.source(&app, caller).await?);
+    let (wanted, named) = (query.wanted()?, query.source(&app, caller, listing.freshness).await?);
     let seen = listing.read_first(&app, |state| Ok(query::shows_are_ready(state))).await?;
     check_version(&seen)?;
     if !seen.value {

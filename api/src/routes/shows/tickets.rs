@@ -63,7 +63,7 @@ pub async fn list(
     };
     let seller = match query.seller.as_deref() {
         None => None,
-        Some("me") => Some(acting::seller_in(&app, &caller?, id, Permission::View).await?),
+        Some("me") => Some(acting::seller_in(&app, &caller?, id, Permission::View, listing.freshness).await?),
         Some(_) => return Err(ApiError::bad_field("seller", "invalid", "seller must be me")),
     };
     let now_ms = found(listing.read_first(&app, |state| visible(state, id, reader.as_ref())).await?)?.now_ms;

@@ -155,7 +155,7 @@ fn listing_of(row: &RawValue) -> Result<NewListing, FieldErrors> {
 
 /// Returns the result that each ticket would have.
 async fn checked(app: &App, caller: &Caller, good: &[NewListing]) -> Result<BulkResults, ApiError> {
-    let seller = acting::workplace(app, caller, Permission::Shows).await?;
+    let seller = acting::workplace(app, caller, Permission::Shows, Consistency::Linearizable).await?;
     let is_second = versioned::is_second(app).await?;
     let find = |state: &Ledger| -> Result<Vec<_>, StoreError> {
         let known = |listing: &NewListing| match &listing.new.external_id {

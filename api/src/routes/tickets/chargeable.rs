@@ -3,10 +3,7 @@
 //! Otherwise a buyer would lock a ticket that they cannot pay. So the price is rejected when the seller sets it.
 
 use holdfast_ledger::card_amounts;
-use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::{Currency, Decimal};
-use holdfast_ledger::query;
-use holdfast_raft::node::Consistency;
 
 use super::body::NewListing;
 use crate::app::App;
@@ -22,11 +19,9 @@ pub(super) fn new_listing(app: &App, listing: NewListing) -> Result<NewListing, 
 }
 
 /// Rejects a new price for an existing ticket if cards cannot be charged it.
-pub(super) async fn new_price(app: &App, ticket: TicketId, price: Option<Decimal>) -> Result<(), ApiError> {
-    let Some(price) = price.filter(|_| app.settings.charges_cards) else { return Ok(()) };
-    let seen = app.read(Consistency::Stale, |state| query::ticket(state, ticket)).await?;
-    // The ledger rejects a ticket that does not exist.
-    let field_error = seen.value.and_then(|ticket| field_error(app, price, ticket.currency));
+pub(super) fn new_price(app: &App, price: Option<Decimal>, currency: Option<Currency>) -> Result<(), ApiError> {
+    // Without a currency the ticket does not exist, and the ledger rejects the request.
+    let field_error = price.zip(currency).and_then(|(price, currency)| field_error(app, price, currency));
     field_error.map_or(Ok(()), |field_error| Err(FieldErrors::one(field_error).into_error()))
 }
 

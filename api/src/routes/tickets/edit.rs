@@ -1,7 +1,7 @@
 //! An edit of a ticket. Since cluster version 2 its title, place and time can be corrected while a buyer has it.
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Holding, Ticket, TicketDetails};
+use holdfast_ledger::entities::{Ticket, TicketDetails};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::{Currency, Decimal};
 
@@ -51,15 +51,15 @@ impl Edit {
         let is_moved = details.as_ref().is_some_and(|details| details.venue != ticket.details.venue);
         let timing = timing.applied(&ticket.timing, is_moved);
         let is_timed = timing != ticket.timing;
-        // A buyer gets the ticket that they saw: without anything to correct, it cannot be edited.
-        let differs = *title != ticket.title || details.as_ref().is_some_and(|details| *details != ticket.details);
-        let is_correction = ticket.holding != Holding::Free && differs;
+        // A buyer may lock the ticket before the command is applied, so it does not matter whether one has it now.
+        let is_correction =
+            *title != ticket.title || details.as_ref().is_some_and(|details| *details != ticket.details);
         (is_timed || is_correction).then(|| Command::ReviseTicket {
             ticket: id,
             title: Some(title.clone()),
             price: Some(*price),
             details: details.clone(),
-            timing: Some(timing),
+            timing: is_timed.then_some(timing),
             version: *version,
         })
     }

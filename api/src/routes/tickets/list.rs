@@ -99,7 +99,7 @@ pub async fn list(
         page
     };
     let seen = if query.seller.as_deref() == Some("me") {
-        let seller = acting::workplace(&app, &caller?, Permission::View).await?;
+        let seller = acting::workplace(&app, &caller?, Permission::View, listing.freshness).await?;
         listing
             .read_whole(&app, |state, after, limit| query::tickets_of_seller(state, seller, after, limit).map(narrowed))
             .await?

@@ -112,13 +112,14 @@ pub async fn edit(
     let currency = currency_of(&app, &id).await?;
     let edit = Edit::read(&body.parse_known()?, currency, if_match(&headers)?)?;
     let id = path_id(&id, "id")?;
-    chargeable::new_price(&app, id, Some(edit.price)).await?;
+    chargeable::new_price(&app, Some(edit.price), currency)?;
     let find = |state: &crate::app::Ledger| {
         let Some(ticket) = query::ticket(state, id)? else { return Ok(None) };
         Ok(query::may(state, caller.signed_in.user, ticket.seller, holdfast_ledger::entities::Permission::Shows)?
             .then_some(ticket))
     };
-    let own = app.read(Consistency::Stale, find).await?.value;
+    // The command depends on the ticket, which may just have changed through another node.
+    let own = app.read(Consistency::Linearizable, find).await?.value;
     own.as_ref().map_or(Ok(()), |ticket| edit.check_sale_end(ticket))?;
     let second = own.and_then(|ticket| edit.revision(id, &ticket));
     let request =
@@ -146,7 +147,7 @@ pub async fn relist(
     let currency = currency_of(&app, &id).await?;
     let price = body.parse_known::<RelistBody>()?.price(currency)?;
     let ticket = path_id(&id, "id")?;
-    chargeable::new_price(&app, ticket, price).await?;
+    chargeable::new_price(&app, price, currency)?;
     if !versioned::is_second(&app).await? {
         return Err(refused(&Refusal::VersionTooLow { needs: Feature::TicketTiming.since(), version: FIRST }, 0));
     }
@@ -186,7 +187,7 @@ pub async fn schedule_price(
         errors.settle(Some(price))?
     };
     let ticket = path_id(&id, "id")?;
-    chargeable::new_price(&app, ticket, price).await?;
+    chargeable::new_price(&app, price, currency)?;
     let command = Command::SchedulePrice { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
@@ -214,8 +215,12 @@ pub async fn withdraw(
 /// ledger rejects the request.
 async fn currency_of(app: &App, id: &str) -> Result<Option<Currency>, ApiError> {
     let Ok(id) = id.parse::<TicketId>() else { return Ok(None) };
-    let seen = app.read(Consistency::Stale, |state| query::ticket(state, id)).await?;
-    Ok(seen.value.map(|ticket| ticket.currency))
+    let find = |state: &Ledger| Ok(query::ticket(state, id)?.map(|ticket| ticket.currency));
+    // A currency never changes, but this node may not have applied the ticket yet.
+    match app.read(Consistency::Stale, find).await?.value {
+        None => Ok(app.read(Consistency::Linearizable, find).await?.value),
+        currency => Ok(currency),
+    }
 }
 
 /// Responds with the ticket that a command has created or changed.

@@ -56,7 +56,7 @@ pub(super) async fn list_resale(
     let mut errors = FieldErrors::default();
     let price = price::read(body.parse_known::<NewResale>()?.price, currency, BAD_PRICE, &mut errors);
     let price = errors.settle(price)?;
-    chargeable::new_price(&app, ticket, Some(price)).await?;
+    chargeable::new_price(&app, Some(price), currency)?;
     let done = idempotency::once(&app, &caller, &headers, Command::ListResale { ticket, price }).await??;
     let Reply::Ticket { ticket: listing, .. } = done.reply else { unreachable!("a resale replies with its listing") };
     let response = ticket_response(&app, &caller, StatusCode::CREATED, listing, &done).await?;
