@@ -15,6 +15,9 @@ use crate::support::text;
 
 /// The address of the machine that the pods run on. It reaches every port, as it runs the probes.
 pub const GATEWAY: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 1);
+/// Without its own MAC address, a bridge takes the lowest one of its ports. That changes as pods come and go, and the
+/// other pods then reach no service for up to a minute, until their ARP entries expire.
+const BRIDGE_MAC: &str = "02:00:0a:4d:00:01";
 /// Higher ports are the local ends of outgoing connections.
 const LISTENING_PORT_MAX: u16 = 32_767;
 
@@ -40,7 +43,7 @@ impl Network {
         let names = dir.join("names");
         fs::create_dir(&names).expect("a directory");
         ip("link set lo up");
-        ip("link add pods type bridge");
+        ip(&format!("link add pods address {BRIDGE_MAC} type bridge"));
         ip(&format!("address add {GATEWAY}/16 dev pods"));
         ip("link set pods up");
         let (known, admitted, pods) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
