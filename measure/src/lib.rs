@@ -1,6 +1,7 @@
-//! The instruments that `holdfast bench` and `holdfast-bench` share. They know nothing of Holdfast.
+//! The instruments that `holdfast bench`, `holdfast-bench` and the tests share. They know nothing of Holdfast.
 
 pub mod disk;
 pub mod http;
 pub mod page;
+pub mod ports;
 pub mod usage;

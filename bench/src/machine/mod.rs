@@ -7,29 +7,16 @@ pub mod process;
 pub use directory::WorkDir;
 
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use holdfast_measure::ports::free_addresses;
+
 use crate::Outcome;
 
-/// Where programs listen: below the ports that the system gives to connections.
-const PORTS: std::ops::Range<u16> = 10_000..32_000;
-const PORT_TRIES_MAX: usize = 100;
-
-/// Returns free ports of loopback. Another program may take one first, and ours then fails with an error.
+/// Returns free ports of loopback.
 pub fn free_ports<const N: usize>() -> Outcome<[u16; N]> {
-    // All are held until all are found, so that they differ.
-    let mut held = Vec::with_capacity(N);
-    let mut ports = [0; N];
-    for port in &mut ports {
-        let listener =
-            (0..PORT_TRIES_MAX).find_map(|_| TcpListener::bind(("127.0.0.1", rand::random_range(PORTS))).ok());
-        let listener = listener.ok_or("there is no free port")?;
-        *port = listener.local_addr()?.port();
-        held.push(listener);
-    }
-    Ok(ports)
+    Ok(free_addresses()?.map(|address| address.port()))
 }
 
 /// Returns the whole path of a program, which is started from another directory.

@@ -3,15 +3,14 @@
 //! Each node is this same binary, started as `serve` with a pipe on its standard input. When the parent ends, however
 //! it ends, the pipe closes and the node stops. So children never outlive it.
 
-use std::collections::VecDeque;
 use std::fs::File;
 use std::io;
-use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
+use holdfast_measure::ports::free_addresses;
 use holdfast_services::payments::sandbox_server::ChargeView;
 use serde_json::Value;
 
@@ -29,12 +28,6 @@ const BOOK_TIMEOUT: Duration = Duration::from_secs(10);
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks of the nodes.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-
-/// The ports on which nodes listen.
-const PORTS: std::ops::Range<u16> = 10_000..32_000;
-const PORT_TRIES_MAX: usize = 100;
-/// The number of ports that a process keeps reserved. The oldest reservation ends first.
-const RESERVED_MAX: usize = 64;
 
 /// The options of the nodes.
 #[derive(Debug, Clone)]
@@ -342,51 +335,4 @@ fn leader_of(all: &[Option<StatusView>]) -> Option<usize> {
         .filter(|(_, status)| status.ready && status.leader == Some(status.node_id))
         .max_by_key(|(_, status)| status.term)
         .map(|(index, _)| index)
-}
-
-/// Returns three free loopback addresses. Another process may take one before the node does, and the node then reports
-/// that.
-fn free_addresses() -> io::Result<[SocketAddr; 3]> {
-    // All are held until all are found, so that they differ.
-    let listeners = [(); 3].map(|()| free_port());
-    let mut addresses = [SocketAddr::from(([127, 0, 0, 1], 0)); 3];
-    for (address, listener) in addresses.iter_mut().zip(listeners) {
-        *address = listener?.local_addr()?;
-    }
-    Ok(addresses)
-}
-
-/// Returns a port below the ephemeral range, so that no outgoing connection takes it before the node does.
-pub fn free_port() -> io::Result<TcpListener> {
-    for _ in 0..PORT_TRIES_MAX {
-        match reserve(rand::random_range(PORTS)) {
-            Err(error) if error.kind() == io::ErrorKind::AddrInUse => {}
-            bound => return bound,
-        }
-    }
-    TcpListener::bind("127.0.0.1:0")
-}
-
-/// Binds a port, and holds the UDP port of the same number. So no other cluster picks it while its node is starting or
-/// stopped.
-fn reserve(port: u16) -> io::Result<TcpListener> {
-    static RESERVED: Mutex<VecDeque<UdpSocket>> = Mutex::new(VecDeque::new());
-    let reservation = UdpSocket::bind(("127.0.0.1", port))?;
-    let listener = TcpListener::bind(("127.0.0.1", port))?;
-    let mut reserved = RESERVED.lock().expect("no holder panics");
-    reserved.push_front(reservation);
-    reserved.truncate(RESERVED_MAX);
-    Ok(listener)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_picked_port_is_free_for_its_node_and_is_not_picked_again() {
-        let address = free_port().unwrap().local_addr().unwrap();
-        assert_eq!(reserve(address.port()).unwrap_err().kind(), io::ErrorKind::AddrInUse);
-        TcpListener::bind(address).unwrap();
-    }
 }

@@ -8,10 +8,10 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use holdfast_measure::ports::free_addresses;
 use rustix::process::Signal;
 
 use crate::failure::Failure;
-use crate::testbed::cluster::free_port;
 use crate::testbed::guard::Guarded;
 
 /// Timeout for a broker to become ready. It reads its store first.
@@ -37,7 +37,7 @@ impl NatsServer {
         let to_failure = |error: io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
         std::fs::create_dir_all(dir).map_err(to_failure)?;
         // The port is free now. If another program takes it first, the broker reports that.
-        let address = free_port().and_then(|listener| listener.local_addr()).map_err(to_failure)?;
+        let [address] = free_addresses().map_err(to_failure)?;
         let mut broker = NatsServer {
             holdfast: holdfast.to_path_buf(),
             program: program.to_path_buf(),

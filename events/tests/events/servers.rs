@@ -1,6 +1,6 @@
 //! Real NATS servers on loopback, ended with the test.
 
-use std::net::TcpListener;
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::nats::Nats;
+use holdfast_measure::ports::free_addresses;
 
 /// The versions that must work: a recent one, and Debian's.
 pub const VERSIONS: [&str; 2] = ["nats-server", "nats-server-2.9.10"];
@@ -38,23 +39,10 @@ fn installed(version: &str) -> Option<PathBuf> {
     Some(program)
 }
 
-/// Returns free ports below the ephemeral range, so that no outgoing connection takes one first.
-fn free_ports() -> [u16; 3] {
-    let free = || loop {
-        if let Ok(listener) = TcpListener::bind(("127.0.0.1", rand::random_range(10_000..32_000_u16))) {
-            break listener;
-        }
-    };
-    // All are held until all are found, so that they differ.
-    let listeners = [free(), free(), free()];
-    listeners.map(|listener| listener.local_addr().expect("an address").port())
-}
-
 /// Starts three servers that form a cluster, and waits until it is ready.
 pub async fn cluster() -> Option<Vec<Server>> {
     let program = installed(VERSIONS[0])?;
-    let ports = free_ports();
-    let routes = ports.map(|port| format!("nats://127.0.0.1:{port}"));
+    let routes = free_addresses::<3>().expect("free ports").map(|address| format!("nats://{address}"));
     let member = |route: &String| {
         let flags = [
             ["--name".to_string(), route.replace("nats://127.0.0.1:", "server-")],
@@ -64,12 +52,9 @@ pub async fn cluster() -> Option<Vec<Server>> {
         ];
         Server::launched(program.clone(), flags.concat())
     };
-    let mut servers: Vec<Server> = routes.iter().map(member).collect();
-    for server in &mut servers {
-        server.port = server.chosen_port().await;
-    }
+    let servers: Vec<Server> = routes.iter().map(member).collect();
     for server in &servers {
-        server.answers().await;
+        server.wait_until_ready().await;
     }
     Some(servers)
 }
@@ -77,45 +62,34 @@ pub async fn cluster() -> Option<Vec<Server>> {
 impl Server {
     /// Starts a server and waits until it is ready. Returns `None` if its binary is not installed.
     pub async fn start(version: &str) -> Option<Server> {
-        let mut server = Server::launched(installed(version)?, Vec::new());
-        server.port = server.chosen_port().await;
-        server.answers().await;
+        let server = Server::launched(installed(version)?, Vec::new());
+        server.wait_until_ready().await;
         Some(server)
     }
 
     fn launched(program: PathBuf, flags: Vec<String>) -> Server {
         let directory = tempfile::tempdir().expect("a directory");
-        let mut server = Server { program, directory, child: None, port: 0, flags };
+        // A server that chooses its own port never reports it if its listeners take more than five seconds to open.
+        let [address] = free_addresses().expect("a free port");
+        let mut server = Server { program, directory, child: None, port: address.port(), flags };
         server.launch();
         server
     }
 
     /// Starts the process, and does not wait for it.
     pub fn launch(&mut self) {
-        let port = if self.port == 0 { "-1".to_string() } else { self.port.to_string() };
-        let directory = self.directory.path();
         let mut command = Command::new(&self.program);
-        command.args(["-a", "127.0.0.1", "-p", &port, "-js"]);
-        command.arg("-sd").arg(directory.join("store")).arg("--ports_file_dir").arg(directory).args(&self.flags);
-        self.child = Some(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the server starts"));
+        command.args(["-a", "127.0.0.1", "-p", &self.port.to_string(), "-js"]);
+        command.arg("-sd").arg(self.store()).args(&self.flags);
+        let log = File::create(self.log()).expect("a log");
+        self.child = Some(command.stdout(Stdio::null()).stderr(log).spawn().expect("the server starts"));
     }
 
-    /// Returns the port that the server has written to a file named after its process.
-    async fn chosen_port(&self) -> u16 {
-        for _ in 0..600 {
-            let files = std::fs::read_dir(self.directory.path()).expect("a directory").flatten();
-            let ports = files.map(|file| file.path()).find(|path| path.extension().is_some_and(|end| end == "ports"));
-            let text = ports.and_then(|path| std::fs::read_to_string(path).ok()).unwrap_or_default();
-            let url = text.split('"').find(|part| part.starts_with("nats://")).unwrap_or_default();
-            if let Some(Ok(port)) = url.rsplit(':').next().map(str::parse) {
-                return port;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        panic!("the server has not written its port");
+    fn log(&self) -> PathBuf {
+        self.directory.path().join("log")
     }
 
-    async fn answers(&self) {
+    async fn wait_until_ready(&self) {
         for _ in 0..600 {
             if let Ok(connection) = self.broker().connect().await
                 && connection.streams().await.is_ok()
@@ -124,7 +98,7 @@ impl Server {
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        panic!("the server does not respond");
+        panic!("the server does not respond:\n{}", std::fs::read_to_string(self.log()).expect("its log"));
     }
 
     pub fn url(&self) -> String {
@@ -155,7 +129,7 @@ impl Server {
     /// Starts the server again at the same port, with the content of its directory.
     pub async fn start_again(&mut self) {
         self.launch();
-        self.answers().await;
+        self.wait_until_ready().await;
     }
 
     pub fn store(&self) -> PathBuf {

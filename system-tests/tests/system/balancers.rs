@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::testbed::cluster::{Cluster, free_port};
+use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::ports::free_port;
 use reqwest::{Client, Method};
 use rustix::process::Signal;
 use serde_json::{Value, json};

@@ -54,7 +54,7 @@ fn dev(data: &Path, http: &str) -> Command {
 }
 
 fn free_port() -> u16 {
-    let listener = holdfast_cli::testbed::cluster::free_port().expect("a port");
+    let listener = holdfast_measure::ports::free_port().expect("a port");
     listener.local_addr().expect("its address").port()
 }
 

@@ -7,7 +7,7 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use holdfast_cli::testbed::cluster::free_port;
+use holdfast_measure::ports::free_port;
 
 use crate::support::{WAIT, cluster, holdfast, http, program, text};
 

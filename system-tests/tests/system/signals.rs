@@ -2,7 +2,8 @@
 
 use std::process::{Command, Stdio};
 
-use holdfast_cli::testbed::cluster::{Cluster, free_port};
+use holdfast_cli::testbed::cluster::Cluster;
+use holdfast_measure::ports::free_port;
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::{WAIT, cluster, http, plan, program, until};

@@ -121,8 +121,7 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
 async fn traces_name_their_node_and_follow_the_usual_variables() {
     let dir = tempfile::tempdir().expect("a directory");
     let (collector, url) = Collector::start().await;
-    let port =
-        holdfast_cli::testbed::cluster::free_port().and_then(|listener| listener.local_addr()).expect("a port").port();
+    let port = holdfast_measure::ports::free_port().and_then(|listener| listener.local_addr()).expect("a port").port();
     let http = format!("127.0.0.1:{port}");
     let mut node = tokio::process::Command::new(program());
     node.args(["dev", "--http", &http, "--data"]).arg(dir.path()).kill_on_drop(true);

@@ -1,7 +1,6 @@
 //! Test clusters: nodes that can be started, killed, and asked.
 
 use std::future::Future;
-use std::net::TcpListener;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,6 +8,7 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::version::Versions;
+use holdfast_measure::ports::free_port;
 use holdfast_raft::clock::{Clock, SystemClock};
 use holdfast_raft::disk::{FsDisk, SharedDisk, SimDisk};
 use holdfast_raft::identity::Identity;
@@ -83,7 +83,7 @@ impl Environment {
     /// Returns an address for the node number `at`: on loopback, a port that was free a moment ago.
     fn peer_addr(&self, at: usize) -> String {
         match self {
-            Environment::Real(_) => TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string(),
+            Environment::Real(_) => free_port().unwrap().local_addr().unwrap().to_string(),
             _ => format!("node-{at}:4000"),
         }
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::testbed::cluster::free_port;
+use holdfast_measure::ports::free_port;
 
 use super::{containers, documents, rendered, words};
 use crate::support::{WAIT, holdfast, program, text};

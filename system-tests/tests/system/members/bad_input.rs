@@ -148,7 +148,7 @@ fn why_a_node_does_not_start_is_json_where_its_log_is() {
 fn the_doctor_reports_a_missing_broker_in_a_wrapped_table() {
     let dir = tempfile::tempdir().expect("a directory");
     let (data, any) = (dir.path().to_str().expect("a path of text"), "127.0.0.1:0");
-    let closed = holdfast_cli::testbed::cluster::free_port().and_then(|port| port.local_addr()).expect("a port");
+    let closed = holdfast_measure::ports::free_port().and_then(|port| port.local_addr()).expect("a port");
     let nats = format!("nats://{closed}");
     let output =
         holdfast(&["doctor", "--data", data, "--http", any, "--peer", any, "--operator", any, "--nats", &nats]);
