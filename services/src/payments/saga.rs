@@ -207,7 +207,8 @@ impl Saga {
         let restores = RestoreWatch { api, provider: &**provider, gate, reconciled_since, interval, polls_when_idle };
         tokio::select! {
             biased;
-            () = self.sweep(stop) => {}
+            () = stop => {}
+            never = self.sweep() => match never {},
             never = restores.run() => match never {},
             never = self.follow_partition(), if !settings.is_within_node => match never {},
         }
@@ -226,27 +227,20 @@ impl Saga {
         self.0.partition.run(|| !self.has_wrong_provider(), moved).await
     }
 
-    async fn sweep(&self, stop: impl Future<Output = ()>) {
-        let mut stop = std::pin::pin!(stop);
+    async fn sweep(&self) -> Infallible {
         let settings = self.0.settings;
         let mut min_age_ms = 0;
         loop {
             let begun = Instant::now();
             self.poll_open(min_age_ms).await;
             let took = begun.elapsed();
-            let next = async {
-                match settings.sweep_interval {
-                    Some(interval) => timeout(interval, self.0.slots.sweep_wanted.notified()).await.is_ok(),
-                    None => {
-                        self.0.slots.sweep_wanted.notified().await;
-                        true
-                    }
+            let wanted = self.0.slots.sweep_wanted.notified();
+            let is_notified = match settings.sweep_interval {
+                Some(interval) => timeout(interval, wanted).await.is_ok(),
+                None => {
+                    wanted.await;
+                    true
                 }
-            };
-            let is_notified = tokio::select! {
-                biased;
-                () = &mut stop => break,
-                is_notified = next => is_notified,
             };
             min_age_ms = if is_notified || self.0.slots.has_backlog() { 0 } else { settings.sweep_age_ms };
             // A long list is read again after a longer delay, so that the payments themselves have the time.

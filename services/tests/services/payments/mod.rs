@@ -10,6 +10,7 @@ mod provider;
 mod restores;
 mod saga;
 mod secrets;
+mod stopping;
 mod stripe;
 mod webhooks;
 mod world;
