@@ -52,7 +52,7 @@ pub struct RotateArgs {
 #[derive(Debug, Args)]
 pub struct RetireArgs {
     /// Id of the key, as `holdfast keys list` shows it
-    #[arg(value_name = "KEY_ID")]
+    #[arg(value_name = "KEY_ID", allow_hyphen_values = true)]
     key_id: String,
     #[command(flatten)]
     reach: OperatorArgs,

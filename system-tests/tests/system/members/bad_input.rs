@@ -82,9 +82,12 @@ async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
     let operator = cluster.members[0].operator.to_string();
     let (gone, nats) = ("127.0.0.1:1", "nats://127.0.0.1:1");
     let key = dir.path().join("payments-key");
-    let cases: [(&[&str], i32, &str); 7] = [
+    let cases: [(&[&str], i32, &str); 9] = [
         (&["keys", "list", "--operator", &operator], 0, ""),
         (&["keys", "retire", "unknown", "--operator", &operator], 7, "key_not_found"),
+        // Ids are in base64url, so one in 64 begins with a hyphen.
+        (&["keys", "retire", "-hjlVXJ4J1g8", "--operator", &operator], 7, "key_not_found"),
+        (&["keys", "retire", "--operator", &operator, "--jlVXJ4J1g8"], 7, "key_not_found"),
         (&["keys", "list", "--operator", gone], 4, "no response"),
         (&["keys", "service", "payments", "--operator", gone, "--key", key.to_str().expect("text")], 4, "no response"),
         (&["events", "status", "--operator", gone], 4, "no response"),

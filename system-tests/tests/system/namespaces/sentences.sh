@@ -23,7 +23,7 @@ holdfast cluster transfer "$(id_of 4101)"
 holdfast cluster replace "$(id_of 4103)" --by "$(id_of 4005)" --wait 30
 kill $NODE3; wait $NODE3 || true
 KEY5=$(holdfast keys list --json --operator 127.0.0.1:5005 | python3 -c 'import json,sys; print(json.load(sys.stdin)["signing"])')
-until holdfast keys list | grep "$KEY5"; do sleep 0.2; done
+until holdfast keys list | grep -F -e "$KEY5"; do sleep 0.2; done
 
 # An empty machine takes the place of one that is gone.
 GONE=$(id_of 4005)
