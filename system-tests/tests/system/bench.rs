@@ -85,7 +85,9 @@ fn people_who_wait_add_no_log_entry_each() {
 
 #[test]
 fn each_round_of_a_failover_can_have_new_nodes() {
-    let output = holdfast(&["bench", "failover", "--kind", "kill", "--times", "2", "--new-nodes", "--json"]);
+    // The default rate can overload unoptimised nodes on a busy machine.
+    let line = "bench failover --kind kill --times 2 --interval-ms 100 --new-nodes --json";
+    let output = holdfast(&line.split(' ').collect::<Vec<_>>());
     assert!(output.status.success(), "{}", text(&output.stderr));
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let kill = &report["failover"][0];

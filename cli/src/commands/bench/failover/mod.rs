@@ -81,6 +81,9 @@ pub struct FailoverArgs {
     /// Limit of a round, in seconds: after it the fault is healed, and the round counts as over the limit
     #[arg(long, default_value_t = 60, value_name = "S", value_parser = clap::value_parser!(u32).range(1..=600))]
     pub limit_s: u32,
+    /// Time between two writes to a node, in milliseconds: a longer one suits a slow machine, and is less precise
+    #[arg(long, default_value_t = 20, value_name = "MS", value_parser = clap::value_parser!(u64).range(20..=1_000))]
+    pub interval_ms: u64,
     /// Start new nodes for each round, so that no failure detector remembers an earlier failure
     #[arg(long)]
     pub new_nodes: bool,
@@ -183,7 +186,7 @@ impl Stage {
             if args.new_nodes {
                 self.renew().await?;
             }
-            match self.round(report.kind, report.limit).await {
+            match self.round(report.kind, report.limit, Duration::from_millis(args.interval_ms)).await {
                 Ok(round) => {
                     let late = if round.over_limit { ", over the limit" } else { "" };
                     say_aside!("{:?} {number}: {} ms without a write{late}", report.kind, round.writes.as_millis());
@@ -211,7 +214,7 @@ impl Stage {
     }
 
     /// Injects one fault, and waits until the cluster has recovered.
-    async fn round(&mut self, kind: Kind, limit: Duration) -> Result<Round, Failure> {
+    async fn round(&mut self, kind: Kind, limit: Duration, interval: Duration) -> Result<Round, Failure> {
         self.cluster.wait_for_voters().await?;
         let leader = self.cluster.wait_for_leader().await?;
         let term = self.term().await;
@@ -219,7 +222,7 @@ impl Stage {
         let mut flowing = Vec::new();
         for node in &others {
             self.streams[*node].change_buyer(&self.client).await?;
-            flowing.push(self.streams[*node].flow());
+            flowing.push(self.streams[*node].flow(interval));
         }
         let answered = |since: Instant, wanted: usize| {
             flowing.iter().all(|flow| flow.seen.count(RequestKind::Write, since) >= wanted)

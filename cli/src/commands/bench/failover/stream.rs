@@ -15,8 +15,6 @@ use crate::client::{Account, ApiRequest, Client};
 use crate::commands::bench::prepare::{TIMEOUT, create_tickets};
 use crate::failure::Failure;
 
-/// Between two writes, and between two reads.
-const PACE: Duration = Duration::from_millis(20);
 /// Writes that are in progress at once; each has its own ticket.
 pub const TICKETS: u64 = 512;
 /// Reads that are in progress at once.
@@ -105,11 +103,11 @@ impl Stream {
         Ok(())
     }
 
-    /// Lets it flow.
-    pub fn flow(&self) -> Flowing {
+    /// Sends a write and a read at every `interval`.
+    pub fn flow(&self, interval: Duration) -> Flowing {
         let (over, ends) = watch::channel(false);
         let seen = TimedResponses::default();
-        Flowing { task: tokio::spawn(self.clone().run(seen.clone(), ends)), seen, over }
+        Flowing { task: tokio::spawn(self.clone().run(interval, seen.clone(), ends)), seen, over }
     }
 
     fn free(&self) -> MutexGuard<'_, VecDeque<String>> {
@@ -117,9 +115,9 @@ impl Stream {
     }
 
     /// Asks at a steady pace until `ends` is raised, and waits for the responses then.
-    async fn run(self, seen: TimedResponses, ends: watch::Receiver<bool>) -> Result<(), Failure> {
+    async fn run(self, interval: Duration, seen: TimedResponses, ends: watch::Receiver<bool>) -> Result<(), Failure> {
         let (mut writes, mut reads) = (JoinSet::new(), JoinSet::new());
-        let mut pace = tokio::time::interval(PACE);
+        let mut pace = tokio::time::interval(interval);
         while !*ends.borrow() {
             pace.tick().await;
             let ticket = if self.buyer.has_keys() { self.free().pop_front() } else { None };
