@@ -64,7 +64,10 @@ fn broken_promises_and_crashes_have_their_own_exit_codes() {
 
 #[test]
 fn runs_that_differ_name_the_first_different_event() {
-    let output = sim(&["run", "--seed", "7", "--seconds", "10", "--twice", "--unlike"]);
+    // `--unlike` changes only the payment provider, and under a seed's faults perhaps nobody pays.
+    let file = directory("unlike-runs").join("plain.toml");
+    fs::write(&file, Schedule::plain(7, 5_000).to_text()).expect("written");
+    let output = sim(&["replay", file.to_str().expect("text"), "--twice", "--unlike"]);
     let said = printed(&output);
     assert_eq!(output.status.code(), Some(13), "{said}");
     let lines: Vec<&str> = said.lines().skip_while(|line| !line.starts_with("divergence at event ")).take(3).collect();

@@ -8,6 +8,9 @@ use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 use holdfast_sim::schedule::{Pressing, Schedule};
 
+/// Some commands need a race to go one way, such as a capture before a refund, so no single seed can be relied on.
+const SEEDS: u64 = 10;
+
 /// The commands that no client sends.
 const NOT_SENT: [&str; 1] = [
     // Only the tests' next version has it.
@@ -57,17 +60,22 @@ fn all_commands() -> BTreeSet<String> {
 }
 
 #[test]
-fn a_run_with_a_roamer_commits_every_command() {
+fn runs_with_a_roamer_commit_every_command() {
     let mut schedule = Schedule::plain(0, 26_000);
     (schedule.workload.buyers, schedule.workload.reading_ms, schedule.workload.operator_ms) = (1, 0, 0);
     schedule.workload.pressing = Some(Pressing { roamers: 1, pause_ms: 50, ..Pressing::default() });
-    let report = run(&schedule, false);
-    assert_eq!(report.class, Class::Passed, "{:#?}", report.findings);
-    let is_missing = |name: &String| match report.commands.get(name) {
-        None => !NOT_SENT.contains(&name.as_str()),
-        Some(has_effect) => !has_effect && !WITHOUT_EFFECT.contains(&name.as_str()),
-    };
-    let missing: Vec<String> = all_commands().into_iter().filter(is_missing).collect();
+    let mut missing = all_commands();
+    for seed in 0..SEEDS {
+        let report = run(&Schedule { seed, ..schedule.clone() }, false);
+        assert_eq!(report.class, Class::Passed, "seed {seed}: {:#?}", report.findings);
+        missing.retain(|name| match report.commands.get(name) {
+            None => !NOT_SENT.contains(&name.as_str()),
+            Some(has_effect) => !has_effect && !WITHOUT_EFFECT.contains(&name.as_str()),
+        });
+        if missing.is_empty() {
+            break;
+        }
+    }
     assert!(missing.is_empty(), "{missing:?}: add a step with an effect to sim/src/clients/errands/rare.rs");
 }
 
