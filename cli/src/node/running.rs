@@ -157,7 +157,7 @@ impl Running {
         let routes = holdfast_web::router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
-        let tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
+        let mut tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
         let Resolved { backups, data, .. } = &self.settings;
         let backups = backups
             .clone()
@@ -166,6 +166,9 @@ impl Running {
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
         self.serving.set(true);
         announce(&self.addresses);
+        // Scripts take the URL from the first line, so the token comes after it.
+        let offer = offer_operator(self.settings.bootstrap, self.node.clone(), self.addresses.url.clone());
+        tasks.push(tokio::spawn(offer));
         let end = self.ended(stopped).await;
         self.serving.set(false);
         service_manager::stopping();
@@ -223,7 +226,6 @@ impl Running {
         }
         let signing = app.clone();
         tasks.push(tokio::spawn(self.rotation.clone().run(move |key| signing.use_key(key))));
-        tasks.push(tokio::spawn(offer_operator(settings.bootstrap, node.clone(), self.addresses.url.clone())));
         Ok(tasks)
     }
 

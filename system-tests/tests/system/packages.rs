@@ -68,17 +68,15 @@ fn command_of_unit(root: &Path) -> Command {
     command
 }
 
-/// Returns the first line that a node prints, apart from the first operator's token, which may come before or after it.
-fn ready_line(node: &mut Child) -> String {
-    let mut lines = BufReader::new(node.stdout.as_mut().expect("piped")).lines().map_while(Result::ok);
-    lines.find(|line| !line.starts_with("first operator: ")).expect("a line")
+fn first_line(node: &mut Child) -> String {
+    BufReader::new(node.stdout.as_mut().expect("piped")).lines().next().expect("a line").expect("text")
 }
 
 /// Starts the node of `root` as its unit does and uses it: signs up, sells, locks and pays.
 async fn buy_a_ticket(root: &Path) {
     let mut command = command_of_unit(root);
     let mut node = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the installed program starts");
-    let line = ready_line(&mut node);
+    let line = first_line(&mut node);
     let url = line.strip_prefix("ready: ").and_then(|rest| rest.split_whitespace().next());
     let url = url.unwrap_or_else(|| panic!("no URL in {line:?}")).to_string();
     let client = Client::new(&[url], TIMEOUT).expect("a client");
@@ -134,7 +132,7 @@ fn addresses_are_taken_as_people_type_them() {
             .stderr(Stdio::null())
             .spawn()
             .expect("the program starts");
-        let line = ready_line(&mut node);
+        let line = first_line(&mut node);
         assert!(line.starts_with("Holdfast is ready: "), "--http {typed}: {line}");
         kill_process(Pid::from_raw(node.id() as i32).expect("a process id"), Signal::TERM).expect("it runs");
         assert_eq!(node.wait().expect("it ends").code(), Some(0));
