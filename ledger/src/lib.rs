@@ -10,6 +10,7 @@
 
 pub mod card_amounts;
 pub mod command;
+pub mod compat;
 pub mod entities;
 pub mod event;
 pub mod id;

@@ -1,6 +1,7 @@
 //! The quotas of an IP address, which a node checks before it proposes a command: the ledger knows no addresses.
 
 use holdfast_ledger::command::Command;
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::id::{ShowId, TicketId, UserId};
 use holdfast_ledger::limits::PARTY_MAX;
@@ -76,15 +77,14 @@ fn claim(state: &Ledger, id: UserId, command: &Command) -> Result<Option<Claim>,
 }
 
 fn add_tickets(state: &Ledger, claim: &mut Claim, command: &Command) -> Result<(), StoreError> {
+    if let Some(order) = OrderRequest::of(command) {
+        match order.items {
+            OrderItems::Seats(seats) => seats.iter().try_for_each(|seat| add_seat(state, claim, seat.wanted.ticket))?,
+            OrderItems::Parties(parties) => parties.iter().for_each(|it| claim.add(Some(it.show), it.quantity, false)),
+        }
+        return Ok(());
+    }
     match command {
-        Command::PlaceOrder { tickets } => tickets.iter().try_for_each(|it| add_seat(state, claim, it.ticket))?,
-        Command::PlaceSeatOrder { seats } | Command::PlaceCodedSeats { seats, .. } => {
-            seats.iter().try_for_each(|seat| add_seat(state, claim, seat.wanted.ticket))?;
-        }
-        Command::PlaceParties { parties, .. } => {
-            parties.iter().for_each(|party| claim.add(Some(party.show), party.quantity, false));
-        }
-        Command::PlaceBestOrder(party) => claim.add(Some(party.show), party.quantity, false),
         Command::JoinWaitingList { category, quantity } => {
             let before = query::waiting_party(state, claim.user, *category)?.map_or(0, |party| party.quantity);
             claim.add(query::category(state, *category)?.map(|it| it.show), quantity.saturating_sub(before), true);

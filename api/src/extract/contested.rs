@@ -4,6 +4,7 @@
 //! delay buyers of other tickets.
 
 use holdfast_ledger::command::{Command, IdempotencyKey};
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 
@@ -17,15 +18,8 @@ pub async fn refusal(
     key: Option<&IdempotencyKey>,
     command: &Command,
 ) -> Option<RefusedCommand> {
-    let is_in_show = matches!(
-        command,
-        Command::PlaceSeatOrder { .. }
-            | Command::PlaceCodedSeats { .. }
-            | Command::PlaceParties { .. }
-            | Command::JoinWaitingList { .. }
-    );
-    if caller.is_program() || !is_in_show && !matches!(command, Command::PlaceOrder { .. } | Command::PlaceBestOrder(_))
-    {
+    let order = &OrderRequest::of(command);
+    if caller.is_program() || order.is_none() && !matches!(command, Command::JoinWaitingList { .. }) {
         return None;
     }
     let key = key.map(|key| key.key.as_str());
@@ -35,15 +29,13 @@ pub async fn refusal(
             if let Some(refusal) = query::refusal_without_pass(state, caller.signed_in.user, key, command, now_ms)? {
                 return Ok(Some(refusal));
             }
-            match command {
-                Command::PlaceOrder { tickets } if tickets.len() == 1 => {
-                    query::refusal_of_order(state, &caller.signed_in, key, &tickets[0], now_ms)
+            let Some(OrderRequest { items, code }) = order else { return Ok(None) };
+            match items {
+                OrderItems::Seats(seats) if seats.len() == 1 && seats[0].price_name.is_none() => {
+                    query::refusal_of_order(state, &caller.signed_in, key, &seats[0].wanted, now_ms)
                 }
-                Command::PlaceBestOrder(party) => {
-                    query::refusal_of_party(state, &caller.signed_in, key, (party, None), now_ms)
-                }
-                Command::PlaceParties { parties, code } if parties.len() == 1 => {
-                    query::refusal_of_party(state, &caller.signed_in, key, (&parties[0], code.as_deref()), now_ms)
+                OrderItems::Parties(parties) if parties.len() == 1 => {
+                    query::refusal_of_party(state, &caller.signed_in, key, (&parties[0], *code), now_ms)
                 }
                 _ => Ok(None),
             }

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
+use holdfast_ledger::compat::OrderRequest;
 use holdfast_ledger::entities::{Category, CategoryPrice, PriceAccess, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
@@ -47,12 +48,8 @@ pub fn read_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 
 /// Counts the code of an order against the address if it is wrong.
 pub async fn check_order(app: &App, limited: Limited, command: &Command) -> Result<(), ApiError> {
-    match command {
-        Command::PlaceParties { code: Some(code), .. } | Command::PlaceCodedSeats { code, .. } => {
-            count_guess(app, limited, code, |state| query::shows_locked_by(state, command)).await
-        }
-        _ => Ok(()),
-    }
+    let Some(code) = OrderRequest::of(command).and_then(|order| order.code) else { return Ok(()) };
+    count_guess(app, limited, code, |state| query::shows_locked_by(state, command)).await
 }
 
 /// Counts a code that one of the shows lacks. An address that has sent too many gets 429 for every code, because the

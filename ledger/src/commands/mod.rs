@@ -5,6 +5,7 @@
 //! existence of the entity, and the rules about it.
 
 use crate::command::Command;
+use crate::compat::{OrderItems, OrderRequest};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::Refusal;
@@ -67,8 +68,16 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SchedulePrice { ticket, price } => tickets::schedule_price::run(entry, caller, *ticket, *price),
         Command::WithdrawTicket { ticket } => tickets::withdraw_ticket::run(entry, caller, *ticket),
 
-        Command::PlaceOrder { tickets } => {
-            orders::place_order::run(entry, caller, tickets.iter().map(|wanted| (wanted, None)), None)
+        Command::PlaceOrder { .. }
+        | Command::PlaceSeatOrder { .. }
+        | Command::PlaceCodedSeats { .. }
+        | Command::PlaceBestOrder(_)
+        | Command::PlaceParties { .. } => {
+            let OrderRequest { items, code } = OrderRequest::of(command).expect("these commands place an order");
+            match items {
+                OrderItems::Seats(seats) => orders::place_order::run(entry, caller, &seats, code),
+                OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, &parties, code),
+            }
         }
         Command::CancelOrder { order, version } => orders::cancel_order::run(entry, caller, *order, *version),
         Command::ExtendLock { order } => orders::extend_lock::run(entry, caller, *order),
@@ -236,14 +245,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::put_category::run(entry, caller, *show, *category, &priced.new, Some(priced))
         }
         Command::AddSeats { show, segments } => shows::add_seats::run(entry, caller, *show, segments),
-        Command::PlaceBestOrder(party) => {
-            orders::place_best_order::run(entry, caller, std::slice::from_ref(party), None)
-        }
-        Command::PlaceParties { parties, code } => {
-            orders::place_best_order::run(entry, caller, parties, code.as_deref())
-        }
-        Command::PlaceSeatOrder { seats } => orders::place_order::run_seats(entry, caller, seats, None),
-        Command::PlaceCodedSeats { seats, code } => orders::place_order::run_seats(entry, caller, seats, Some(code)),
         Command::ConfirmOrder { order } => orders::confirm_order::run(entry, caller, *order),
         Command::JoinWaitingList { category, quantity } => {
             shows::join_waiting_list::run(entry, caller, *category, *quantity)

@@ -5,13 +5,14 @@ use std::ops::Range;
 use super::accounts::is_remembered;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::command::Command;
+use crate::compat::{OrderItems, OrderRequest};
 use crate::entities::{
     Advance, Draw, Pass, Payment, PaymentStep, Rank, RankUse, Room, RoomToken, Ticket, TokenSubject,
 };
 use crate::entry::rooms::draws::DrawRows;
 use crate::entry::rooms::{Entrance, Entrant};
 use crate::entry::settle;
-use crate::id::{ID_BYTES, Id, ShowId, TicketId, UserId};
+use crate::id::{ID_BYTES, Id, ShowId, UserId};
 use crate::limits::{ORDER_TICKETS_MAX, PAGE_SCAN_MAX, ROOM_CEILING_DEFAULT};
 use crate::outcome::{Refusal, RoomRefusal};
 use crate::planted::{Bug, at_work};
@@ -231,24 +232,17 @@ pub fn refusal_without_pass<S: Read>(
 
 /// Returns the organised shows in which a command would lock tickets, or wait for them.
 pub fn shows_locked_by<S: Read>(state: &State<S>, command: &Command) -> Result<Vec<ShowId>, StoreError> {
-    let tickets: Vec<TicketId> = match command {
-        Command::PlaceBestOrder(party) => return Ok(vec![party.show]),
-        Command::PlaceParties { parties, .. } => {
-            return Ok(parties.first().map(|party| party.show).into_iter().collect());
-        }
-        Command::JoinWaitingList { category, .. } => {
-            return Ok(super::category(state, *category)?.map(|category| category.show).into_iter().collect());
-        }
-        _ if at_work(Bug::OrderByIdSkipsRoom) => Vec::new(),
-        Command::PlaceOrder { tickets } => tickets.iter().map(|wanted| wanted.ticket).collect(),
-        Command::PlaceSeatOrder { seats } | Command::PlaceCodedSeats { seats, .. } => {
-            seats.iter().map(|seat| seat.wanted.ticket).collect()
-        }
-        _ => Vec::new(),
+    if let Command::JoinWaitingList { category, .. } = command {
+        return Ok(super::category(state, *category)?.map(|category| category.show).into_iter().collect());
+    }
+    let seats = match OrderRequest::of(command).map(|order| order.items) {
+        Some(OrderItems::Parties(parties)) => return Ok(parties.first().map(|party| party.show).into_iter().collect()),
+        Some(OrderItems::Seats(seats)) if !at_work(Bug::OrderByIdSkipsRoom) => seats,
+        _ => return Ok(Vec::new()),
     };
     let mut shows = Vec::new();
-    for id in tickets.into_iter().take(ORDER_TICKETS_MAX) {
-        let ticket = state.row::<Ticket>(Table::Tickets, id.as_bytes())?;
+    for seat in seats.iter().take(ORDER_TICKETS_MAX) {
+        let ticket = state.row::<Ticket>(Table::Tickets, seat.wanted.ticket.as_bytes())?;
         shows.extend(ticket.filter(|ticket| ticket.allocation.is_some()).and_then(|ticket| ticket.show));
     }
     shows.dedup();

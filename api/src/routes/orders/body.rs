@@ -2,6 +2,7 @@
 
 use holdfast_intake::price;
 use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::money::Decimal;
 use serde::Deserialize;
@@ -125,16 +126,11 @@ pub fn seen_price(raw: Raw, field: &'static str, errors: &mut FieldErrors) -> Op
 }
 
 impl<'a> PlaceBody<'a> {
-    /// Returns the command. Only named prices need a command that older clusters lack.
     pub fn command(self) -> Result<Command, ApiError> {
         let mut errors = FieldErrors::default();
         let code = read_code(self.code, &mut errors);
-        let seats = self.wanted(errors)?;
-        Ok(match (seats.iter().any(|seat| seat.price_name.is_some()), code) {
-            (true, Some(code)) => Command::PlaceCodedSeats { seats, code },
-            (true, None) => Command::PlaceSeatOrder { seats },
-            (false, _) => Command::PlaceOrder { tickets: seats.into_iter().map(|seat| seat.wanted).collect() },
-        })
+        let items = OrderItems::Seats(self.wanted(errors)?.into());
+        Ok(OrderRequest { items, code: code.as_deref() }.into_command())
     }
 
     fn wanted(self, mut errors: FieldErrors) -> Result<Vec<WantedSeat>, ApiError> {

@@ -4,6 +4,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Command, Party, Preference};
+use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{PARTIES_PER_ORDER_MAX, PARTY_MAX, PREFERRED_CATEGORIES_MAX};
 use http::HeaderMap;
@@ -69,7 +70,6 @@ impl Members for PartyBody<'_> {
 }
 
 impl PartyBody<'_> {
-    /// Returns the command. Only a code or `parties` needs version 7 of the cluster.
     fn command(&self, show: ShowId) -> Result<Command, ApiError> {
         let mut errors = FieldErrors::default();
         let code = read_code(self.code, &mut errors);
@@ -77,9 +77,8 @@ impl PartyBody<'_> {
             None => self.party(show, &mut errors).map(|party| vec![party]),
             Some(_) => self.parties(show, &mut errors),
         };
-        let mut parties = errors.settle(parties)?;
-        let is_plain = parties.len() == 1 && code.is_none();
-        Ok(if is_plain { Command::PlaceBestOrder(parties.remove(0)) } else { Command::PlaceParties { parties, code } })
+        let items = OrderItems::Parties(errors.settle(parties)?.into());
+        Ok(OrderRequest { items, code: code.as_deref() }.into_command())
     }
 
     fn parties(&self, show: ShowId, errors: &mut FieldErrors) -> Option<Vec<Party>> {

@@ -26,24 +26,14 @@ use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::validate::check_loose;
 
-pub(crate) fn run_seats<S: Write>(
+pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     seats: &[WantedSeat],
     code: Option<&str>,
 ) -> Decided {
-    run(entry, caller, seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())), code)
-}
-
-/// `wanted` has the name of each ticket's price, or `None` for the standard one.
-pub(crate) fn run<'a, S: Write>(
-    entry: &mut Entry<S>,
-    caller: &Caller,
-    wanted: impl Iterator<Item = (&'a Wanted, Option<&'a str>)>,
-    code: Option<&str>,
-) -> Decided {
     let user = caller.user()?;
-    let wanted: Vec<_> = wanted.collect();
+    let wanted: Vec<_> = seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())).collect();
     check_list(&wanted)?;
     let mut picks = Vec::with_capacity(wanted.len());
     let mut seller_checked = None;

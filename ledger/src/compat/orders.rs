@@ -1,0 +1,82 @@
+//! The five commands that place an order.
+
+use std::borrow::Cow;
+
+use crate::command::{Command, Party, WantedSeat};
+
+/// A buyer's request to lock tickets, all or none.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OrderRequest<'a> {
+    pub items: OrderItems<'a>,
+    /// The code that opens a named price.
+    pub code: Option<&'a str>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum OrderItems<'a> {
+    /// Tickets that the buyer has chosen.
+    Seats(Cow<'a, [WantedSeat]>),
+    /// Quantities, for which the ledger chooses the tickets.
+    Parties(Cow<'a, [Party]>),
+}
+
+impl<'a> OrderRequest<'a> {
+    /// Returns the order that a command places, if it places one.
+    pub fn of(command: &'a Command) -> Option<OrderRequest<'a>> {
+        let (items, code) = match command {
+            Command::PlaceOrder { tickets } => {
+                let seats = tickets.iter().map(|wanted| WantedSeat { wanted: wanted.clone(), price_name: None });
+                (OrderItems::Seats(seats.collect()), None)
+            }
+            Command::PlaceSeatOrder { seats } => (OrderItems::Seats(seats.into()), None),
+            Command::PlaceCodedSeats { seats, code } => (OrderItems::Seats(seats.into()), Some(code.as_str())),
+            Command::PlaceBestOrder(party) => (OrderItems::Parties(std::slice::from_ref(party).into()), None),
+            Command::PlaceParties { parties, code } => (OrderItems::Parties(parties.into()), code.as_deref()),
+            _ => return None,
+        };
+        Some(OrderRequest { items, code })
+    }
+
+    /// Returns the command to store. Seats without a named price need no code, so it is left out for them.
+    pub fn into_command(self) -> Command {
+        match (self.items, self.code.map(str::to_string)) {
+            (OrderItems::Seats(seats), _) if seats.iter().all(|seat| seat.price_name.is_none()) => {
+                Command::PlaceOrder { tickets: seats.into_owned().into_iter().map(|seat| seat.wanted).collect() }
+            }
+            (OrderItems::Seats(seats), None) => Command::PlaceSeatOrder { seats: seats.into_owned() },
+            (OrderItems::Seats(seats), Some(code)) => Command::PlaceCodedSeats { seats: seats.into_owned(), code },
+            (OrderItems::Parties(parties), None) if parties.len() == 1 => {
+                Command::PlaceBestOrder(parties.into_owned().remove(0))
+            }
+            (OrderItems::Parties(parties), code) => Command::PlaceParties { parties: parties.into_owned(), code },
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{Preference, Seen, Wanted};
+
+    #[test]
+    fn a_request_is_stored_as_the_command_that_released_builds_chose() {
+        let wanted = Wanted { ticket: Default::default(), seen: Seen::Nothing };
+        let seat = |name: Option<&str>| WantedSeat { wanted: wanted.clone(), price_name: name.map(String::from) };
+        let (show, preference) = (Default::default(), Preference::Categories(Vec::new()));
+        let party = Party { show, quantity: 2, preference, price_max: None, price_names: Vec::new() };
+        let stored = |command: &Command| OrderRequest::of(command).map(OrderRequest::into_command);
+        let plain = Command::PlaceOrder { tickets: vec![wanted.clone()] };
+        for command in [
+            plain.clone(),
+            Command::PlaceSeatOrder { seats: vec![seat(None), seat(Some("Child"))] },
+            Command::PlaceCodedSeats { seats: vec![seat(Some("Crew"))], code: "CREW".into() },
+            Command::PlaceBestOrder(party.clone()),
+            Command::PlaceParties { parties: vec![party.clone()], code: Some("CREW".into()) },
+            Command::PlaceParties { parties: vec![party.clone(), party], code: None },
+        ] {
+            assert_eq!(stored(&command), Some(command));
+        }
+        assert_eq!(stored(&Command::PlaceCodedSeats { seats: vec![seat(None)], code: "CREW".into() }), Some(plain));
+        assert_eq!(stored(&Command::Tick), None);
+    }
+}
