@@ -446,9 +446,13 @@ impl View {
     /// Returns the change that the leader makes by itself. A learner that has caught up takes the place that it came
     /// for. Other learners become voters while there are fewer than wanted, all voters are live, and no other member
     /// claims the same address.
+    ///
+    /// If such a promotion was left unfinished, any leader resumes it as soon as the new voters have a quorum. Waiting
+    /// for an operator would gain nothing: after an undo, the leader would promote the learner again.
     pub fn due(&self, voters_target: usize, lag_entries_max: u64) -> Option<Change> {
-        if self.unfinished().is_some() {
-            return None;
+        if let Some((from, to)) = self.unfinished() {
+            let is_automatic = from.is_subset(to) && from.len() < voters_target;
+            return (is_automatic && self.quorum_of(to, Weakness::Stalled).is_ok()).then_some(Change::Resume);
         }
         let voters = self.voters();
         let ready = |id: &NodeId| self.caught_up(*id, lag_entries_max).is_ok();

@@ -212,3 +212,17 @@ fn a_directory_is_known_by_its_instance() {
     assert_eq!(view(3, 3).member_of(2).map(|(id, _)| id), Some(2));
     assert_eq!(view(3, 3).member_of(7), None);
 }
+
+#[test]
+fn only_an_unfinished_promotion_towards_the_target_is_resumed_at_once() {
+    let due = |from: &[NodeId], to: &[NodeId], gone: &[NodeId]| {
+        let configs = [from, to].map(|voters| voters.iter().copied().collect()).into();
+        away(View { configs, ..view(4, 1) }, gone).due(3, LAG_MAX)
+    };
+    assert_eq!(due(&[1], &[1, 2], &[]), Some(Change::Resume));
+    assert_eq!(due(&[1, 2], &[1, 2, 3], &[3]), Some(Change::Resume));
+    assert_eq!(due(&[1], &[1, 2], &[2]), None, "the new voters have no quorum");
+    assert_eq!(due(&[1, 2, 3], &[1, 2, 3, 4], &[]), None, "only an operator promotes beyond the target");
+    assert_eq!(due(&[1, 2], &[1], &[]), None, "a demotion or a removal");
+    assert_eq!(due(&[1, 2], &[1, 3], &[]), None, "a replacement");
+}

@@ -310,8 +310,9 @@ impl Core {
         self.view().await.ok()?.due(self.settings.voters_target, self.lag_max())
     }
 
-    /// Resumes a change of the voters that was left unfinished. `left` is the log index of such a change and the time
-    /// when it was first seen, in milliseconds by the monotonic clock. Returns the value for the next call.
+    /// Resumes an unfinished change of the voters once its operator has had time to undo it. `left` is the log index of
+    /// such a change and the time when it was first seen, in milliseconds by the monotonic clock. Returns the value for
+    /// the next call.
     pub async fn resume_unfinished_change(&self, left: Option<(u64, u64)>) -> Option<(u64, u64)> {
         // Requests that are rejected because of the unfinished change take the lock too. They must not restart the wait.
         let Ok(one_at_a_time) = self.members.try_lock() else { return left };
