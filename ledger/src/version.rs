@@ -8,8 +8,8 @@
 //! A row is rewritten when it changes, not when the version does. So rows of several forms exist at the same time. The
 //! form of a row depends on the cluster's version at that entry, and never on the build's abilities. Otherwise the
 //! state hash would differ between builds. A row's first byte is the version that introduced its form. It stays 1 for
-//! rows that have not changed since. Commands are only ever added: a command with another meaning or shape is a new
-//! one, which [needs](crate::command::Properties::needs) a version.
+//! rows that have not changed since. Commands are only ever added: a command with another meaning is a new one, which
+//! [needs](crate::command::Properties::needs) a version. So does a [tagged field](crate::storage::tagged).
 //!
 //! A version cannot be taken back, because an older build cannot read the newer rows.
 
@@ -149,6 +149,8 @@ features! {
     /// A node reads the problems and refusals about members that drain, stall or have moved. This depends on its build,
     /// not on the cluster.
     WeakMembers = 7,
+    /// New and changed commands and rows end with [tagged, optional fields](crate::storage::tagged).
+    TaggedFields = 8,
 }
 
 impl Feature {
@@ -167,7 +169,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 7 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 8 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

@@ -88,8 +88,6 @@ pub use show::{ShowExtras, ShowPast};
 pub use show_job::{JobKind, JobStage, Recipient, ShowJob};
 pub use tax_rate::{TaxRate, TaxRateError};
 pub use test_email::{TestEmail, TestEmailResult};
-#[cfg(feature = "next-version")]
-pub use ticket::TicketNext;
 pub use ticket::{Holding, Ticket, Timing};
 pub use transfer::{Custody, Offer, OfferEnd, Transfer, TransferStatus};
 

@@ -99,17 +99,9 @@ pub struct Ticket {
     /// The named price against whose limit the locked or sold ticket counts. Since version 7 of the cluster.
     #[serde(skip)]
     pub price_id: Option<PriceId>,
-    /// The additional fields of the tests' next version, which are not part of the first form.
+    /// The number of locks since the cluster reached the tests' next version.
     #[cfg(feature = "next-version")]
     #[serde(skip)]
-    pub next: TicketNext,
-}
-
-#[cfg(feature = "next-version")]
-/// The additional fields of a ticket's row.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TicketNext {
-    /// The number of locks since the cluster reached this version.
     pub locks: u32,
 }
 
@@ -146,7 +138,7 @@ impl Ticket {
             resale_of: None,
             price_id: None,
             #[cfg(feature = "next-version")]
-            next: TicketNext::default(),
+            locks: 0,
         }
     }
 

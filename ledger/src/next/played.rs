@@ -1,4 +1,4 @@
-//! A version that is not shipped. Tests use it for rolling upgrades within one build, before there is a second release.
+//! A version that is not shipped. Tests use it for rolling upgrades within one build.
 //!
 //! Only tests turn on the feature `next-version`, which compiles it in. A node plays it only if it is started that way,
 //! and otherwise behaves like the shipped build. The version contains one example of each possible change. A ticket's
@@ -7,14 +7,15 @@
 
 use super::Next;
 use crate::command::Command;
-use crate::entities::{Ticket, TicketNext};
+use crate::entities::Ticket;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
-use crate::storage::codec::{self, CodecError};
+use crate::storage::codec::CodecError;
 use crate::storage::forms::Versioned;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::storage::tagged;
 use crate::version::{Version, Versions};
 
 /// The version that is played.
@@ -26,33 +27,30 @@ pub const NEXT: Option<Next> = Some(Next {
     command: |ticket| Command::ForgetLocks { ticket },
 });
 
-/// The length of the part before the shipped form of a ticket's row: the form's number and a [`TicketNext`], in bytes.
-const NEXT_BYTES: usize = 1 + size_of::<TicketNext>();
+crate::tagged_fields! {
+    struct TicketFields {
+        65_535 => locks: u32, since VERSION;
+    }
+}
 
 impl Ticket {
     /// Counts a lock, from this version on.
     pub(crate) fn count_lock(&mut self, version: Version) {
         if version >= VERSION {
-            self.next.locks = self.next.locks.saturating_add(1);
+            self.locks = self.locks.saturating_add(1);
         }
     }
 }
 
 impl Versioned for Ticket {
     fn write(&self, version: Version, bytes: &mut Vec<u8>) {
-        if version >= VERSION {
-            codec::encode_as(bytes, VERSION, &self.next);
-        }
-        self.write_shipped(version, bytes);
+        let fields = TicketFields { locks: (version >= VERSION).then_some(self.locks) };
+        tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
     }
 
     fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
-        if codec::form(bytes)? < VERSION {
-            return Ticket::read_shipped(bytes);
-        }
-        let (next, shipped) = bytes.split_at(bytes.len().min(NEXT_BYTES));
-        let next = codec::decode_as(next, VERSION)?;
-        Ok(Ticket { next, ..Ticket::read_shipped(shipped)? })
+        let (ticket, TicketFields { locks }) = tagged::read_row(bytes, Ticket::read_shipped)?;
+        Ok(Ticket { locks: locks.unwrap_or(0), ..ticket })
     }
 }
 
@@ -61,7 +59,7 @@ pub(crate) fn forget_locks<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: 
     caller.operator()?;
     let row: Option<Ticket> = entry.state.row(Table::Tickets, id.as_bytes())?;
     let mut ticket = row.ok_or(Refusal::TicketNotFound { ticket: id })?;
-    ticket.next.locks = 0;
+    ticket.locks = 0;
     entry.state.put(Table::Tickets, id.as_bytes(), &ticket)?;
     Ok(Reply::Done)
 }

@@ -5,6 +5,7 @@ pub mod codec;
 pub mod forms;
 pub mod store;
 pub mod tables;
+pub mod tagged;
 
 pub(crate) mod event_row;
 pub(crate) mod keys;

@@ -94,12 +94,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("broker-loses-what-is-past-its-day", &["operator removes LEDGER"]),
     (
         "newcomer-of-an-older-build",
-        &["operator raises the version: Ok(Ok(8))", "operator of n3 hears that its build is too old"],
+        &["operator raises the version: Ok(Ok(9))", "operator of n3 hears that its build is too old"],
     ),
     (
         "newcomer-goes-back-to-an-older-build",
         &[
-            "n3 stops: the cluster is at version 8, and this build knows versions 1 to 7",
+            "n3 stops: the cluster is at version 9, and this build knows versions 1 to 8",
             "puts the newer build back on n3",
         ],
     ),
@@ -110,12 +110,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("bits-flip-on-the-wire", &[" damaged"]),
     ("voter-is-cut-off-as-it-votes", &["at after_vote_save", " lost"]),
     ("half-open-connections", &[" lost"]),
-    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(8))"]),
+    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(9))"]),
     (
         "downgrade-after-the-raise",
         &[
-            "operator raises the version: Ok(Ok(8))",
-            "is at version 8, and this build knows versions 1 to 7",
+            "operator raises the version: Ok(Ok(9))",
+            "is at version 9, and this build knows versions 1 to 8",
             "puts the newer build back",
         ],
     ),
@@ -146,14 +146,18 @@ fn mirrored(lines: &[String]) -> Vec<(&str, u64, &str, bool)> {
 
 /// Returns whether the trace of a scenario `shows` its subject under one of its seeds.
 fn shows_subject(name: &str, shows: impl Fn(&[String]) -> bool) -> bool {
-    let text = fs::read_to_string(directory().join(format!("{name}.toml"))).expect("a readable file");
-    let schedule = Schedule::parse(&text).unwrap_or_else(|invalid| panic!("{name}: {invalid}"));
+    let schedule = read(name);
     assert!(!schedule.story.is_empty(), "{name} has no story");
     (schedule.seed..).take(SEEDS).any(|seed| {
         let report = run(&Schedule { seed, ..schedule.clone() }, true);
         assert_eq!(report.class, Class::Passed, "{name}, seed {seed}: {:#?}", report.findings);
         shows(&report.trace.lines)
     })
+}
+
+pub fn read(name: &str) -> Schedule {
+    let text = fs::read_to_string(directory().join(format!("{name}.toml"))).expect("a readable file");
+    Schedule::parse(&text).unwrap_or_else(|invalid| panic!("{name}: {invalid}"))
 }
 
 fn directory() -> PathBuf {
