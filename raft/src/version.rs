@@ -8,7 +8,7 @@
 use std::io;
 
 use holdfast_ledger::next::NEXT;
-use holdfast_ledger::version::{FIRST, Version, Versions};
+use holdfast_ledger::version::{FIRST, Feature, Version, Versions};
 use serde::{Deserialize, Serialize};
 
 use crate::disk::Disk;
@@ -39,6 +39,21 @@ pub fn readable() -> Versions {
 /// Returns whether the greeting between nodes contains the caller's applied index, at this version of the cluster.
 pub(crate) fn greets_with_applied(version: Version) -> bool {
     NEXT.is_some_and(|next| version >= next.versions.max)
+}
+
+/// Returns whether a peer's build takes a long append in pieces.
+pub(crate) fn takes_append_pieces(peer: Versions) -> bool {
+    Feature::AppendPieces.enabled(peer.max)
+}
+
+/// Returns whether a peer's build can read the rejection of a node that was started twice.
+pub(crate) fn reads_started_twice(peer: Versions) -> bool {
+    Feature::StartedTwiceRejections.enabled(peer.max)
+}
+
+/// Returns whether a peer's build can read the problems and refusals about members that drain, stall or have moved.
+pub(crate) fn reads_weak_members(peer: Versions) -> bool {
+    Feature::WeakMembers.enabled(peer.max)
 }
 
 /// Returns a fault if the version `found` of `what` is not known.

@@ -10,7 +10,6 @@ use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{Id, OrderId, UserId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -28,6 +27,7 @@ use crate::routes::orders::{respond, respond_page};
 use crate::routes::refund_part::RefundBody;
 use crate::routes::refund_requests::ReasonBody;
 use crate::routes::users::account_at;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::marked;
@@ -256,7 +256,7 @@ pub async fn refund(
 ) -> Result<Response, ApiError> {
     let order = path_id(&id, "orderId")?;
     let command = match body.parse_known::<RefundBody>()?.part()? {
-        RefundPart::All if !Feature::LineRefunds.enabled(app.node.status().version) => Command::RequestRefund { order },
+        RefundPart::All if !versions::has_line_refunds(app.node.status().version) => Command::RequestRefund { order },
         part => Command::RefundLines { order, part },
     };
     act(&app, operator, &headers, order, command, StatusCode::ACCEPTED).await

@@ -7,7 +7,6 @@ use holdfast_ledger::entities::{Organiser, Sellers, ShowPolicy};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -21,6 +20,7 @@ use crate::extract::{PageQuery, PathText, idempotency};
 use crate::model::organisers::SellersName;
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::{json, marked};
@@ -103,7 +103,7 @@ pub async fn set_policy(
     let policy = ShowPolicy { approval_required, shows_per_organiser_max };
     // Below version 7 anybody sells, so a client may send back what it has read.
     let version = app.read(Consistency::Linearizable, |_| Ok(())).await?.version;
-    let command = match sellers.filter(|it| *it == SellersName::Approved || Feature::Organisers.enabled(version)) {
+    let command = match sellers.filter(|it| *it == SellersName::Approved || versions::has_organisers(version)) {
         Some(sellers) => Command::SetSellerPolicy { policy, sellers: sellers.into() },
         None => Command::SetShowPolicy(policy),
     };

@@ -10,7 +10,6 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::limits::{ORDER_TICKETS_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -23,6 +22,7 @@ use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::orders::respond;
+use crate::versions;
 use crate::wire::cards;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -128,7 +128,7 @@ async fn ask(
     let body = body.parse_known::<RequestBody>()?;
     let reason = ReasonBody { reason: body.reason }.read()?;
     let command = match ticket_ids(body.ticket_ids)? {
-        None if !Feature::LineRefunds.enabled(app.node.status().version) => Command::AskRefund { order, reason },
+        None if !versions::has_line_refunds(app.node.status().version) => Command::AskRefund { order, reason },
         tickets => Command::AskTicketRefund { order, tickets, reason },
     };
     let done = idempotency::once(&app, &caller, &headers, command).await??;

@@ -7,7 +7,6 @@ use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::{TicketId, UserId};
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -20,6 +19,7 @@ use crate::app::token::Purpose;
 use crate::extract::body::JsonBody;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PathTexts, precondition, session};
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::{json, no_content};
@@ -56,7 +56,7 @@ async fn link(
     caller.require(Service::Notifications)?;
     let (sub, ticket) = (path_id(&id, "id")?, path_id(&ticket, "ticket")?);
     let seen = app.read(Consistency::Linearizable, |state| query::is_watching(state, sub, ticket)).await?;
-    if !seen.value || !Feature::UnsubscribeLinks.enabled(seen.version) {
+    if !seen.value || !versions::has_unsubscribe_links(seen.version) {
         return Err(ApiError::not_found("ticket_not_found").log_index(seen.index));
     }
     let token = app.tokens.sign(Purpose::Unsubscribe, Watch { sub, ticket }, app.now_s(), None);

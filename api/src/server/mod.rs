@@ -127,16 +127,21 @@ pub async fn serve_visitors(
     router: Router,
     stop: impl Future<Output = ()>,
 ) -> io::Result<()> {
-    // A response with an entity tag is small, and would need a separate tag for each encoding.
-    let is_untagged =
-        |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
-    let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
-    let router = router.layer(CompressionLayer::new().gzip(true).compress_when(predicate));
+    let router = compressing(router);
     let network_of = move |peer: IpAddr| {
         let is_exempt = proxies.contains(peer) || !limits.limit_loopback && peer.to_canonical().is_loopback();
         (!is_exempt).then(|| Peer(peer).network())
     };
     accept(limits, certificate.map_or(Security::None, Security::Visitors), network_of, listener, router, stop).await
+}
+
+/// Compresses the responses for visitors that accept it.
+pub fn compressing(router: Router) -> Router {
+    // A response with an entity tag is small, and would need a separate tag for each encoding.
+    let is_untagged =
+        |_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions| !headers.contains_key(header::ETAG);
+    let predicate = DefaultPredicate::new().and(SizeAbove::new(COMPRESSED_BYTES_MIN)).and(is_untagged);
+    router.layer(CompressionLayer::new().gzip(true).compress_when(predicate))
 }
 
 /// Does the same as [`serve_within`] only for members of the cluster, which present a client certificate. Each request

@@ -7,7 +7,6 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::entities::Provider;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -17,6 +16,7 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, ReadQuery, precondition};
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -83,7 +83,7 @@ impl DeploymentView {
         let mut keys = deployment.revoked_payment_keys;
         keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
         keys.sort_by_key(|(_, registered_ms)| *registered_ms);
-        let (restored_from, earliest_ms, last_intent_id) = if Feature::Deployment.enabled(meta.version) {
+        let (restored_from, earliest_ms, last_intent_id) = if versions::has_deployment(meta.version) {
             (deployment.unreconciled_from, 0, None)
         } else {
             let recent = query::last_payments_upto(state, meta.lineage, RECENT_PAYMENTS)?;

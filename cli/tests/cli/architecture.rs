@@ -130,6 +130,18 @@ const ABSENCES: &[Absence] = &[
         ],
     },
     Absence {
+        name: "outside the ledger, one file of each crate tests the cluster's version",
+        directories: &["raft/src", "relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
+        words: &["Feature"],
+        except: &[
+            "raft/src/version.rs",
+            "relay/src/outbox.rs",
+            "services/src/versions.rs",
+            "api/src/versions.rs",
+            "web/src/ui/versions.rs",
+        ],
+    },
+    Absence {
         name: "simulated code spawns no thread and uses no real socket",
         directories: &["ledger/src", "sim/src"],
         words: &["std::thread::spawn", "std::net::Tcp", "TcpListener"],
@@ -186,7 +198,7 @@ fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
 fn lines_with(text: &str, word: &str) -> Vec<usize> {
     let is_word = |byte: Option<&u8>| byte.is_some_and(|byte| byte.is_ascii_alphanumeric() || *byte == b'_');
     text.lines()
-        .take_while(|line| line.trim() != "#[cfg(test)]")
+        .take_while(|line| !["#[cfg(test)]", "#[cfg(all(test, not(madsim)))]"].contains(&line.trim()))
         .enumerate()
         .filter(|(_, line)| {
             let code = line.split("//").next().unwrap_or_default();

@@ -10,7 +10,6 @@ use bytes::{Bytes, BytesMut};
 use futures_util::Stream;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use holdfast_ledger::planted::{self, Bug, at_work};
-use holdfast_ledger::version::Feature;
 use openraft::errors::{RPCError, Unreachable};
 use openraft::network::RPCOption;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, StreamAppendResult};
@@ -203,7 +202,7 @@ where
         let (mut bytes, mut timeout) = (message::append_bytes(part), self.timeout);
         let encode = |frame: &mut BytesMut| message::put_append(frame, &vote, prev, commit, part);
         if adapts && outgoing.pieces.is_none() && part.len() == 1 && bytes > bytes_max {
-            if Feature::AppendPieces.enabled(session.welcome().build.versions.max) {
+            if crate::version::takes_append_pieces(session.welcome().build.versions) {
                 let mut append = BytesMut::with_capacity(bytes);
                 encode(&mut append);
                 outgoing.pieces = Some(Pieces::new(append.freeze()));

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use futures_util::future::{BoxFuture, FutureExt};
-use holdfast_ledger::version::Feature;
 
 use super::core::Core;
 use super::serve::Requests;
@@ -52,7 +51,7 @@ impl PeerAcceptor {
         let floor = core.links.floors.of(hello.node_id);
         let Some(what) = floor.missed_by(&hello.reach) else { return Ok(()) };
         let (node_id, what) = (hello.node_id, what.to_string());
-        Err(match known.filter(|_| Feature::StartedTwiceRejections.enabled(hello.build.versions.max)) {
+        Err(match known.filter(|_| crate::version::reads_started_twice(hello.build.versions)) {
             Some(record) => SessionRefusal::WentBackAt { node_id, what, floor, addr: record.peer_addr },
             None => SessionRefusal::WentBack { node_id, what, floor },
         })

@@ -15,7 +15,6 @@ use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::version::Feature;
 use openraft_rt::WatchReceiver as _;
 
 use super::{Core, JoinRequest, ManageError, Node};
@@ -121,11 +120,7 @@ impl Core {
         let (running, second) = (known.peer_addr.clone(), request.peer_addr.clone());
         let refusal = ChangeRefusal::StartedTwice { node_id: id, running, second };
         tracing::warn!("{refusal}");
-        Err(if Feature::StartedTwiceRejections.enabled(request.versions.max) {
-            refusal
-        } else {
-            ChangeRefusal::InProgress
-        })
+        Err(if crate::version::reads_started_twice(request.versions) { refusal } else { ChangeRefusal::InProgress })
     }
 
     pub(super) fn others(&self) -> Vec<(NodeId, NodeRecord)> {

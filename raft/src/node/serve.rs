@@ -8,7 +8,6 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::version::Feature;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
@@ -46,7 +45,7 @@ pub struct Requests {
 
 impl Requests {
     pub fn new(core: Arc<Core>, hello: &Hello) -> Requests {
-        let (peer, is_older) = (hello.node_id, !Feature::WeakMembers.enabled(hello.build.versions.max));
+        let (peer, is_older) = (hello.node_id, !crate::version::reads_weak_members(hello.build.versions));
         Requests { core, peer, lane: hello.lane, is_older, pieces: Assembly::default(), incoming: Incoming::new(peer) }
     }
 }

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::Version;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, Notify};
@@ -24,6 +24,7 @@ use super::provider::ProviderKind;
 use super::row::PaymentRow;
 use super::sandbox::INTENT_PREFIX;
 use crate::client::{RequestError, Signed};
+use crate::versions;
 
 const PATH: &str = "/api/services/deployment";
 /// How long a response is reused. A payment of another lineage or provider ends that at once.
@@ -58,12 +59,12 @@ impl Deployment {
 
     /// Returns whether the ledger stores the provider, reconciliations and lost charges.
     pub fn is_stored(&self) -> bool {
-        Feature::Deployment.enabled(self.cluster_version)
+        versions::has_deployment(self.cluster_version)
     }
 
     /// Returns whether the ledger records the refunds of lost charges.
     pub fn has_refund_records(&self) -> bool {
-        Feature::RefundRecords.enabled(self.cluster_version)
+        versions::has_refund_records(self.cluster_version)
     }
 
     /// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
@@ -212,6 +213,8 @@ impl Gate {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_ledger::version::Feature;
+
     use super::*;
 
     #[test]

@@ -3,11 +3,12 @@
 use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::Version;
 use serde::{Deserialize, Serialize};
 
 use super::provider::ProviderKind;
 use crate::client::{RequestError, Signed};
+use crate::versions;
 
 /// Where the ledger has the money of a charge, or of many, in minor units.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -172,11 +173,11 @@ impl PaymentRow {
 
     /// Returns whether the ledger records each refund of the provider.
     pub fn has_refund_records(&self) -> bool {
-        Feature::RefundRecords.enabled(self.cluster_version)
+        versions::has_refund_records(self.cluster_version)
     }
 
     pub fn takes_line_refunds(&self) -> bool {
-        Feature::LineRefunds.enabled(self.cluster_version)
+        versions::has_line_refunds(self.cluster_version)
     }
 
     /// Returns whether the order still waits for this payment.
@@ -187,7 +188,7 @@ impl PaymentRow {
     /// Returns whether the ledger accepts reports of pending and failed refunds, disputes, faults, and repeated
     /// captures.
     pub fn takes_reports(&self) -> bool {
-        Feature::OrderRefunds.enabled(self.cluster_version)
+        versions::has_order_refunds(self.cluster_version)
     }
 
     /// Returns the digits of the time at which the payment began.
@@ -233,7 +234,7 @@ impl PaymentRow {
             dispute: None,
             fault: None,
             tries: 0,
-            cluster_version: Feature::OrderRefunds.since(),
+            cluster_version: holdfast_ledger::version::Feature::OrderRefunds.since(),
             lineage: 0,
             created_at: String::new(),
             age_ms: 0,

@@ -10,7 +10,6 @@ use axum::extract::Query;
 use axum::response::Response;
 use holdfast_api::for_pages::{Rejection, entry_window};
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -170,7 +169,7 @@ impl VerifyPage {
             effect: Effect::Nothing,
             alert: String::new(),
             notice: "",
-            has_undo: Feature::Gates.enabled(visit.version),
+            has_undo: visit.version.has_gates(),
         })
     }
 
@@ -257,7 +256,7 @@ pub async fn check(visit: Visit, form: Form) -> Result<Response, PageError> {
         answer => answer?,
     };
     if !sells(&visit, &checked).await? {
-        if !(gate.is_empty() && shown.show.is_empty()) && Feature::DoorAdmissions.enabled(visit.version) {
+        if !(gate.is_empty() && shown.show.is_empty()) && visit.version.has_door_admissions() {
             shown.effect = Effect::Foreign;
         }
     } else if let Some(effect) = shown.obstacle(&checked, visit.now_ms()).filter(|_| form.get(ANY_DAY).is_empty()) {
@@ -298,7 +297,7 @@ pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
 
 /// Returns the shows of today in which the visitor sells tickets.
 async fn shows_of_today(visit: &Visit) -> Result<Vec<OwnShow>, PageError> {
-    if visit.account().is_none() || !Feature::Gates.enabled(visit.version) {
+    if visit.account().is_none() || !visit.version.has_gates() {
         return Ok(Vec::new());
     }
     let now_ms = visit.now_ms();
@@ -323,7 +322,7 @@ async fn verdict(visit: &Visit, token: &str) -> Result<Verdict, PageError> {
 /// Returns whether the ticket is valid and the visitor sells it. Before cluster version 3 nobody is admitted here.
 async fn sells(visit: &Visit, verdict: &Verdict) -> Result<bool, PageError> {
     let (Some(_), Some(ticket)) = (&visit.viewer, &verdict.ticket_id) else { return Ok(false) };
-    if !verdict.valid || !Feature::DoorAdmissions.enabled(visit.version) {
+    if !verdict.valid || !visit.version.has_door_admissions() {
         return Ok(false);
     }
     let ticket: Ticket = visit.api.get(format!("/api/tickets/{}", encoded(ticket))).json().await?;

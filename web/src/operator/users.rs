@@ -4,7 +4,6 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::operator::accounts::AccountView;
-use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde_json::json;
 
@@ -134,7 +133,7 @@ pub async fn correct_email(visit: Visit, Path(id): Path<String>, uri: Uri, form:
             page(error.status, &user)
         }
         response => {
-            let done = if Feature::GuestAddresses.enabled(visit.version) { "email-tickets" } else { "email" };
+            let done = if visit.version.has_guest_addresses() { "email-tickets" } else { "email" };
             settled(&visit, &id, &uri, response.map(|_| done)).await
         }
     }

@@ -5,7 +5,6 @@ use axum::Router;
 use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::model::users::ChoicesView;
-use holdfast_ledger::version::Feature;
 use http::Uri;
 use serde_json::json;
 
@@ -36,7 +35,7 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let ChoicesView { daily_sales_summary: is_daily } = visit.api.get(PATH).json().await?;
     let notice = if uri.query() == Some("done=saved") { "Your choice is saved." } else { "" };
-    let is_offered = Feature::SalesSummaries.enabled(visit.version);
+    let is_offered = visit.version.has_sales_summaries();
     ok(&ChoicesPage { chrome: Chrome::new(&visit, "account"), is_daily, is_offered, notice })
 }
 

@@ -4,7 +4,6 @@
 use askama::Template;
 use axum::extract::Query;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::version::Feature;
 use http::request::Parts;
 use http::{StatusCode, Uri, header};
 use serde::Deserialize;
@@ -36,7 +35,7 @@ where
 }
 
 async fn begin(parts: Parts, visit: &Visit) -> Result<Option<Visit>, PageError> {
-    if !visit.is_anonymous() || visit.api.is_barred() || !Feature::Shows.enabled(visit.version) {
+    if !visit.is_anonymous() || visit.api.is_barred() || !visit.version.has_shows() {
         return Ok(None);
     }
     let response = match visit.api.post("/api/users/guest", json!({})).send().await {

@@ -7,7 +7,6 @@ use holdfast_api::app::card_form::CardForm;
 use holdfast_api::model::bookings::ReceiptView;
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_ledger::id::TicketId;
-use holdfast_ledger::version::Feature;
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
@@ -262,7 +261,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         refresh_s,
         leads_on: false,
         has_answered: false,
-        takes_requests: Feature::RefundRequests.enabled(visit.version),
+        takes_requests: visit.version.has_refund_requests(),
     })
 }
 

@@ -3,7 +3,6 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::version::Feature;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::json;
@@ -36,7 +35,7 @@ pub struct ResaleOffers {
 
 /// Returns the cheapest offers of a show, as far as this node knows.
 pub async fn resale_offers(visit: &Visit, show: &str) -> Result<ResaleOffers, PageError> {
-    if !Feature::Transfers.enabled(visit.version) {
+    if !visit.version.has_transfers() {
         return Ok(ResaleOffers::default());
     }
     match read(visit, show, &[("limit", ON_SHOW_PAGE), ("consistency", "stale")]).await {

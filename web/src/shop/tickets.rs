@@ -4,7 +4,6 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::tickets::Watching;
-use holdfast_ledger::version::Feature;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
@@ -122,7 +121,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
         notice,
         key: fresh_key(),
         mine,
-        locks_at_once: signed_in || Feature::Shows.enabled(visit.version),
+        locks_at_once: signed_in || visit.version.has_shows(),
         order,
         place,
         near,

@@ -15,6 +15,7 @@ use super::form::is_secret;
 use super::locale::Locale;
 use super::reminders::Reminders;
 use super::state::Pages;
+use super::versions::ClusterVersion;
 use super::visit::{Viewer, Visit, go};
 use super::{assets, when};
 use crate::client::error::PageError;
@@ -64,33 +65,7 @@ impl Chrome {
         format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
     }
 
-    /// Returns whether the cluster refunds single tickets and amounts.
-    pub fn takes_ticket_refunds(&self) -> bool {
-        holdfast_ledger::version::Feature::LineRefunds.enabled(self.visit.version)
-    }
-
-    /// Returns whether the cluster's version can send tickets again.
-    pub fn finds_tickets(&self) -> bool {
-        holdfast_ledger::version::Feature::GuestAddresses.enabled(self.visit.version)
-    }
-
-    /// Returns whether the cluster records refunds that were paid in another way.
-    pub fn takes_manual_refunds(&self) -> bool {
-        holdfast_ledger::version::Feature::RefundRecords.enabled(self.visit.version)
-    }
-
-    /// Returns whether the cluster has the accountant's file and organisers' webhooks.
-    pub fn has_accounts(&self) -> bool {
-        holdfast_ledger::version::Feature::Receipts.enabled(self.visit.version)
-    }
-
-    /// Returns whether the cluster has the box office.
-    pub fn has_box_office(&self) -> bool {
-        holdfast_ledger::version::Feature::BoxOffice.enabled(self.visit.version)
-    }
-
-    /// Returns the cluster's version.
-    pub(super) fn version(&self) -> holdfast_ledger::version::Version {
+    pub fn version(&self) -> ClusterVersion {
         self.visit.version
     }
 

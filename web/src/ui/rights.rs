@@ -2,7 +2,6 @@
 
 use holdfast_api::model::organisers::{MembershipView, SellersName};
 use holdfast_ledger::entities::{Permission, StaffRole};
-use holdfast_ledger::version::Feature;
 
 use super::chrome::Chrome;
 use super::visit::{Viewer, Visit};
@@ -77,10 +76,5 @@ impl Chrome {
     /// Returns whether the visitor is more than the box office of their workplace.
     pub fn manages(&self) -> bool {
         self.account().is_some_and(|viewer| viewer.may_here(Permission::Shows))
-    }
-
-    /// Returns whether the cluster's version has profiles, staff and approved sellers.
-    pub fn has_organisers(&self) -> bool {
-        Feature::Organisers.enabled(self.version())
     }
 }

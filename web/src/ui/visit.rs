@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use holdfast_api::app::card_form::CardForm;
 use holdfast_api::for_pages::csrf::{self, FormToken};
 use holdfast_api::for_pages::session::{self, Identity};
-use holdfast_ledger::version::{FIRST, Version};
+use holdfast_ledger::version::FIRST;
 use http::request::Parts;
 use http::{Extensions, HeaderValue, Method, Uri, header};
 use serde::Deserialize;
@@ -20,6 +20,7 @@ use super::contacts::Contacts;
 use super::next_shows::NextShows;
 use super::reminders::Reminders;
 use super::state::Pages;
+use super::versions::ClusterVersion;
 use crate::client::api::{Api, encoded};
 use crate::client::error::PageError;
 
@@ -86,7 +87,7 @@ pub struct Inner {
     /// Held tickets, offers and lines of the visitor.
     pub reminders: Reminders,
     /// The cluster's, as far as this node knows. Pages offer only what it can do.
-    pub version: Version,
+    pub version: ClusterVersion,
 }
 
 impl Inner {
@@ -105,7 +106,7 @@ impl Inner {
             contacts: Contacts::of(&pages.app.settings),
             brand: pages.cache::<Cached<Brand>>().peek().unwrap_or_default(),
             reminders: Reminders::default(),
-            version: FIRST,
+            version: FIRST.into(),
         }
     }
 }
@@ -176,7 +177,7 @@ impl Visit {
             brand: Brand::current(pages).await,
             card_form: pages.app.settings.card_form.clone(),
             reminders,
-            version: pages.app.cluster_version(),
+            version: pages.app.cluster_version().into(),
             ..Inner::of_stranger(pages, api, parts.method.clone(), &parts.uri)
         }))
     }

@@ -12,11 +12,12 @@ use holdfast_ledger::entities::{KeyHolder, Scopes};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::Version;
 use holdfast_raft::node::Consistency;
 
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger};
+use crate::versions;
 use crate::wire::error::ApiError;
 
 /// The prefix of every token. It distinguishes keys from sessions, and lets secret scanners recognise leaked ones.
@@ -109,7 +110,7 @@ impl Need {
 
 /// Returns a new token for a key of this user in a cluster at `version`, and the hash that the ledger stores.
 pub fn new_token(user: UserId, version: Version) -> (String, [u8; 32]) {
-    let secret_bytes = if Feature::Shows.enabled(version) { SECRET_BYTES } else { LEGACY_SECRET_BYTES };
+    let secret_bytes = if versions::has_shows(version) { SECRET_BYTES } else { LEGACY_SECRET_BYTES };
     let token = format!("{PREFIX}{user}{}", base64url_encode(&rand::random::<[u8; SECRET_BYTES]>()[..secret_bytes]));
     let hash = hash_of(&token);
     (token, hash)
@@ -158,6 +159,8 @@ pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option
 
 #[cfg(test)]
 mod tests {
+    use holdfast_ledger::version::Feature;
+
     use holdfast_ledger::id::Id;
 
     use super::*;

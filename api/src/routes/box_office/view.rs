@@ -11,7 +11,6 @@ use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
 
@@ -19,6 +18,7 @@ use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::session::Caller;
 use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::{json, marked};
 
@@ -26,9 +26,8 @@ use crate::wire::headers::{json, marked};
 /// need not contact the leader.
 pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permission) -> Result<Show, ApiError> {
     let check = |state: &Ledger| {
-        let (needs, version) = (Feature::BoxOffice.since(), state.meta().version);
-        if version < needs {
-            return Ok(Err(Refusal::VersionTooLow { needs, version }));
+        if let Err(refusal) = versions::require_box_office(state.meta().version) {
+            return Ok(Err(refusal));
         }
         let Some(show) = crate::routes::shows::visible(state, id, Some(caller))? else {
             return Ok(Err(Refusal::ShowNotFound));

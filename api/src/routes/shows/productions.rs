@@ -11,7 +11,7 @@ use holdfast_ledger::limits::{DATES_PER_CHANGE_MAX, PAGE_ROWS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::{Bound, Refusal};
 use holdfast_ledger::query::{self, Cursor, Page};
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::Version;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use serde::Deserialize;
@@ -24,6 +24,7 @@ use crate::extract::paging::Paging;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::ShowView;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{marked, no_content};
@@ -46,8 +47,7 @@ impl AllDatesQuery {
 /// Returns the command that creates a draft. Below version 7, a show's production follows from its details.
 pub fn creation(caller: &Caller, date: DateDetails, currency: Currency, version: Version) -> Command {
     let is_implied = |production| {
-        !Feature::Productions.enabled(version)
-            && production == inherited_production(caller.signed_in.user, &date.details)
+        !versions::has_productions(version) && production == inherited_production(caller.signed_in.user, &date.details)
     };
     if date.extras == ShowExtras::default() && date.production.is_none_or(is_implied) {
         return Command::CreateShow { details: Box::new(date.details), currency };
@@ -70,7 +70,7 @@ pub fn revision(
         return Err(ApiError::bad_field("timeZone", "invalid", message));
     }
     let is_plain = date.extras == show.extras && date.production.is_none_or(|it| Some(it) == show.production());
-    if Feature::Productions.enabled(app.cluster_version()) || all_dates || !is_plain {
+    if versions::has_productions(app.cluster_version()) || all_dates || !is_plain {
         return Ok(Command::ChangeShow { show: id, version, change: Box::new(change), all_dates });
     }
     // Below version 7, the ledger accepts any start.

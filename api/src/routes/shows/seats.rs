@@ -17,7 +17,6 @@ use holdfast_ledger::limits::{
 };
 use holdfast_ledger::outcome::{Bound, Refusal, Reply};
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -29,6 +28,7 @@ use crate::app::App;
 use crate::extract::body::{BODY_BYTES_MAX, BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, precondition};
+use crate::versions;
 use crate::wire::error::{ApiError, FieldError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::json;
@@ -175,7 +175,7 @@ pub async fn place_seats(
 
 /// Returns the command that adds segments. Below version 7 they lose their placement, and kept seats are rejected.
 fn addition(app: &App, show: ShowId, segments: Vec<PlannedSegment>) -> Command {
-    let has_maps = Feature::SeatMaps.enabled(app.cluster_version());
+    let has_maps = versions::has_seat_maps(app.cluster_version());
     if segments.iter().any(|it| it.kept != 0 || (has_maps && it.placement != Placement::default())) {
         return Command::AddPlannedSeats { show, segments };
     }

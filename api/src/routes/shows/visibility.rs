@@ -5,11 +5,11 @@ use holdfast_ledger::id::{ShowId, TicketId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger, Reading};
 use crate::extract::session::Caller;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 
 /// Returns a show, unless it is somebody else's draft.
@@ -45,11 +45,7 @@ pub fn visible_ticket(state: &Ledger, id: TicketId, reader: Option<&Caller>) -> 
 
 /// Returns 409 if the state that was read has no shows yet.
 pub fn check_version<T>(seen: &Reading<T>) -> Result<(), ApiError> {
-    if Feature::Shows.enabled(seen.version) {
-        return Ok(());
-    }
-    let refusal = Refusal::VersionTooLow { needs: Feature::Shows.since(), version: seen.version };
-    Err(refused(&refusal, seen.now_ms).log_index(seen.index))
+    versions::require_shows(seen.version).map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
 }
 
 /// Returns what was read about a show, or 404.

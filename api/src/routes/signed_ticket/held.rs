@@ -26,6 +26,7 @@ use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
 use crate::model::held::{HeldState, HeldView, ResaleView};
 use crate::model::seat::SeatView;
 use crate::routes::orders::owned;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -49,8 +50,7 @@ impl<'a> HeldView<'a> {
         let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
         let has_code = held.resale.is_none();
         let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
-        let too_early =
-            (!holdfast_ledger::version::Feature::Transfers.enabled(app.cluster_version())).then_some("version_too_low");
+        let too_early = (!versions::has_transfers(app.cluster_version())).then_some("version_too_low");
         HeldView {
             ticket_id: ticket,
             order_id: order,

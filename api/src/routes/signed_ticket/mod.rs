@@ -26,7 +26,6 @@ use holdfast_ledger::outcome::{Obstacle, Refusal};
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
-use holdfast_ledger::version::Feature;
 #[cfg(not(madsim))]
 use holdfast_printing::Code as QrCode;
 use holdfast_raft::node::Consistency;
@@ -42,6 +41,7 @@ use crate::app::token::Purpose;
 use crate::app::{App, Ledger};
 use crate::extract::PathTexts;
 use crate::extract::session::Caller;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
@@ -106,7 +106,7 @@ impl Completion {
 
 /// Returns the short form of a signed ticket, if all nodes of the cluster support it.
 pub fn code(app: &App, code: Code) -> Option<String> {
-    let is_known = Feature::ShortTicketCodes.enabled(app.cluster_version());
+    let is_known = versions::has_short_ticket_codes(app.cluster_version());
     is_known.then(|| ticket_code::sign(&app.tokens.key(), &app.settings.issuer, code))
 }
 

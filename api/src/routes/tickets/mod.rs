@@ -21,11 +21,10 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Ticket, Timing};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::{FIRST, Feature};
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
@@ -47,6 +46,7 @@ use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::model::tickets::TicketView;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
@@ -149,7 +149,7 @@ pub async fn relist(
     let ticket = path_id(&id, "id")?;
     chargeable::new_price(&app, price, currency)?;
     if !versioned::is_second(&app).await? {
-        return Err(refused(&Refusal::VersionTooLow { needs: Feature::TicketTiming.since(), version: FIRST }, 0));
+        return Err(refused(&versions::NO_RELISTING, 0));
     }
     let command = Command::RelistTicket { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;

@@ -7,13 +7,13 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::storage::codec;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 
 use crate::app::{App, Done, Ledger, RefusedCommand};
 use crate::extract::session::Caller;
 use crate::extract::{idempotency, precondition};
+use crate::versions;
 use crate::wire::error::ApiError;
 
 /// A request's command for each cluster version.
@@ -46,7 +46,7 @@ impl Versioned {
 
 /// Returns whether the cluster has reached version 2. If this node's state says no, the leader is consulted.
 pub(super) async fn is_second(app: &App) -> Result<bool, ApiError> {
-    let is_second = |state: &Ledger| Ok(Feature::TicketTiming.enabled(state.meta().version));
+    let is_second = |state: &Ledger| Ok(versions::has_ticket_timing(state.meta().version));
     let is_here = app.read(Consistency::Stale, is_second).await?.value;
     Ok(is_here || app.read(Consistency::Linearizable, is_second).await?.value)
 }

@@ -6,12 +6,13 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Holding, Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::{TicketId, UserId};
-use holdfast_ledger::version::{FIRST, Feature, Version};
+use holdfast_ledger::version::{FIRST, Version};
 use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
 use crate::model::tickets::TicketView;
+use crate::versions;
 
 /// Makes views of the tickets of one state.
 #[derive(Clone, Copy)]
@@ -60,7 +61,7 @@ impl Views {
     /// Returns whether the sale of a new ticket with these details would have ended already. The rule is that of
     /// [`Ticket::sale_ends_ms`].
     pub fn would_have_ended(&self, details: &TicketDetails, timing: &Timing) -> bool {
-        let at_start = Feature::TicketTiming.enabled(self.version) && !timing.sells_after_start;
+        let at_start = versions::has_ticket_timing(self.version) && !timing.sells_after_start;
         self.has_passed(details.sale_ends_ms.or(details.starts_ms.filter(|_| at_start)))
     }
 

@@ -12,7 +12,6 @@ use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -30,6 +29,7 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Caller};
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, Members, Raw};
 use crate::wire::shapes::{IfMatchParam, Problem};
@@ -52,7 +52,7 @@ fn mailbox(user: UserId, email: &str) -> String {
 /// Returns the URL that opens a guest's orders, for an email to this address.
 pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
     // The guest may join another, who wrote the address in another case. Older nodes compare it as it was written.
-    let is_folded = Feature::GuestAddresses.enabled(app.cluster_version());
+    let is_folded = versions::has_guest_addresses(app.cluster_version());
     let mailbox = if is_folded { mailbox(user, &email.to_lowercase()) } else { mailbox(user, email) };
     let (link, now_s) = (GuestLink { sub: user, mailbox }, app.now_s());
     let token = app.tokens.sign(Purpose::Guest, link, now_s, Some(now_s + LINK_TTL_S));

@@ -9,9 +9,8 @@ use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{ApiKey, Scopes};
 use holdfast_ledger::id::ApiKeyId;
-use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -23,6 +22,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::{Caller, api_key};
 use crate::extract::{PathText, precondition};
 use crate::model::users::KeyView;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
@@ -96,10 +96,7 @@ pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, Ap
     let find = |state: &Ledger| Ok((state.meta().version, query::api_keys_of_user(state, user)?));
     let seen = app.read(Consistency::Linearizable, find).await?;
     let (version, keys) = seen.value;
-    if !Feature::ApiKeys.enabled(version) {
-        return Err(refused(&Refusal::VersionTooLow { needs: Feature::ApiKeys.since(), version }, seen.now_ms)
-            .log_index(seen.index));
-    }
+    versions::require_api_keys(version).map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))?;
     let views: Vec<_> = keys.iter().map(|(id, key)| KeyView::new(*id, key, None)).collect();
     Ok(json(StatusCode::OK, &views, seen.index))
 }

@@ -1,7 +1,6 @@
 //! "Apply to all coming dates": the choice that every form about one date of a production offers.
 
 use holdfast_intake::moment;
-use holdfast_ledger::version::Feature;
 
 use crate::client::error::PageError;
 use crate::ui::form::Form;
@@ -49,7 +48,7 @@ pub struct AllDates {
 impl AllDates {
     /// Returns the checkbox as it was in the form that was `sent`. In a new form it is ticked while nothing is on sale.
     pub async fn read(visit: &Visit, show: &Show, sent: Option<&Form>) -> Result<AllDates, PageError> {
-        if !Feature::Productions.enabled(visit.version) {
+        if !visit.version.has_productions() {
             return Ok(AllDates::default());
         }
         let dates = coming_dates(visit, show).await?;

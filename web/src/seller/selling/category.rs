@@ -6,7 +6,6 @@ use axum::response::Response;
 use holdfast_intake::price::{self, Expected, Price};
 use holdfast_ledger::limits::CAPACITY_MAX;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::Feature;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
@@ -52,7 +51,7 @@ impl CategoryPage {
             chrome: Chrome::new(visit, "sell"),
             show,
             category,
-            has_rules: Feature::PriceRules.enabled(visit.version),
+            has_rules: visit.version.has_price_rules(),
             form_state,
             alert: String::new(),
             key: fresh_key(),

@@ -3,7 +3,6 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::version::Feature;
 use http::Uri;
 
 use super::all_dates::{self, AllDates};
@@ -34,8 +33,7 @@ const OTHER_EVENT: &str = "isOtherEvent";
 
 impl EditPage {
     async fn new(visit: &Visit, show: Show, form_state: FormState, sent: Option<&Form>) -> Result<EditPage, PageError> {
-        let (all_dates, has_productions) =
-            (AllDates::read(visit, &show, sent).await?, Feature::Productions.enabled(visit.version));
+        let (all_dates, has_productions) = (AllDates::read(visit, &show, sent).await?, visit.version.has_productions());
         // The other dates of a draft may be on sale.
         let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());

@@ -3,7 +3,6 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::version::Feature;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
@@ -59,7 +58,7 @@ impl ShowPage {
         let show = own(visit, id).await?;
         let dates = other_dates(visit, &show, 0).await.unwrap_or_default();
         let all_dates = AllDates::read(visit, &show, None).await.unwrap_or_default();
-        let has_productions = Feature::Productions.enabled(visit.version);
+        let has_productions = visit.version.has_productions();
         let stats = SalesStats::read(&visit.api, &show).await;
         let kept = count_kept(visit, &show).await;
         Ok(ShowPage {

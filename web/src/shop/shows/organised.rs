@@ -5,7 +5,6 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
-use holdfast_ledger::version::Feature;
 use http::request::Parts;
 use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
@@ -192,7 +191,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
         offers,
         code,
         mixes: false,
-        can_mix: Feature::PriceRules.enabled(visit.version),
+        can_mix: visit.version.has_price_rules(),
         seat_prices: SeatPrices::of(&show),
         map,
         waiting,

@@ -17,7 +17,6 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -34,6 +33,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, precondition};
 use crate::model::plans::{CategorySeats, PreviewSegment, Progress, RowSeats};
 use crate::routes::tickets::chargeable;
+use crate::versions;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
@@ -76,7 +76,7 @@ pub async fn import(
     precondition::check_untagged(&headers)?;
     limited.bulk_rows(&app, &caller, 0).await?;
     let mut target = ShowStock::read(&app, id, &show).await?;
-    let (has_maps, mut source) = (Feature::SeatMaps.enabled(app.cluster_version()), None);
+    let (has_maps, mut source) = (versions::has_seat_maps(app.cluster_version()), None);
     let mut plan = match request.source {
         Source::File(file) => app.file_workers.run(user, move || file.read(show.currency)).await??,
         Source::Show(other) => {

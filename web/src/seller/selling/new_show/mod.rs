@@ -17,7 +17,6 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_api::for_pages::transcode;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::limits::{NAMED_PRICES_MAX, PICTURE_LARGE_BYTES_MAX};
-use holdfast_ledger::version::Feature;
 use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
@@ -72,7 +71,7 @@ struct NewPage {
 impl NewPage {
     fn new(visit: &Visit, form_state: FormState, like: Option<Show>) -> NewPage {
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
-        let (has_productions, asks_about_name, key) = (Feature::Productions.enabled(visit.version), false, fresh_key());
+        let (has_productions, asks_about_name, key) = (visit.version.has_productions(), false, fresh_key());
         NewPage {
             chrome,
             form_state,

@@ -1,0 +1,81 @@
+//! Every way in which the API depends on the cluster's version.
+//!
+//! The ledger rejects a command that the cluster is too old for, so a new route that writes needs nothing here. These
+//! tests keep released routes working below a version, and reject reads of what does not exist yet.
+
+use holdfast_ledger::outcome::Refusal;
+use holdfast_ledger::version::{FIRST, Feature, Version};
+
+/// The refusal of a relisting in a cluster without [ticket timing](has_ticket_timing).
+pub const NO_RELISTING: Refusal = Refusal::VersionTooLow { needs: Feature::TicketTiming.since(), version: FIRST };
+
+fn require(feature: Feature, version: Version) -> Result<(), Refusal> {
+    if feature.enabled(version) { Ok(()) } else { Err(Refusal::VersionTooLow { needs: feature.since(), version }) }
+}
+
+pub fn require_api_keys(version: Version) -> Result<(), Refusal> {
+    require(Feature::ApiKeys, version)
+}
+
+pub fn require_shows(version: Version) -> Result<(), Refusal> {
+    require(Feature::Shows, version)
+}
+
+pub fn require_box_office(version: Version) -> Result<(), Refusal> {
+    require(Feature::BoxOffice, version)
+}
+
+/// Without it, tickets have no time zone, and stay on sale after their start.
+pub fn has_ticket_timing(version: Version) -> bool {
+    Feature::TicketTiming.enabled(version)
+}
+
+/// Without them, a ticket has only its long code.
+pub fn has_short_ticket_codes(version: Version) -> bool {
+    Feature::ShortTicketCodes.enabled(version)
+}
+
+/// Without them, a new API key has a secret of the older length.
+pub fn has_shows(version: Version) -> bool {
+    Feature::Shows.enabled(version)
+}
+
+/// Without them, a whole order is refunded by the older commands.
+pub fn has_line_refunds(version: Version) -> bool {
+    Feature::LineRefunds.enabled(version)
+}
+
+/// Without them, a held ticket cannot be sent on or resold.
+pub fn has_transfers(version: Version) -> bool {
+    Feature::Transfers.enabled(version)
+}
+
+/// Without it, the ledger stores no provider and no reconciliation.
+pub fn has_deployment(version: Version) -> bool {
+    Feature::Deployment.enabled(version)
+}
+
+/// Without them, the policy of shows is set by the older command.
+pub fn has_organisers(version: Version) -> bool {
+    Feature::Organisers.enabled(version)
+}
+
+/// Without them, seats are added without their positions.
+pub fn has_seat_maps(version: Version) -> bool {
+    Feature::SeatMaps.enabled(version)
+}
+
+/// Without them, a show is created and edited by the older commands.
+pub fn has_productions(version: Version) -> bool {
+    Feature::Productions.enabled(version)
+}
+
+/// Without them, an email about a price has no link that ends the watch.
+pub fn has_unsubscribe_links(version: Version) -> bool {
+    Feature::UnsubscribeLinks.enabled(version)
+}
+
+/// Without them, a guest's link names their address in the case in which it was written.
+pub fn has_guest_addresses(version: Version) -> bool {
+    Feature::GuestAddresses.enabled(version)
+}

@@ -1,0 +1,73 @@
+//! Every way in which the pages depend on the cluster's version.
+//!
+//! A released page leaves out what an older cluster cannot do. A new page requires the newest version, and has no such
+//! fallback.
+
+use holdfast_ledger::version::{Feature, Version};
+
+#[derive(Debug, Clone, Copy)]
+pub struct ClusterVersion(Version);
+
+impl From<Version> for ClusterVersion {
+    fn from(version: Version) -> ClusterVersion {
+        ClusterVersion(version)
+    }
+}
+
+impl ClusterVersion {
+    pub fn has_refund_requests(self) -> bool {
+        Feature::RefundRequests.enabled(self.0)
+    }
+
+    pub fn has_door_admissions(self) -> bool {
+        Feature::DoorAdmissions.enabled(self.0)
+    }
+
+    pub fn has_sales_summaries(self) -> bool {
+        Feature::SalesSummaries.enabled(self.0)
+    }
+
+    pub fn has_line_refunds(self) -> bool {
+        Feature::LineRefunds.enabled(self.0)
+    }
+
+    pub fn has_shows(self) -> bool {
+        Feature::Shows.enabled(self.0)
+    }
+
+    pub fn has_transfers(self) -> bool {
+        Feature::Transfers.enabled(self.0)
+    }
+
+    pub fn has_gates(self) -> bool {
+        Feature::Gates.enabled(self.0)
+    }
+
+    pub fn has_guest_addresses(self) -> bool {
+        Feature::GuestAddresses.enabled(self.0)
+    }
+
+    pub fn has_refund_records(self) -> bool {
+        Feature::RefundRecords.enabled(self.0)
+    }
+
+    pub fn has_receipts(self) -> bool {
+        Feature::Receipts.enabled(self.0)
+    }
+
+    pub fn has_productions(self) -> bool {
+        Feature::Productions.enabled(self.0)
+    }
+
+    pub fn has_box_office(self) -> bool {
+        Feature::BoxOffice.enabled(self.0)
+    }
+
+    pub fn has_organisers(self) -> bool {
+        Feature::Organisers.enabled(self.0)
+    }
+
+    pub fn has_price_rules(self) -> bool {
+        Feature::PriceRules.enabled(self.0)
+    }
+}
