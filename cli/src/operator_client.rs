@@ -411,8 +411,9 @@ mod tests {
         assert!(error.message.contains(&format!("{} in cluster aa, just begun", addresses[2])), "{error}");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_silent_node_is_skipped_by_read_only_requests() {
+        holdfast_measure::wait::pace_clock();
         // The system accepts the connection, and nobody reads from it.
         let silent = TcpListener::bind("127.0.0.1:0").unwrap();
         let addresses = [silent.local_addr().unwrap().to_string(), answers(StatusCode::OK, json!(7)).await];

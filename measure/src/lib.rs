@@ -5,3 +5,4 @@ pub mod http;
 pub mod page;
 pub mod ports;
 pub mod usage;
+pub mod wait;

@@ -6,14 +6,15 @@ use holdfast_ledger::id::{RequestId, UserId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
+use holdfast_testkit::client::{Client, PASSWORD, TestResponse, new_email};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{World, limited};
 use serde_json::{Value, json};
 
-use crate::client::{Client, PASSWORD, TestResponse, new_email};
-use crate::server::{World, limited};
 use crate::tokens::{Claims, sign};
 
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// Creates a user, and returns their address, id and client.
@@ -39,13 +40,13 @@ fn mailed(purpose: &str, user: UserId, request: RequestId) -> String {
 }
 
 async fn request(command: Command) -> RequestId {
-    match World::shared().as_system(command).await {
+    match World::shared().await.as_system(command).await {
         Reply::Request { request, .. } => request,
         other => panic!("a request is answered with its id: {other:?}"),
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_account_is_shown_to_its_owner_alone() {
     let (email, id, mut client) = somebody().await;
     let shown = client.get("/api/users/me").await.is(200).body;
@@ -56,7 +57,7 @@ async fn the_account_is_shown_to_its_owner_alone() {
     nobody().get("/api/users/me").await.fails(401, "Not authorized", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn changing_the_address_needs_the_password() {
     let (email, _, mut client) = somebody().await;
     let other = new_email();
@@ -74,7 +75,7 @@ async fn changing_the_address_needs_the_password() {
     client.put("/api/users/me/email", body).await.fails(400, "Email in use", Some("email"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn another_password_ends_every_session_but_the_one_that_asked() {
     let (email, _, mut here) = somebody().await;
     let (mut elsewhere, _) = sign_in(&email, PASSWORD).await;
@@ -92,7 +93,7 @@ async fn another_password_ends_every_session_but_the_one_that_asked() {
     sign_in(&email, "tr0ub4dor").await.1.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn lost_responses_to_password_changes_are_replayed() {
     const PATH: &str = "/api/users/me/password";
     let (email, _, here) = somebody().await;
@@ -119,7 +120,7 @@ async fn lost_responses_to_password_changes_are_replayed() {
     over.clone().put(PATH, json!({"password": PASSWORD, "newPassword": "tr0ub4dor"})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sessions_are_listed_and_ended_one_by_one_and_all_at_once() {
     let (email, _, mut here) = somebody().await;
     let firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
@@ -146,18 +147,19 @@ async fn sessions_are_listed_and_ended_one_by_one_and_all_at_once() {
     third.get("/api/orders").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reset_is_answered_alike_whether_there_is_an_account_or_not() {
     let (email, id, _) = somebody().await;
     let (banned, banned_id, _) = somebody().await;
-    World::shared().as_system(Command::BanUser { user: banned_id }).await;
+    World::shared().await.as_system(Command::BanUser { user: banned_id }).await;
     for email in [&email, &new_email(), &banned] {
         let response = nobody().post("/api/users/reset", json!({ "email": email })).await.is(202);
         assert_eq!((response.body, response.headers.get("log-index")), (json!({}), None), "nothing tells them apart");
     }
     nobody().post("/api/users/reset", json!({"email": "no"})).await.fails(400, "Email must be valid", Some("email"));
     let asked = |id: UserId| async move {
-        let user = World::shared().node.read(Consistency::Linearizable, |state| query::user(state, id)).await.unwrap();
+        let user =
+            World::shared().await.node.read(Consistency::Linearizable, |state| query::user(state, id)).await.unwrap();
         user.unwrap().requests
     };
     assert_eq!((asked(id).await, asked(banned_id).await), (1, 0));
@@ -167,7 +169,7 @@ async fn a_reset_is_answered_alike_whether_there_is_an_account_or_not() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_mailed_link_sets_another_password_once() {
     let (email, user, mut client) = somebody().await;
     let token = mailed("reset", user, request(Command::RequestReset { user }).await);
@@ -190,19 +192,19 @@ async fn a_mailed_link_sets_another_password_once() {
     assert_eq!(used.fails(400, bad, Some("token")).code(), "link_invalid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reset_that_was_mailed_before_a_ban_is_of_no_use() {
     let (_, user, _) = somebody().await;
     let token = mailed("reset", user, request(Command::RequestReset { user }).await);
-    World::shared().as_system(Command::BanUser { user }).await;
+    World::shared().await.as_system(Command::BanUser { user }).await;
     nobody().post("/api/users/reset/confirm", json!({"token": token, "password": "tr0ub4dor"})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_mailed_link_proves_an_address_until_it_changes() {
     let (_, user, mut client) = somebody().await;
     nobody().post("/api/users/me/verification", json!({})).await.is(401);
-    let node = &World::shared().node;
+    let node = &World::shared().await.node;
     let before = node.read(Consistency::Linearizable, |state| Ok(state.meta().event_seq)).await.unwrap();
     client.post("/api/users/me/verification", json!({})).await.is(202);
     let find = |state: &_| query::events(state, before, 100);
@@ -222,10 +224,10 @@ async fn a_mailed_link_proves_an_address_until_it_changes() {
     assert_eq!(client.get("/api/users/me").await.body["verified"], json!(false));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_erased_account_leaves_its_orders_and_no_name() {
     let (email, user, mut client) = somebody().await;
-    let (ticket, _) = crate::client::a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, _) = holdfast_testkit::client::a_ticket_and_a_buyer(SHARED_URL).await;
     let order = client.order(&ticket).await;
     client.send("DELETE", "/api/users/me", Some(json!({"password": "wrong"}))).await.is(400);
     client.send("DELETE", "/api/users/me", None).await.fails(400, "You must supply a password", Some("password"));
@@ -236,15 +238,15 @@ async fn an_erased_account_leaves_its_orders_and_no_name() {
     sign_in(&email, PASSWORD).await.1.is(400);
     assert_eq!(nobody().get(&format!("/api/tickets/{ticket}")).await.body["status"], "available");
     let find = move |state: &_| Ok((query::personal(state, user)?, query::order(state, order.parse().unwrap())?));
-    let (personal, order) = World::shared().node.read(Consistency::Linearizable, find).await.unwrap();
+    let (personal, order) = World::shared().await.node.read(Consistency::Linearizable, find).await.unwrap();
     assert!(personal.is_none() && order.is_some_and(|order| order.user == user));
     nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn password_guesses_are_limited_per_address() {
     let (email, _, _) = somebody().await;
-    let url = World::shared().with(limited(1_000));
+    let url = World::shared().await.with(limited(1_000));
     let body = |email: &str| json!({"email": email, "password": "wrong"});
     // Unknown addresses are counted like known ones.
     for email in [email, new_email()] {
@@ -256,9 +258,9 @@ async fn password_guesses_are_limited_per_address() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_first_operator_claims_the_role_once_with_the_printed_token() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (token, token_hash) = new_operator_token();
     let mut client = Client::signed_up(&world.url).await;
     let claim = |token: &str| json!({ "token": token });

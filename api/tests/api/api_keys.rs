@@ -2,10 +2,10 @@
 
 use holdfast_ledger::command::{Actor, Command};
 use holdfast_ledger::entities::{Scopes, SignedIn};
+use holdfast_testkit::client::{Client, PASSWORD, TestResponse, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
-
-use crate::client::{Client, PASSWORD, TestResponse, a_ticket_and_a_buyer};
-use crate::server::World;
 
 const KEYS: &str = "/api/users/me/keys";
 
@@ -18,10 +18,10 @@ async fn key(user: &mut Client, scopes: &[&str]) -> TestResponse {
 /// Returns a client that sends this key's token.
 fn program(key: &TestResponse) -> Client {
     let token = key.body["token"].as_str().expect("a token");
-    Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"))
+    Client::anonymous(SHARED_URL).with("authorization", format!("Bearer {token}"))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_key_acts_for_its_user_until_it_is_revoked() {
     let mut seller = Client::new().await;
     let made = key(&mut seller, &["read", "sell"]).await;
@@ -49,7 +49,7 @@ async fn a_key_acts_for_its_user_until_it_is_revoked() {
     assert_eq!(seller.get(KEYS).await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_scopes_of_a_key_limit_it() {
     let ticket = Client::new().await.ticket("20").await;
     let mut user = Client::new().await;
@@ -64,7 +64,7 @@ async fn the_scopes_of_a_key_limit_it() {
     buys.delete(&format!("/api/orders/{order}")).await.is(204);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_key_changes_accounts_or_acts_as_an_operator() {
     let mut operator = Client::operator().await;
     let made = key(&mut operator, &["read", "sell", "buy"]).await;
@@ -87,17 +87,17 @@ async fn no_key_changes_accounts_or_acts_as_an_operator() {
     program.post("/api/users/refresh", json!({})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ban_ends_all_keys() {
     let mut user = Client::new().await;
     let mut program = program(&key(&mut user, &["read"]).await);
     program.get("/api/orders").await.is(200);
     let id = user.user_id().await.parse().expect("an id");
-    World::shared().as_system(Command::BanUser { user: id }).await;
+    World::shared().await.as_system(Command::BanUser { user: id }).await;
     program.get("/api/orders").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_key_needs_a_name_and_scopes() {
     let mut user = Client::new().await;
     key(&mut user, &["read"]).await;
@@ -112,14 +112,14 @@ async fn a_key_needs_a_name_and_scopes() {
         assert_eq!(response.body["errors"][0]["field"], field, "{response:?}");
     }
     for token in ["hfk_", "hfk_000000000000000100000000", "hfk_000000000000000100000000AAAA"] {
-        let mut other = Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"));
+        let mut other = Client::anonymous(SHARED_URL).with("authorization", format!("Bearer {token}"));
         other.get("/api/orders").await.is(401);
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn door_codes_need_the_scope_buy_unless_the_key_is_older() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     let paths = [format!("/api/orders/{order}/tickets"), format!("/api/orders/{order}/tickets/{ticket}.jws")];
@@ -135,8 +135,8 @@ async fn door_codes_need_the_scope_buy_unless_the_key_is_older() {
     let actor = Actor::User(SignedIn { user: user.parse().unwrap(), session, epoch: 0 });
     let command =
         Command::CreateApiKey { name: "Old".into(), scopes: Scopes { read: true, ..Scopes::default() }, token_hash };
-    assert!(World::shared().app().propose(actor, None, command).await.unwrap().is_ok());
-    let mut older = Client::anonymous(&World::shared().url).with("authorization", format!("Bearer {token}"));
+    assert!(World::shared().await.app().propose(actor, None, command).await.unwrap().is_ok());
+    let mut older = Client::anonymous(SHARED_URL).with("authorization", format!("Bearer {token}"));
 
     for path in paths {
         assert_eq!(reads.get(&path).await.is(403).code(), "scope_missing");
@@ -145,7 +145,7 @@ async fn door_codes_need_the_scope_buy_unless_the_key_is_older() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_password_that_is_sent_with_a_new_key_is_checked() {
     let mut user = Client::new().await;
     let body = |password: &str| json!({"name": "phone", "scopes": ["read"], "password": password});

@@ -1,9 +1,10 @@
 //! Hostile bodies, headers and paths: always a 4xx, never a 5xx, and the server still responds afterwards.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID, send_bytes};
-use crate::server::World;
+use crate::connections;
 
 const ROUTES: &[(&str, &str)] = &[
     ("POST", "/api/users/signup"),
@@ -40,7 +41,7 @@ fn is_4xx(status: u16) -> bool {
     (400..500).contains(&status)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hostile_bodies_are_4xx() {
     let mut user = Client::new().await;
     let deep = format!("{{\"title\":{}{}}}", "[".repeat(20_000), "]".repeat(20_000));
@@ -68,7 +69,7 @@ async fn hostile_bodies_are_4xx() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_body_from_windows_is_read_or_its_encoding_is_named() {
     let mut seller = Client::new().await;
     let mut sell =
@@ -83,7 +84,7 @@ async fn a_body_from_windows_is_read_or_its_encoding_is_named() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn odd_members_are_4xx() {
     let mut user = Client::new().await;
     let ticket = Client::new().await.ticket("20").await;
@@ -113,7 +114,7 @@ async fn odd_members_are_4xx() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hostile_details_are_4xx() {
     let mut seller = Client::new().await;
     for (member, value) in [
@@ -140,7 +141,7 @@ async fn hostile_details_are_4xx() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn bodies_over_the_limit_are_413() {
     let mut user = Client::new().await;
     let large = |bytes: usize| Some(("application/json", vec![b' '; bytes]));
@@ -149,7 +150,7 @@ async fn bodies_over_the_limit_are_413() {
     assert_eq!(user.send_raw("POST", "/api/tickets/bulk", large(100_000)).await.is(400).code(), "malformed_json");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hostile_queries_are_400_and_name_the_parameter() {
     let mut user = Client::new().await;
     for (query, field) in [
@@ -183,7 +184,7 @@ async fn hostile_queries_are_400_and_name_the_parameter() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn misspelt_parameters_of_an_import_create_nothing() {
     let mut seller = Client::new().await;
     for (name, value) in [("Check", "true"), ("dryRun", "true"), ("check", "yes")] {
@@ -195,7 +196,7 @@ async fn misspelt_parameters_of_an_import_create_nothing() {
     assert_eq!(seller.get("/api/tickets?seller=me").await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hostile_headers_are_4xx_or_ignored() {
     let user = Client::new().await;
     let path = format!("/api/tickets/{}", user.clone().ticket("5").await);
@@ -214,9 +215,9 @@ async fn hostile_headers_are_4xx_or_ignored() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn hostile_bytes_on_the_wire_never_get_a_5xx() {
-    let url = &World::shared().url;
+    let (addr, _stop, _) = connections::start(Default::default()).await;
     let huge_header = format!("GET /livez HTTP/1.1\r\nhost: a\r\nx: {}\r\n\r\n", "a".repeat(100_000));
     let many_headers = format!("GET /livez HTTP/1.1\r\nhost: a\r\n{}\r\n", "x: y\r\n".repeat(1_000));
     let long_path = format!("GET /api/tickets/{} HTTP/1.1\r\nhost: a\r\n\r\n", "a".repeat(20_000));
@@ -245,14 +246,14 @@ async fn hostile_bytes_on_the_wire_never_get_a_5xx() {
         &[post, "transfer-encoding: chunked\r\ncontent-length: 3\r\n\r\n0\r\n\r\n"].concat().into_bytes(),
     ];
     for request in requests {
-        let response = send_bytes(url, request).await;
+        let response = connections::send_bytes(&addr, request).await;
         let shown = String::from_utf8_lossy(&request[..request.len().min(60)]).into_owned();
         assert!(!response.starts_with("HTTP/1.1 5"), "{shown}: {response}");
     }
-    Client::anonymous(url).get("/livez").await.is(200);
+    Client::anonymous(&format!("http://{addr}")).get("/livez").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_largest_numbers_get_a_response_that_names_the_cause() {
     let mut operator = Client::operator().await;
     let after_all = format!("/api/events?after={}", u64::MAX);
@@ -274,9 +275,9 @@ async fn the_largest_numbers_get_a_response_that_names_the_cause() {
     assert_eq!(stream.next().await.expect("the stream was alive").name, "end");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_amount_that_a_refund_would_ignore_refunds_nothing() {
-    let (ticket, mut buyer) = crate::client::a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = holdfast_testkit::client::a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let payment = format!("/api/payments/{}", buyer.pay(&order, "tok_visa").await.is(201).id());
     let captured = buyer.until(&payment, |response| response.body["status"] == "captured").await;

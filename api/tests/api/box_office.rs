@@ -1,13 +1,12 @@
 //! The box office: issuing tickets, its totals, and the orders of a show.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, PASSWORD, TestResponse, new_email};
+use holdfast_testkit::gates::{Gate, tonight};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::refunds::capture;
+use holdfast_testkit::shows::{Show, each, rejected, segment};
 use serde_json::{Value, json};
-
-use crate::client::{Client, PASSWORD, TestResponse, new_email};
-use crate::harness::gates::{Gate, tonight};
-use crate::harness::refunds::capture;
-use crate::harness::shows::{Show, each, rejected, segment};
-use crate::server::World;
 
 /// Publishes a show of tonight with four seats at 40 dollars, or 10 for a child. Returns the seats' ids too.
 async fn theatre() -> (Show, Vec<Value>) {
@@ -31,7 +30,7 @@ async fn read(show: &mut Show, rest: &str) -> Value {
 
 /// Returns a new member of the show's staff, and their address.
 async fn hire(show: &mut Show, role: &str) -> (Client, String) {
-    let (mut member, email) = (Client::anonymous(&World::shared().url), new_email());
+    let (mut member, email) = (Client::anonymous(SHARED_URL), new_email());
     member.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     show.organiser.put("/api/organisers/me", json!({"name": "Town Hall"})).await.is(200);
     let invited = show.organiser.post("/api/organisers/me/staff", json!({"email": email, "role": role})).await.is(201);
@@ -39,7 +38,7 @@ async fn hire(show: &mut Show, role: &str) -> (Client, String) {
     (member, email)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn retries_and_concurrent_requests_with_one_key_issue_once() {
     let (mut show, _) = theatre().await;
     let (till, path) = (show.organiser.with("idempotency-key", "sale-1"), show.path("/issue"));
@@ -53,7 +52,7 @@ async fn retries_and_concurrent_requests_with_one_key_issue_once() {
     assert_eq!(show.stock().await, [1, 0, 3]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn bad_requests_and_seats_that_others_have_issue_nothing() {
     let (mut show, seats) = theatre().await;
     Client::new().await.order(seats[0].as_str().unwrap()).await;
@@ -75,7 +74,7 @@ async fn bad_requests_and_seats_that_others_have_issue_nothing() {
     assert_eq!(show.stock().await, [3, 1, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_totals_count_each_method_and_member_of_staff_and_only_managers_refund() {
     let (mut show, seats) = theatre().await;
     let (mut till, email) = hire(&mut show, "box_office").await;
@@ -102,7 +101,7 @@ async fn the_totals_count_each_method_and_member_of_staff_and_only_managers_refu
     assert_eq!(read(&mut show, "/box-office?from=2099-01-01T00:00:00Z").await["byMethod"], json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancellation_refunds_cards_and_lists_cash_until_it_is_repaid() {
     let ((mut show, _), mut buyer) = (theatre().await, Client::new().await);
     let by_card = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
@@ -122,7 +121,7 @@ async fn a_cancellation_refunds_cards_and_lists_cash_until_it_is_repaid() {
     assert_eq!(read(&mut show, "/box-office").await["byMethod"][0]["repaid"], 80);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn staff_and_gates_find_a_buyer_by_name_until_the_account_is_erased() {
     let ((mut show, _), mut buyer) = (theatre().await, Client::new().await);
     let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
@@ -147,7 +146,7 @@ async fn staff_and_gates_find_a_buyer_by_name_until_the_account_is_erased() {
     assert!(!gate.get("door-list").await.is(200).text.contains("O'Brien"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_first_address_keeps_a_printed_ticket_valid_and_a_correction_replaces_it() {
     let (mut show, _) = theatre().await;
     let order = issue(&mut show, json!({"quantity": 2, "method": "invoice"})).await.is(201).id();

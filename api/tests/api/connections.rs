@@ -2,23 +2,35 @@
 
 use std::time::Duration;
 
-use holdfast_api::server::{Limits, serve_within};
+use holdfast_api::server::Limits;
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
-use crate::client::{Client, a_ticket_and_a_buyer};
-use crate::server::World;
-
 /// Starts a server with its own limits. Returns its address, the sender that stops it, and its task.
-async fn start(limits: Limits) -> (String, oneshot::Sender<()>, JoinHandle<std::io::Result<()>>) {
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let addr = listener.local_addr().unwrap().to_string();
-    let (stop, stopped) = oneshot::channel();
-    let stopped = async { drop(stopped.await) };
-    let server = tokio::spawn(serve_within(limits, listener, holdfast_api::router(World::shared().app()), stopped));
-    (addr, stop, server)
+pub async fn start(limits: Limits) -> (String, oneshot::Sender<()>, JoinHandle<std::io::Result<()>>) {
+    network::listen(World::shared().await.app(), limits).await
+}
+
+/// Writes bytes to its own connection and reads until the server closes it or falls silent.
+pub async fn send_bytes(addr: &str, bytes: &[u8]) -> String {
+    let mut stream = TcpStream::connect(addr).await.unwrap();
+    // The server may respond and close before it has read everything.
+    let _ = stream.write_all(bytes).await;
+    let mut response = Vec::new();
+    let mut buffer = [0; 4_096];
+    while let Ok(Ok(read @ 1..)) = tokio::time::timeout(Duration::from_millis(500), stream.read(&mut buffer)).await {
+        response.extend_from_slice(&buffer[..read]);
+        if response.windows(4).any(|window| window == b"\r\n\r\n") {
+            break;
+        }
+    }
+    String::from_utf8_lossy(&response).into_owned()
 }
 
 /// Sends a request and reads the response headers; `None` if none arrive within `wait`.
@@ -29,7 +41,7 @@ async fn ask(stream: &mut TcpStream, wait: Duration) -> Option<String> {
     Some(String::from_utf8_lossy(&buffer[..read]).into_owned())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn half_a_head_is_not_waited_for_for_ever() {
     let (addr, _stop, _) = start(Limits { head_wait: Duration::from_millis(300), ..Limits::default() }).await;
     for started in ["", "GET /livez HTTP/1.1\r\nhost:"] {
@@ -41,7 +53,7 @@ async fn half_a_head_is_not_waited_for_for_ever() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_quiet_minute_closes_no_connection() {
     assert!(Limits::default().head_wait > Duration::from_secs(65), "balancers keep connections for 60 s");
     let (addr, _stop, _) = start(Limits { head_wait: Duration::from_secs(3), ..Limits::default() }).await;
@@ -52,9 +64,10 @@ async fn a_quiet_minute_closes_no_connection() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn large_answers_are_compressed_on_request() {
-    let url = &World::shared().url;
+    let (addr, _stop, _) = start(Limits::default()).await;
+    let url = &format!("http://{addr}");
     let mut client = Client::anonymous(url).with("accept-encoding", "gzip, br");
     let document = client.get("/api/openapi.json").await.is(200);
     assert_eq!((document.header("content-encoding"), document.header("vary")), ("gzip", "accept-encoding"));
@@ -64,7 +77,7 @@ async fn large_answers_are_compressed_on_request() {
     assert_eq!(client.get(&format!("/api/tickets/{ticket}")).await.header("content-encoding"), "");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn connections_beyond_the_limit_wait_for_a_place() {
     let (addr, _stop, _) = start(Limits { connections_max: 1, ..Limits::default() }).await;
     let mut first = TcpStream::connect(&addr).await.unwrap();
@@ -77,10 +90,10 @@ async fn connections_beyond_the_limit_wait_for_a_place() {
     assert_eq!(&buffer, b"HTTP/1.1 200 OK");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn stopping_lets_a_running_request_finish() {
     let (addr, stop, server) = start(Limits::default()).await;
-    let (ticket, buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let mut buyer = buyer.at(&format!("http://{addr}"));
     let order = buyer.order(&ticket).await;
     let paying = {
@@ -93,10 +106,10 @@ async fn stopping_lets_a_running_request_finish() {
     paying.await.unwrap().is(201);
     server.await.unwrap().unwrap();
     assert!(TcpStream::connect(&addr).await.is_err(), "nobody listens any more");
-    Client::anonymous(&World::shared().url).get("/livez").await.is(200);
+    Client::anonymous(SHARED_URL).get("/livez").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn requests_sent_while_the_server_stops_are_answered() {
     let (addr, stop, server) = start(Limits::default()).await;
     let mut kept = TcpStream::connect(&addr).await.unwrap();
@@ -113,7 +126,7 @@ async fn requests_sent_while_the_server_stops_are_answered() {
     server.await.unwrap().unwrap();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn idle_connections_make_room_for_new_ones() {
     let (addr, _stop, _) = start(Limits { connections_max: 2, ..Limits::default() }).await;
     let mut idle = Vec::new();
@@ -128,7 +141,7 @@ async fn idle_connections_make_room_for_new_ones() {
 const UNFINISHED: &[u8] =
     b"POST /api/tickets/verify HTTP/1.1\r\nhost: a\r\ncontent-type: application/json\r\ncontent-length: 9000\r\n\r\n{";
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn slow_senders_make_room_for_new_connections() {
     for beginning in [UNFINISHED, b"GET /livez HTTP/1.1\r\nx-slow: "] {
         let (addr, _stop, _) = start(Limits { connections_max: 1, ..Limits::default() }).await;
@@ -146,7 +159,7 @@ async fn slow_senders_make_room_for_new_connections() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_connection_beyond_the_share_of_its_address_is_told_the_limit() {
     let (addr, _stop, _) = start(Limits { connections_max: 80, limit_loopback: true, ..Limits::default() }).await;
     let streams = futures_util::future::join_all((0..40).map(|_| TcpStream::connect(&addr))).await;

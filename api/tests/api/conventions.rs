@@ -2,12 +2,15 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer, new_email, nobody};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{World, limited, service_key};
 use serde_json::json;
 
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer, new_email, nobody, send_bytes};
-use crate::server::{World, limited, service_key};
+use crate::connections;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x2_every_error_has_the_one_body() {
     let path = format!("/api/tickets/{NO_SUCH_ID}");
     let response = nobody().with("x-request-id", "my-request.1").get(&path).await.is(404);
@@ -22,14 +25,14 @@ async fn x2_every_error_has_the_one_body() {
     assert_eq!(problem.header("content-type"), "application/problem+json");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x3_several_bad_fields_are_named_at_once() {
     let response = Client::new().await.post("/api/tickets", json!({})).await.is(400);
     let fields: Vec<_> = response.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
     assert_eq!(fields, ["title", "price"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x6_every_method_on_an_unknown_path_is_404() {
     for method in ["GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"] {
         for path in ["/api/nothing", "/api/tickets/x/y/z", "/api/users", "/api/payments/x/refund"] {
@@ -40,7 +43,7 @@ async fn x6_every_method_on_an_unknown_path_is_404() {
     nobody().send("GET", "/api/users/signup", None).await.fails(404, "Not Found", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn allow_lists_the_methods_of_a_known_path() {
     let order = format!("/api/orders/{NO_SUCH_ID}");
     for (method, path, allowed) in [
@@ -58,7 +61,7 @@ async fn allow_lists_the_methods_of_a_known_path() {
     assert_eq!((unknown.code(), unknown.header("allow")), ("not_found", ""));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn location_leads_to_the_new_entity() {
     let mut seller = Client::new().await;
     let ticket = seller.post("/api/tickets", json!({"title": "x", "price": 5})).await.is(201);
@@ -70,7 +73,7 @@ async fn location_leads_to_the_new_entity() {
     assert_eq!(buyer.get(payment.header("location")).await.is(200).id(), payment.id());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn head_is_get_without_a_body() {
     let path = format!("/api/tickets/{}", Client::new().await.ticket("5").await);
     let (got, head) = (nobody().get(&path).await.is(200), nobody().send("HEAD", &path, None).await.is(200));
@@ -81,9 +84,9 @@ async fn head_is_get_without_a_body() {
     nobody().send("HEAD", &format!("/api/tickets/{NO_SUCH_ID}"), None).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_slash_at_the_end_changes_nothing() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     nobody().get(&format!("/api/tickets/{ticket}/")).await.is(200);
     let order = buyer.post("/api/orders/", json!({"ticketId": ticket})).await.is(201).id();
     buyer.get("/api/orders/?limit=1").await.is(200);
@@ -91,7 +94,7 @@ async fn a_slash_at_the_end_changes_nothing() {
     nobody().get("/api/nothing/").await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x8_malformed_json_is_400_with_a_code() {
     for body in ["{", "{\"email\": }", "nul", "[]", "\"text\"", "{\"a\":1}}"] {
         let json = Some(("application/json", body.as_bytes().to_vec()));
@@ -100,27 +103,27 @@ async fn x8_malformed_json_is_400_with_a_code() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x11_checks_come_in_the_order_401_400_404_domain() {
     let path = format!("/api/tickets/{NO_SUCH_ID}");
     nobody().put(&path, json!({})).await.is(401);
     let mut user = Client::new().await;
     user.put(&path, json!({})).await.is(400);
     user.put(&path, json!({"title": "x", "price": 1})).await.is(404);
-    let (ticket, _) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, _) = a_ticket_and_a_buyer(SHARED_URL).await;
     user.put(&format!("/api/tickets/{ticket}"), json!({"title": "x", "price": 1})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x13_ids_and_versions_are_plain_members() {
     let response = Client::new().await.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
     assert!(response.body.get("_id").is_none() && response.body.get("__v").is_none());
     assert!(response.body["id"].is_string() && response.body["version"].is_u64());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r7_the_same_idempotency_key_gets_the_same_order() {
-    let (ticket, buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let mut keyed = buyer.with("idempotency-key", "\"order-1\"");
     let first = keyed.post("/api/orders", json!({"ticketId": ticket})).await.is(201);
     assert_eq!(first.header("idempotency-replayed"), "");
@@ -138,7 +141,7 @@ async fn r7_the_same_idempotency_key_gets_the_same_order() {
     somebody.clone().post("/api/orders", json!({"ticketId": other})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r8_a_refusal_is_replayed_as_well() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20").await;
@@ -151,9 +154,9 @@ async fn r8_a_refusal_is_replayed_as_well() {
     assert_eq!(response.header("idempotency-replayed"), "true");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refusal_that_says_when_to_ask_again_is_not_replayed() {
-    let (ticket, mut holder) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut holder) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = holder.order(&ticket).await;
     let mut keyed = Client::new().await.with("idempotency-key", "k");
     let told = keyed.post("/api/orders", json!({"ticketId": ticket})).await.is(400);
@@ -165,9 +168,9 @@ async fn a_refusal_that_says_when_to_ask_again_is_not_replayed() {
     assert_eq!((again.id(), again.header("idempotency-replayed")), (won.id(), "true"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_malformed_idempotency_key_is_400() {
-    let (ticket, buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     for key in ["\"", "\"\"", &"k".repeat(256), "clé"] {
         let response =
             buyer.with("idempotency-key", key).post("/api/orders", json!({"ticketId": ticket})).await.is(400);
@@ -176,7 +179,7 @@ async fn a_malformed_idempotency_key_is_400() {
     buyer.with("idempotency-key", "k".repeat(255)).post("/api/orders", json!({"ticketId": ticket})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn log_index_names_the_state_and_min_index_waits_for_it() {
     let mut seller = Client::new().await;
     let made = seller.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
@@ -198,9 +201,9 @@ async fn log_index_names_the_state_and_min_index_waits_for_it() {
     assert_eq!(ahead.code(), "min_index_ahead");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_requests_beyond_the_limit_are_429() {
-    let url = World::shared().with(limited(5));
+    let url = World::shared().await.with(limited(5));
     let mut client = Client::anonymous(&url);
     for left in (0..5).rev() {
         let response = client.get("/api/users/currentuser").await.is(200);
@@ -214,13 +217,13 @@ async fn d16_requests_beyond_the_limit_are_429() {
 
 /// Returns a client that signs its requests with a service's key.
 fn signed_by(key: &ServiceKey, url: &str) -> Client {
-    let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs();
+    let now_s = clock::now_s();
     Client::anonymous(url).with("authorization", format!("Bearer {}", key.token("holdfast", now_s)))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn if_match_holds_for_services() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(url).await;
     let order = buyer.order(&ticket).await;
     let payment = buyer.pay(&order, "tok_visa").await.is(201).id();
@@ -238,7 +241,7 @@ async fn if_match_holds_for_services() {
 
     // A webhook has no tag, so none matches.
     let key = ServiceKey::from_seed(Service::Notifications, &[77; 32]);
-    World::shared().as_system(key.register()).await;
+    World::shared().await.as_system(key.register()).await;
     let webhook = format!("/api/services/webhooks/{NO_SUCH_ID}");
     let mut notifications = signed_by(&key, url);
     notifications.delete(&webhook).await.is(404);
@@ -247,9 +250,9 @@ async fn if_match_holds_for_services() {
     notifications.with("if-match", "\"1\"").post(&format!("{webhook}/disable"), gone).await.is(412);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_service_has_a_budget_of_its_own() {
-    let url = World::shared().with(limited(5));
+    let url = World::shared().await.with(limited(5));
     let (mut crowd, mut service) = (Client::anonymous(&url), signed_by(&service_key(), &url));
     for _ in 0..5 {
         crowd.get("/api/tickets").await.is(200);
@@ -266,7 +269,7 @@ async fn a_service_has_a_budget_of_its_own() {
     assert!(forger.get("/api/services/payments").await.is(429).header("ratelimit").starts_with("\"address\""));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_one_loopback_address_may_sign_up_hundreds_in_development() {
     for _ in 0..300 {
         let body = json!({"email": new_email(), "password": "passw0rd"});
@@ -274,7 +277,7 @@ async fn d16_one_loopback_address_may_sign_up_hundreds_in_development() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn writes_from_other_sites_are_rejected() {
     let user = Client::new().await;
     let body = || json!({"title": "x", "price": 1});
@@ -287,7 +290,7 @@ async fn writes_from_other_sites_are_rejected() {
     user.clone().send_raw("POST", "/api/tickets", form).await.is(415);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn health_version_and_cluster_are_public() {
     nobody().get("/livez").await.is(200);
     nobody().get("/readyz").await.is(200);
@@ -298,19 +301,22 @@ async fn health_version_and_cluster_are_public() {
 }
 
 /// HAProxy sends `OPTIONS` if its configuration names no method, and takes a node that returns 404 out of service.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn load_balancers_may_check_by_options() {
     for path in ["/", "/livez", "/readyz"] {
         nobody().send("OPTIONS", path, None).await.is(200);
     }
-    let response = send_bytes(&World::shared().url, b"OPTIONS * HTTP/1.0\r\n\r\n").await;
+    let (addr, _stop, _) = connections::start(Default::default()).await;
+    let response = connections::send_bytes(&addr, b"OPTIONS * HTTP/1.0\r\n\r\n").await;
     assert!(response.starts_with("HTTP/1.0 200"), "{response}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_answer_has_a_request_id_and_a_date() {
-    let one = nobody().get("/livez").await;
-    let two = nobody().with("x-request-id", "bad id\u{7f}".trim_end_matches('\u{7f}')).get("/livez").await;
+    let (addr, _stop, _) = connections::start(Default::default()).await;
+    let mut client = Client::anonymous(&format!("http://{addr}"));
+    let one = client.get("/livez").await;
+    let two = client.with("x-request-id", "bad id\u{7f}".trim_end_matches('\u{7f}')).get("/livez").await;
     assert!(!one.header("x-request-id").is_empty() && !one.header("date").is_empty());
     assert_ne!(two.header("x-request-id"), "bad id", "only a harmless id is taken over");
     assert_ne!(one.header("x-request-id"), two.header("x-request-id"));

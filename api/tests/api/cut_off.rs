@@ -4,40 +4,39 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_api::{App, Settings, SigningKey};
-use holdfast_ledger::command::{Actor, Submitted};
-use holdfast_raft::clock::SystemClock;
+use holdfast_api::Settings;
+use holdfast_ledger::version::Versions;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{Consistency, JoinRequest, Node, Options, Start};
 use holdfast_raft::transport::memory::MemoryNetwork;
 use holdfast_raft::types::Intent;
+use holdfast_testkit::client::{Client, TestResponse};
+use holdfast_testkit::node;
+use holdfast_testkit::people::Person;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::{app, settings};
+use holdfast_testkit::{network, until};
 use serde_json::{Value, json};
-use tokio::net::TcpListener;
-
-use crate::client::{Client, TestResponse};
-use crate::harness::people::Person;
-use crate::harness::shows::Show;
-use crate::server::{SEED, settings};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 const THIRD: &str = "node-3:4000";
 /// How long the third node stays behind after it has got a request.
 const LAG: Duration = Duration::from_millis(500);
 
-async fn start(network: &MemoryNetwork, disk: &SimDisk, number: usize, start: Start) -> Node {
-    let options = Options {
-        disk: Arc::new(disk.clone()),
-        transport: Arc::new(network.clone()),
-        clock: Arc::new(SystemClock),
+fn options(network: &MemoryNetwork, disk: &SimDisk, number: usize, start: Start) -> Options {
+    let (disk, transport) = (Arc::new(disk.clone()), Arc::new(network.clone()));
+    Options {
+        disk,
+        transport,
         peer_listen: format!("node-{number}:4000"),
-        peer_addr: None,
-        http_addr: "127.0.0.1:0".into(),
-        settings: Default::default(),
-        storage: Default::default(),
         start,
-    };
-    Node::start(options).await.expect("the node starts")
+        ..node::options(Versions::SHIPPED.max)
+    }
+}
+
+async fn start(network: &MemoryNetwork, disk: &SimDisk, number: usize, start: Start) -> Node {
+    Node::start(options(network, disk, number, start)).await.expect("the node starts")
 }
 
 async fn join(network: &MemoryNetwork, disk: &SimDisk, number: usize, through: &Node) -> Node {
@@ -52,22 +51,9 @@ async fn join(network: &MemoryNetwork, disk: &SimDisk, number: usize, through: &
     start(network, disk, number, Start::Joined(place)).await
 }
 
-async fn serve(node: &Node) -> String {
+fn serve(node: &Node) -> String {
     let settings = Settings { payment_wait: Duration::from_millis(300), charges_cards: true, ..settings() };
-    let app = App::new(node.clone(), SigningKey::from_seed(&SEED), settings);
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}", listener.local_addr().unwrap());
-    tokio::spawn(holdfast_api::server::serve(listener, holdfast_api::router(app), std::future::pending()));
-    url
-}
-
-async fn eventually(what: &str, holds: impl Fn() -> bool) {
-    let waiting = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "waited in vain: {what}");
+    network::serve(app(node, settings))
 }
 
 struct Cluster {
@@ -80,26 +66,23 @@ struct Cluster {
 impl Cluster {
     async fn start() -> Cluster {
         let (network, disks) = (MemoryNetwork::default(), [1, 2, 3].map(SimDisk::new));
-        let leader = start(&network, &disks[0], 1, Start::Bootstrap).await;
-        let register = SigningKey::from_seed(&SEED).register();
-        let register = Submitted { actor: Actor::System, idempotency: None, command: register };
-        leader.propose(register).await.expect("a lone node leads");
+        let leader = node::start(options(&network, &disks[0], 1, Start::Bootstrap)).await;
         let second = join(&network, &disks[1], 2, &leader).await;
         let third = join(&network, &disks[2], 3, &leader).await;
-        let votes = || leader.status().members.iter().filter(|(_, _, votes)| *votes).count() == 3;
-        eventually("all vote", votes).await;
-        Cluster { network, disks, leader_url: serve(&leader).await, nodes: [leader, second, third] }
+        let votes = async || leader.status().members.iter().filter(|(_, _, votes)| *votes).count() == 3;
+        until("all vote", votes).await;
+        Cluster { network, disks, leader_url: serve(&leader), nodes: [leader, second, third] }
     }
 
     /// Lets the third node apply all entries so far, and no later one. Returns its URL.
     async fn cut_off_third(&mut self) -> String {
         let [leader, _, third] = &mut self.nodes;
         let last = leader.read(Consistency::Linearizable, |state| Ok(state.meta().index)).await.unwrap();
-        eventually("the third node has caught up", || third.status().applied_index >= last).await;
+        until("the third node has caught up", async || third.status().applied_index >= last).await;
         third.shutdown().await;
         self.network.cut(THIRD);
         *third = start(&self.network, &self.disks[2], 3, Start::Continue).await;
-        serve(third).await
+        serve(third)
     }
 
     /// Sends a request until it is decided. The third node catches up only after the first attempt has begun.
@@ -126,7 +109,7 @@ impl Cluster {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn writes_are_acknowledged_by_a_node_that_cannot_catch_up() {
     let mut cluster = Cluster::start().await;
     // Users sign in while the third node still receives entries.
@@ -157,7 +140,7 @@ async fn writes_are_acknowledged_by_a_node_that_cannot_catch_up() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lagging_node_corrects_a_ticket_that_has_just_been_locked() {
     let mut cluster = Cluster::start().await;
     let mut seller = Client::signed_up(&cluster.leader_url).await;
@@ -170,7 +153,7 @@ async fn a_lagging_node_corrects_a_ticket_that_has_just_been_locked() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lagging_node_changes_a_time_zone_back() {
     let mut cluster = Cluster::start().await;
     let mut seller = Client::signed_up(&cluster.leader_url).await;
@@ -183,7 +166,7 @@ async fn a_lagging_node_changes_a_time_zone_back() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lagging_node_checks_the_price_of_a_ticket_that_it_lacks() {
     let mut cluster = Cluster::start().await;
     let mut seller = Client::signed_up(&cluster.leader_url).await;
@@ -194,7 +177,7 @@ async fn a_lagging_node_checks_the_price_of_a_ticket_that_it_lacks() {
     cluster.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lagging_node_knows_the_role_of_new_staff() {
     let mut cluster = Cluster::start().await;
     let (mut organiser, mut clerk) = (Person::at(&cluster.leader_url).await, Person::at(&cluster.leader_url).await);

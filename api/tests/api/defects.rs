@@ -1,16 +1,17 @@
 //! The D rows of `docs/reference/COMPATIBILITY.md`: defects of the original application that HTTP shows and no other file tests.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, a_ticket_and_a_buyer};
-use crate::server::World;
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d1_of_many_buyers_at_once_exactly_one_wins() {
     let ticket = Client::new().await.ticket("20").await;
     let buyers = join_all((0..40).map(|_| Client::new())).await;
@@ -25,9 +26,9 @@ async fn d1_of_many_buyers_at_once_exactly_one_wins() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d6_every_version_of_an_order_is_in_its_history() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.post(&format!("/api/orders/{order}/extend"), json!({})).await.is(200);
     buyer.pay(&order, "tok_visa").await.is(201);
@@ -39,22 +40,19 @@ async fn d6_every_version_of_an_order_is_in_its_history() {
     assert_eq!(shown["version"].as_u64(), versions.last().copied());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d9_a_cancelled_order_is_cancelled_once() {
-    let world = World::hasty();
+    let world = World::shared().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
-    // Another lock, taken later, has expired: so the cancelled one's time has passed as well.
-    let (other, mut somebody) = a_ticket_and_a_buyer(&world.url).await;
-    let later = somebody.order(&other).await;
-    somebody.until(&format!("/api/orders/{later}"), |response| response.body["status"] == "cancelled").await;
+    clock::advance(clock::LOCK).await;
     let history = buyer.get(&format!("/api/orders/{order}/history")).await.is(200).body;
     let events: Vec<_> = history.as_array().unwrap().iter().map(|change| &change["event"]).collect();
     assert_eq!(events, ["order:created", "order:cancelled"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d10_sellers_cannot_buy_their_own_ticket() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20").await;
@@ -62,7 +60,7 @@ async fn d10_sellers_cannot_buy_their_own_ticket() {
     assert_eq!(response.code(), "own_ticket");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d11_prices_are_exact() {
     let mut seller = Client::new().await;
     for price in ["19.99", "0.01", "1.1", "4.35", "1001.10", "99999999.99"] {
@@ -74,7 +72,7 @@ async fn d11_prices_are_exact() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d12_r3_a_price_that_changed_after_the_buyer_saw_it_is_409_with_both_prices() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20").await;
@@ -91,9 +89,9 @@ async fn d12_r3_a_price_that_changed_after_the_buyer_saw_it_is_409_with_both_pri
     assert_eq!(won.body["ticket"]["price"], json!(25.5), "a ceiling is not a price");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d12_a_version_is_rejected_only_when_the_price_changed() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
     // Locked and released: the version is another one, the price is not.
@@ -101,16 +99,16 @@ async fn d12_a_version_is_rejected_only_when_the_price_changed() {
     other.post("/api/orders", json!({"ticketId": ticket, "version": 0})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d15_codes_distinguish_equal_statuses() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
     assert_eq!(nobody().get(&path).await.is(401).code(), "not_signed_in");
     assert_eq!(Client::new().await.get(&path).await.is(401).code(), "not_owner");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d17_a_malformed_id_names_its_field_on_every_route() {
     let mut user = Client::new().await;
     let edit = json!({"title": "x", "price": 5});
@@ -131,7 +129,7 @@ async fn d17_a_malformed_id_names_its_field_on_every_route() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d18_a_ticket_is_off_the_list_the_moment_it_is_ordered() {
     let mut seller = Client::new().await;
     let mut buyer = Client::new().await;
@@ -145,9 +143,9 @@ async fn d18_a_ticket_is_off_the_list_the_moment_it_is_ordered() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d19_the_countdown_needs_no_clock_of_the_clients() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
     let first = buyer.get(&path).await.is(200).body;

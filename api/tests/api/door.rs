@@ -1,23 +1,23 @@
 //! Tests of cross-site protection: CSRF, forms, CORS, and the security headers of every response.
 
 use holdfast_api::Settings;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
-
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::{World, settings};
 
 const SHOP: &str = "https://shop.example";
 
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// Starts a server that trusts the scripts of [`SHOP`].
-fn open_to_the_shop() -> String {
-    World::shared().with(Settings { cors_origins: vec![SHOP.into()], ..settings() })
+async fn open_to_the_shop() -> String {
+    World::shared().await.with(Settings { cors_origins: vec![SHOP.into()], ..settings() })
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_write_of_another_site_is_rejected_with_and_without_a_session() {
     let user = Client::new().await;
     let ticket = || json!({"title": "x", "price": 1});
@@ -49,7 +49,7 @@ async fn a_write_of_another_site_is_rejected_with_and_without_a_session() {
     bearer.with("origin", "https://evil.example").post("/api/tickets", ticket()).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn form_encodings_are_rejected_as_bodies() {
     let mut user = Client::new().await;
     for content_type in ["application/x-www-form-urlencoded", "text/plain", "multipart/form-data; boundary=x"] {
@@ -59,9 +59,9 @@ async fn form_encodings_are_rejected_as_bodies() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_listed_origins_may_use_the_cookie() {
-    let url = open_to_the_shop();
+    let url = open_to_the_shop().await;
     let mut shop = Client::signed_up(&url).await.with("origin", SHOP);
     let response = shop.post("/api/tickets", json!({"title": "x", "price": 1})).await.is(201);
     assert_eq!(response.header("access-control-allow-origin"), SHOP);
@@ -82,22 +82,22 @@ async fn only_listed_origins_may_use_the_cookie() {
     assert!(closed.headers.get("access-control-allow-origin").is_none());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn preflight_requests_are_answered() {
     let asking = |url: &str, origin: &str| {
         let client = Client::anonymous(url).with("origin", origin).with("access-control-request-method", "PUT");
         client.with("access-control-request-headers", "content-type,if-match,traceparent")
     };
-    let url = open_to_the_shop();
+    let url = open_to_the_shop().await;
     let response = asking(&url, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(204);
     assert_eq!(response.header("access-control-allow-origin"), SHOP);
     assert!(response.header("access-control-allow-methods").contains("PUT"));
     assert_eq!(response.header("access-control-allow-headers"), "content-type,if-match,traceparent");
     asking(&url, "https://evil.example").send("OPTIONS", "/api/tickets/zz", None).await.is(404);
-    asking(&World::shared().url, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(404);
+    asking(SHARED_URL, SHOP).send("OPTIONS", "/api/tickets/zz", None).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_answer_tells_browsers_to_be_careful() {
     for path in ["/api/tickets", "/api/tickets/zz", "/api/nothing"] {
         let response = nobody().get(path).await;
@@ -107,14 +107,14 @@ async fn every_answer_tells_browsers_to_be_careful() {
         assert!(response.headers.get("strict-transport-security").is_none(), "there is no HTTPS here");
         assert!(!response.header("x-request-id").is_empty());
     }
-    let https = World::shared().with(Settings { public_url: "https://tickets.example".into(), ..settings() });
+    let https = World::shared().await.with(Settings { public_url: "https://tickets.example".into(), ..settings() });
     let response = Client::anonymous(&https).get("/api/tickets").await;
     assert_eq!(response.header("strict-transport-security"), "max-age=31536000");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_request_id_is_kept_where_it_is_harmless() {
-    let id = |response: crate::client::TestResponse| response.header("x-request-id").to_string();
+    let id = |response: holdfast_testkit::client::TestResponse| response.header("x-request-id").to_string();
     assert_eq!(id(nobody().with("x-request-id", "a-b_c.1").get("/api/tickets").await), "a-b_c.1");
     for bad in ["a b", "<x>", "", &"x".repeat(65)] {
         let made = id(nobody().with("x-request-id", bad).get("/api/tickets").await);
@@ -123,9 +123,9 @@ async fn a_request_id_is_kept_where_it_is_harmless() {
     assert_ne!(id(nobody().get("/api/tickets").await), id(nobody().get("/api/tickets").await));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_listed_site_signs_in_by_a_cookie_of_its_own() {
-    let url = open_to_the_shop();
+    let url = open_to_the_shop().await;
     let credentials = json!({"email": new_email(), "password": PASSWORD});
     let mut shop = Client::anonymous(&url).with("origin", SHOP).with("sec-fetch-site", "cross-site");
     let signed_up = shop.post("/api/users/signup", credentials.clone()).await.is(201);

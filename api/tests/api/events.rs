@@ -2,10 +2,10 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Policy, Roles};
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
-
-use crate::client::{Client, PASSWORD};
-use crate::server::World;
 
 /// Creates an operator who may only read, at the test's server.
 async fn onlooker(world: &World) -> Client {
@@ -23,9 +23,9 @@ fn numbers(page: &Value) -> Vec<u64> {
     events.iter().map(|event| event["seq"].as_str().unwrap().parse().unwrap()).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn events_come_in_pages_and_dropped_ones_are_410() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut operator = onlooker(&world).await;
     let mut seller = Client::signed_up(&world.url).await;
     let ticket = seller.ticket("20.00").await;
@@ -48,9 +48,9 @@ async fn events_come_in_pages_and_dropped_ones_are_410() {
     operator.with("accept", "text/event-stream").get("/api/events?after=1").await.is(410);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_stream_of_events_goes_on_where_it_broke_off() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let operator = onlooker(&world).await;
     let mut seller = Client::signed_up(&world.url).await;
     let mut events = operator.follow("/api/events?after=1", None).await;
@@ -64,9 +64,9 @@ async fn the_stream_of_events_goes_on_where_it_broke_off() {
     assert_eq!(again.next().await.unwrap().data["subject"], json!(other));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_feed_is_for_operators_and_services() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     Client::anonymous(url).get("/api/events").await.is(401);
     Client::signed_up(url).await.get("/api/events").await.is(403);
     let mut operator = Client::operator().await;

@@ -2,10 +2,9 @@
 
 use futures_util::future::join_all;
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
+use holdfast_testkit::client::{Client, PASSWORD, TestResponse, new_email};
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
-
-use crate::client::{Client, PASSWORD, TestResponse, new_email};
-use crate::server::{World, settings};
 
 /// Starts a server behind a trusted proxy. Returns a function that makes a client at an address.
 pub fn behind_a_proxy(world: &World, rate_limits: RateLimits) -> impl Fn(&str) -> Client + use<> {
@@ -23,11 +22,11 @@ async fn sign_in(client: &Client, email: &str, password: &str) -> TestResponse {
     client.clone().post("/api/users/signin", json!({"email": email, "password": password})).await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn wrong_passwords_from_this_machine_are_limited_and_right_ones_are_not() {
     let rate_limits = RateLimits { guesses: hourly(5), ..RateLimits::default() };
     let (nobody, email) =
-        (Client::anonymous(&World::shared().with(Settings { rate_limits, ..settings() })), new_email());
+        (Client::anonymous(&World::shared().await.with(Settings { rate_limits, ..settings() })), new_email());
     nobody.clone().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     for _ in 0..8 {
         sign_in(&nobody, &email, PASSWORD).await.is(200);
@@ -42,9 +41,9 @@ async fn wrong_passwords_from_this_machine_are_limited_and_right_ones_are_not() 
     assert_eq!((&rejected.body["limit"], &rejected.body["max"]), (&json!("guesses"), &json!(5)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_strangers_guesses_do_not_lock_the_owner_out() {
-    let at = behind_a_proxy(World::shared(), RateLimits { guesses: hourly(3), ..RateLimits::default() });
+    let at = behind_a_proxy(World::shared().await, RateLimits { guesses: hourly(3), ..RateLimits::default() });
     let sign_up = async |email: &str| {
         let mut browser = at("203.0.113.9").with("user-agent", "Mozilla/5.0");
         let response = browser.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
@@ -73,9 +72,9 @@ async fn a_strangers_guesses_do_not_lock_the_owner_out() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn bulk_requests_are_counted_by_their_tickets() {
-    let at = behind_a_proxy(World::shared(), RateLimits { bulk_rows: hourly(30), ..RateLimits::default() });
+    let at = behind_a_proxy(World::shared().await, RateLimits { bulk_rows: hourly(30), ..RateLimits::default() });
     let mut seller = at("198.51.100.7");
     seller.cookie = Client::new().await.cookie;
     let rows = json!(vec![json!({"title": "x", "price": 5}); 15]);
@@ -89,10 +88,10 @@ async fn bulk_requests_are_counted_by_their_tickets() {
     seller.ticket("5").await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_address_that_causes_much_work_is_rejected_before_its_requests_run_out() {
     let limits = RateLimits { per_address: hourly(6_000), processing_ms_per_request: 0, ..RateLimits::default() };
-    let at = behind_a_proxy(World::shared(), limits);
+    let at = behind_a_proxy(World::shared().await, limits);
     let (mut greedy, mut sent) = (at("198.51.100.7"), 0);
     while greedy.status_of("GET", "/api/openapi.json", None).await == 200 {
         sent += 1;

@@ -1,13 +1,12 @@
 //! The fair line for a locked ticket, as its buyers meet it.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::json;
 
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_next_in_line_is_offered_the_ticket_and_nobody_else_gets_it() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let (ticket, mut holder) = a_ticket_and_a_buyer(url).await;
     let order = holder.order(&ticket).await;
     let (mut first, mut second) = (Client::new().await, Client::new().await);
@@ -36,9 +35,9 @@ async fn the_next_in_line_is_offered_the_ticket_and_nobody_else_gets_it() {
     assert_eq!(first.get(&line).await.is(200).body["status"], "none");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn leaving_the_line_moves_the_next_buyer_up() {
-    let (ticket, mut holder) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut holder) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = holder.order(&ticket).await;
     let line = format!("/api/tickets/{ticket}/line");
     let (mut first, mut second) = (Client::new().await, Client::new().await);
@@ -53,21 +52,21 @@ async fn leaving_the_line_moves_the_next_buyer_up() {
     assert_eq!(first.get("/api/line").await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_locked_tickets_have_a_line() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let line = format!("/api/tickets/{ticket}/line");
     assert_eq!(buyer.post(&line, json!({})).await.is(409).code(), "ticket_available");
     buyer.post(&format!("/api/tickets/{NO_SUCH_ID}/line"), json!({})).await.is(404);
     buyer.get("/api/tickets/x/line").await.is(400);
-    Client::anonymous(&World::shared().url).post(&line, json!({})).await.is(401);
+    Client::anonymous(SHARED_URL).post(&line, json!({})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_says_until_when_it_is_held_and_how_many_wait() {
-    let (ticket, mut holder) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut holder) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}");
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     let mut events = nobody.follow(&format!("{path}/events"), None).await;
     assert!(nobody.get(&path).await.body.get("reservedUntil").is_none());
     let order = holder.order(&ticket).await;

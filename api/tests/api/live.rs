@@ -1,32 +1,35 @@
 //! Server-sent events: their content and order, where a stream resumes, and when it closes.
 
 use holdfast_ledger::command::Command;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
+use holdfast_testkit::world::short_locks;
 use serde_json::json;
 
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
-use crate::server::{World, settings};
+use crate::connections;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_is_told_at_once_and_at_every_change() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
-    let nobody = Client::anonymous(&World::shared().url);
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
+    let nobody = Client::anonymous(SHARED_URL);
     let mut events = nobody.follow(&format!("/api/tickets/{ticket}/events"), None).await;
     let first = events.next().await.unwrap();
     assert_eq!((first.name.as_str(), &first.data["status"]), ("ticket", &json!("available")));
     let order = buyer.order(&ticket).await;
     let locked = events.until(|event| event.data["status"] == "locked").await;
     assert_eq!((&locked.data["orderId"], &locked.data["version"]), (&json!(order), &json!(1)));
-    let index = |event: &crate::client::Event| event.id.as_ref().unwrap().parse::<u64>().unwrap();
+    let index = |event: &holdfast_testkit::client::Event| event.id.as_ref().unwrap().parse::<u64>().unwrap();
     assert!(index(&locked) > index(&first));
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
     assert_eq!(events.until(|event| event.data["version"] == 2).await.data["status"], "available");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stream_goes_on_where_it_broke_off() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}/events");
-    let nobody = Client::anonymous(&World::shared().url);
+    let nobody = Client::anonymous(SHARED_URL);
     let seen = nobody.follow(&path, None).await.next().await.unwrap().id.unwrap();
     // Nothing has changed since, so the first event is the lock.
     let mut unchanged = nobody.follow(&path, Some(&seen)).await;
@@ -42,9 +45,9 @@ async fn a_stream_goes_on_where_it_broke_off() {
     nobody.clone().get(&format!("/api/tickets/{NO_SUCH_ID}/events")).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_is_told_to_its_buyer_alone() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}/events");
     let mut events = buyer.follow(&path, None).await;
@@ -54,22 +57,22 @@ async fn an_order_is_told_to_its_buyer_alone() {
     buyer.pay(&order, "tok_visa").await.is(201);
     events.until(|event| event.data["status"] == "complete").await;
     Client::new().await.get(&path).await.is(401);
-    Client::anonymous(&World::shared().url).get(&path).await.is(401);
+    Client::anonymous(SHARED_URL).get(&path).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lock_that_expires_is_told() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::hasty().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::new(short_locks(Default::default(), 200)).await.url).await;
     let order = buyer.order(&ticket).await;
     let mut events = buyer.follow(&format!("/api/orders/{order}/events"), None).await;
     let over = events.until(|event| event.data["status"] == "cancelled").await;
     assert_eq!((&over.data["reason"], &over.data["expiresInSeconds"]), (&json!("expired"), &json!(0)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn all_tickets_are_told_in_order_and_from_an_index_on() {
     let mut seller = Client::new().await;
-    let nobody = Client::anonymous(&World::shared().url);
+    let nobody = Client::anonymous(SHARED_URL);
     let mut events = nobody.follow("/api/tickets/events", None).await;
     let ready = events.next().await.unwrap();
     assert_eq!(ready.name, "ready");
@@ -84,25 +87,25 @@ async fn all_tickets_are_told_in_order_and_from_an_index_on() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn readers_too_far_behind_are_told_to_reload() {
     let mut seller = Client::new().await;
     for batch in 0..3 {
         let rows: Vec<_> = (0..800).map(|n| json!({"title": format!("many {batch} {n}"), "price": 1})).collect();
         seller.post("/api/tickets/bulk", json!(rows)).await.is(200);
     }
-    let mut events = Client::anonymous(&World::shared().url).follow("/api/tickets/events", Some("1")).await;
+    let mut events = Client::anonymous(SHARED_URL).follow("/api/tickets/events", Some("1")).await;
     assert_eq!(events.next().await.unwrap().name, "reset");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stream_ends_with_its_readers_session() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}/events");
     let mut of_banned = buyer.follow(&path, None).await;
     of_banned.next().await.unwrap();
     let me = buyer.get("/api/users/currentuser").await.body["currentUser"]["id"].as_str().unwrap().to_string();
-    World::shared().as_system(Command::BanUser { user: me.parse().unwrap() }).await;
+    World::shared().await.as_system(Command::BanUser { user: me.parse().unwrap() }).await;
     assert_eq!(of_banned.until(|event| event.name == "end").await.data["reason"], "banned");
     assert!(of_banned.next().await.is_none());
 
@@ -113,14 +116,19 @@ async fn a_stream_ends_with_its_readers_session() {
     assert_eq!(of_signed_out.until(|event| event.name == "end").await.data["reason"], "signed_out");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_server_that_stops_ends_its_streams() {
     let ticket = Client::new().await.ticket("20").await;
-    let (url, stop, served) = World::shared().stoppable(settings());
+    let (addr, stop, served) = connections::start(Default::default()).await;
+    let url = format!("http://{addr}");
     let mut events = Client::anonymous(&url).follow(&format!("/api/tickets/{ticket}/events"), None).await;
     events.next().await.unwrap();
     stop.send(()).unwrap();
     assert_eq!(events.until(|event| event.name == "end").await.data["reason"], "stopping");
     assert!(events.next().await.is_none());
-    tokio::time::timeout(std::time::Duration::from_secs(10), served).await.expect("nothing holds it back").unwrap();
+    tokio::time::timeout(std::time::Duration::from_secs(10), served)
+        .await
+        .expect("nothing holds it back")
+        .unwrap()
+        .unwrap();
 }

@@ -1,5 +1,4 @@
-//! The interface as a client meets it: a real server on a real port. Each row of `docs/reference/COMPATIBILITY.md` has a test
-//! named after it.
+//! The API as a client meets it. Each row of `docs/reference/COMPATIBILITY.md` has a test named after it.
 #![cfg(not(madsim))]
 
 mod accounts;
@@ -14,8 +13,6 @@ mod defects;
 mod door;
 mod events;
 mod gates;
-#[path = "../harness/mod.rs"]
-mod harness;
 mod limits;
 mod line;
 mod live;
@@ -44,7 +41,3 @@ mod transfers;
 mod typed;
 mod users;
 mod visitors;
-
-use holdfast_api::router;
-
-use self::harness::{client, described, server};

@@ -11,11 +11,12 @@ use futures_util::future::join_all;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::described::check_status;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
-use crate::described::check_status;
-use crate::server::World;
 use crate::shows::{self, Show};
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/api/matrix.txt");
@@ -75,16 +76,16 @@ async fn routes(url: &str) -> Vec<Route> {
 /// Creates the callers. Each request gets new users, because it may change their accounts.
 struct Cast {
     world: World,
-    /// The client from which all others are cloned. A separate client for each would take longer than its requests.
+    /// The client from which all others are cloned.
     nobody: Client,
     tokens: BTreeMap<&'static str, String>,
 }
 
 impl Cast {
-    fn new() -> Cast {
-        let world = World::new(Policy { locks_per_user_max: 1_000, ..Policy::default() });
+    async fn new() -> Cast {
+        let world = World::new(Policy { locks_per_user_max: 1_000, ..Policy::default() }).await;
         let mut tokens = BTreeMap::new();
-        let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs();
+        let now_s = clock::now_s();
         for (name, service) in [("payments", Service::Payments), ("notifications", Service::Notifications)] {
             let key = ServiceKey::from_seed(service, &[service as u8 + 100; 32]);
             tokens.insert(name, key.token("holdfast", now_s));
@@ -346,9 +347,9 @@ fn table(text: &str) -> BTreeMap<String, Vec<String>> {
     lines.map(line).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_route_answers_everybody_as_the_matrix_says() {
-    let cast = Cast::new();
+    let cast = Cast::new().await;
     cast.register().await;
     let expected = table(&std::fs::read_to_string(TABLE).unwrap_or_default());
     let (mut written, mut wrong, mut listed) = (HEAD.to_string(), String::new(), Vec::new());

@@ -7,12 +7,11 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::Roles;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::Start;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::old_cluster::{at_version, start};
 use serde_json::json;
 
-use crate::client::{Client, PASSWORD};
-use crate::harness::old_cluster::{at_version, start};
-
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn tickets_are_listed_and_edited_without_zones() {
     let (node, url) = at_version(1).await;
     let mut seller = Client::signed_up(&url).await;
@@ -39,13 +38,13 @@ async fn tickets_are_listed_and_edited_without_zones() {
     node.shutdown().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn shows_and_guests_wait_for_version_6_and_sales_are_listed_without_records() {
     let (node, url) = at_version(5).await;
     let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);
     for response in [
         seller.get("/api/shows").await,
-        seller.get(&format!("/api/shows/{}", crate::client::NO_SUCH_ID)).await,
+        seller.get(&format!("/api/shows/{}", holdfast_testkit::client::NO_SUCH_ID)).await,
         seller.post("/api/shows", crate::shows::details()).await,
         seller.post("/api/users/guest", json!({})).await,
     ] {
@@ -60,7 +59,7 @@ async fn shows_and_guests_wait_for_version_6_and_sales_are_listed_without_record
     node.shutdown().await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn after_the_raise_old_tickets_are_in_shows_and_operators_see_seats_listed_twice() {
     let disk = Arc::new(SimDisk::new(1));
     let (old, url) = start(disk.clone(), 5, Start::Bootstrap).await;

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
-
-use crate::client::{Client, NO_SUCH_ID};
-use crate::server::World;
 
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json");
 const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/API.md");
@@ -14,7 +13,7 @@ const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/API.
 const MARK: &str = "<!-- operations: made by a test -->\n";
 
 async fn document() -> (Value, String) {
-    let response = Client::anonymous(&World::shared().url).get("/api/openapi.json").await.is(200);
+    let response = Client::anonymous(SHARED_URL).get("/api/openapi.json").await.is(200);
     (response.body, response.text)
 }
 
@@ -29,7 +28,7 @@ fn operations(document: &Value) -> Vec<(String, String, &Value)> {
 }
 
 /// Regenerate with `UPDATE_GOLDENFILES=1`.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_document_is_the_one_in_the_repository() {
     let (_, text) = document().await;
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
@@ -43,7 +42,7 @@ async fn the_document_is_the_one_in_the_repository() {
 }
 
 /// The operations as a page to read. Regenerate with `UPDATE_GOLDENFILES=1`.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_guide_to_the_interface_lists_every_operation() {
     let (document, _) = document().await;
     let text = std::fs::read_to_string(GUIDE).expect("the guide can be read");
@@ -98,7 +97,7 @@ fn codes(list: &Value) -> impl Iterator<Item = &str> {
     list.as_array().expect("a list of codes").iter().map(|code| code.as_str().expect("a code"))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_error_code_of_the_ledger_and_of_an_operation_has_a_meaning() {
     let (document, _) = document().await;
     let mut used: BTreeSet<&str> =
@@ -109,7 +108,7 @@ async fn every_error_code_of_the_ledger_and_of_an_operation_has_a_meaning() {
     assert!(used.is_empty(), "add them to api/src/openapi/error_codes.rs: {used:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_operation_is_described() {
     let (document, _) = document().await;
     assert_eq!(document["openapi"], "3.1.0");
@@ -137,7 +136,7 @@ async fn every_operation_is_described() {
 }
 
 /// Generated clients send a token only where the document asks for it. Without it, nobody is signed out.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn open_operations_that_know_their_caller_take_a_token() {
     let (document, _) = document().await;
     for (method, path) in [("get", "/api/tickets"), ("get", "/api/users/currentuser"), ("post", "/api/users/signout")] {
@@ -147,7 +146,7 @@ async fn open_operations_that_know_their_caller_take_a_token() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_reference_leads_somewhere() {
     fn references(value: &Value, found: &mut BTreeSet<String>) {
         match value {
@@ -169,10 +168,10 @@ async fn every_reference_leads_somewhere() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_api_page_has_every_operation_and_one_script() {
     let (document, _) = document().await;
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     let page = nobody.get("/api/docs").await.is(200);
     assert!(page.header("content-type").starts_with("text/html"));
     let policy = page.header("content-security-policy");
@@ -191,10 +190,10 @@ async fn the_api_page_has_every_operation_and_one_script() {
 }
 
 /// Checks that each operation of the document has a route. Unknown paths and methods have their own codes.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_operation_is_served() {
     let (document, _) = document().await;
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     for (method, path, operation) in operations(&document) {
         let mut path = path.replace("{id}", "zz").replace(['{', '}'], "");
         // Endless streams are not requested.
@@ -248,7 +247,7 @@ fn no_two_types_share_a_schema_name() {
     assert!(owners.is_empty(), "{owners:#?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn statuses_and_webhook_bodies_are_described() {
     let (document, _) = document().await;
     let resolve = |schema: &Value| document.pointer(&schema["$ref"].as_str().expect("a reference")[1..]).unwrap();
@@ -264,7 +263,7 @@ async fn statuses_and_webhook_bodies_are_described() {
     assert!(posted["properties"]["data"]["properties"]["status"].is_object(), "{posted}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_changing_operation_ignores_an_unknown_member() {
     let (document, _) = document().await;
     let (mut operator, mut checked) = (Client::operator().await, 0);
@@ -292,7 +291,7 @@ async fn no_changing_operation_ignores_an_unknown_member() {
     assert!(checked > 40, "{checked}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn requests_are_described_as_they_are_read() {
     let (document, _) = document().await;
     let (schemas, paths) = (&document["components"]["schemas"], &document["paths"]);
@@ -325,10 +324,10 @@ async fn requests_are_described_as_they_are_read() {
 }
 
 /// The version of a new show, ticket, order or account is small, so one of the first tags matches if any can.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn if_match_is_offered_only_where_a_tag_can_match() {
     let (document, _) = document().await;
-    let mut show = crate::harness::shows::Show::standing(&World::shared().url, 5, 9).await;
+    let mut show = holdfast_testkit::shows::Show::standing(SHARED_URL, 5, 9).await;
     let ticket = show.organiser.ticket("5").await;
     for (method, template, body) in [
         ("post", "/api/shows/{id}/messages", json!({"message": "Doors open late"})),
@@ -350,7 +349,7 @@ async fn if_match_is_offered_only_where_a_tag_can_match() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_member_of_an_error_is_declared() {
     let (document, _) = document().await;
     let mut members = BTreeSet::new();

@@ -1,11 +1,10 @@
 //! Operators correct addresses, enable webhooks, and send missed events again.
 
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::json;
 
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_corrects_a_mistyped_address() {
     let mut operator = Client::operator().await;
     let mut user = Client::new().await;
@@ -13,7 +12,7 @@ async fn an_operator_corrects_a_mistyped_address() {
     let right = new_email();
     let corrected = operator.put(&path, json!({ "email": format!("{right} ") })).await.is(200).body;
     assert_eq!((&corrected["email"], &corrected["verified"]), (&json!(right), &json!(false)));
-    let mut again = Client::anonymous(&World::shared().url);
+    let mut again = Client::anonymous(SHARED_URL);
     again.post("/api/users/signin", json!({"email": right, "password": PASSWORD})).await.is(200);
     let audit = operator.get("/api/operator/audit").await.is(200).body;
     assert!(audit.as_array().expect("rows").iter().any(|row| row["action"] == "correct_email"), "{audit}");

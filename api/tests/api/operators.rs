@@ -1,10 +1,9 @@
 //! Operators' views and actions, and that nobody else has them.
 
 use holdfast_ledger::entities::Roles;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
-
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
-use crate::server::World;
 
 const ROUTES: [(&str, &str); 11] = [
     ("GET", "/api/operator/cluster"),
@@ -20,12 +19,12 @@ const ROUTES: [(&str, &str); 11] = [
     ("POST", "/api/operator/orders/fffe00000000000000000000/refuse-refund"),
 ];
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operator_routes_need_their_role() {
     let mut user = Client::new().await;
     let mut onlooker = Client::with_roles(Roles { seller: true, operator_read: true, operator_admin: false }).await;
     for (method, path) in ROUTES {
-        let mut nobody = Client::anonymous(&World::shared().url);
+        let mut nobody = Client::anonymous(SHARED_URL);
         assert_eq!(nobody.send(method, path, None).await.is(401).code(), "not_signed_in", "{method} {path}");
         assert_eq!(user.send(method, path, None).await.is(403).code(), "forbidden", "{method} {path}");
         let looks = onlooker.send(method, path, None).await;
@@ -33,7 +32,7 @@ async fn operator_routes_need_their_role() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_cluster_page_shows_leader_members_and_counts() {
     let mut operator = Client::operator().await;
     Client::new().await.ticket("20").await;
@@ -51,9 +50,9 @@ async fn the_cluster_page_shows_leader_members_and_counts() {
     events.until(|event| users(&event.data) > before).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_releases_a_lock_once() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let mut operator = Client::operator().await;
     let path = format!("/api/operator/orders/{order}");
@@ -66,9 +65,9 @@ async fn an_operator_releases_a_lock_once() {
     operator.get("/api/operator/orders/x").await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn answers_that_the_client_has_are_304() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let (mut operator, user) = (Client::operator().await, buyer.user_id().await);
     let paths = [format!("/api/operator/orders/{order}"), format!("/api/operator/users/{user}")];
@@ -88,9 +87,9 @@ async fn answers_that_the_client_has_are_304() {
     buyer.with("if-none-match", tag).get("/api/users/me").await.is(304);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn if_match_holds_for_operators() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let payment = buyer.pay(&order, "tok_visa").await.is(201).id();
     buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
@@ -116,9 +115,9 @@ async fn if_match_holds_for_operators() {
     operator.with("if-match", tag).put(&format!("{user}/roles"), roles).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_refund_captured_payments() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let mut operator = Client::operator().await;
     let path = format!("/api/operator/orders/{order}/refund");
@@ -130,9 +129,9 @@ async fn operators_refund_captured_payments() {
     buyer.until(&payment, |response| response.body["status"] == "refunded").await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_bans_and_unbans() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     buyer.order(&ticket).await;
     let user = buyer.user_id().await;
     let mut operator = Client::operator().await;
@@ -149,7 +148,7 @@ async fn an_operator_bans_and_unbans() {
     operator.post(&format!("/api/operator/users/{NO_SUCH_ID}/ban"), json!({})).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn roles_are_given_and_taken() {
     let mut user = Client::new().await;
     let path = format!("/api/operator/users/{}/roles", user.user_id().await);
@@ -162,7 +161,7 @@ async fn roles_are_given_and_taken() {
     operator.put(&path, json!({"roles": "seller"})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_webhooks_secret_is_shown_once() {
     let mut operator = Client::operator().await;
     let body = json!({"url": " https://example.com/hook\n", "eventTypes": ["order:completed"]});
@@ -189,7 +188,7 @@ async fn a_webhooks_secret_is_shown_once() {
     assert_eq!(operator.post("/api/operator/webhooks", unknown).await.is(400).body["errors"][0]["field"], "eventTypes");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn invariants_are_checked_on_a_serving_node() {
     let mut operator = Client::operator().await;
     operator.post("/api/operator/invariants", json!({})).await.is(202);
@@ -202,7 +201,7 @@ async fn invariants_are_checked_on_a_serving_node() {
     assert!(again.header("retry-after").parse::<u64>().unwrap() > 0);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_outbox_is_shown() {
     let mut operator = Client::operator().await;
     let outbox = operator.get("/api/operator/outbox").await.is(200).body;
@@ -210,9 +209,9 @@ async fn the_outbox_is_shown() {
     assert_eq!(number("waiting"), number("lastEvent") - number("acknowledged"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_is_watched_and_no_longer() {
-    let (ticket, mut watcher) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut watcher) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}/watch");
     assert_eq!(watcher.get(&path).await.is(200).body["watching"], json!(false));
     for _ in 0..2 {
@@ -223,12 +222,12 @@ async fn a_ticket_is_watched_and_no_longer() {
     watcher.delete(&path).await.is(204);
     assert_eq!(watcher.get("/api/watches").await.is(200).body, json!([]));
     watcher.post(&format!("/api/tickets/{NO_SUCH_ID}/watch"), json!({})).await.is(404);
-    Client::anonymous(&World::shared().url).post(&path, json!({})).await.is(401);
+    Client::anonymous(SHARED_URL).post(&path, json!({})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn locks_and_orders_are_found() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let user = buyer.user_id().await;
     let email = buyer.get("/api/users/currentuser").await.body["currentUser"]["email"].as_str().unwrap().to_string();
@@ -254,7 +253,7 @@ async fn locks_and_orders_are_found() {
     assert_eq!(operator.get("/api/operator/orders?status=eaten").await.is(400).body["errors"][0]["field"], "status");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn accounts_are_found_by_address_and_id() {
     let mut user = Client::new().await;
     let (id, me) = (user.user_id().await, user.get("/api/users/currentuser").await.body);
@@ -273,7 +272,7 @@ async fn accounts_are_found_by_address_and_id() {
     assert!(page.body.as_array().unwrap().len() == 2 && page.header("link").contains("limit=2"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn payments_that_hang_are_listed() {
     let mut operator = Client::operator().await;
     assert_eq!(operator.get("/api/operator/payments?openForSeconds=3600").await.is(200).body, json!([]));
@@ -282,7 +281,7 @@ async fn payments_that_hang_are_listed() {
     assert_eq!(response.body["errors"][0]["field"], "openForSeconds");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn actions_of_operators_are_in_the_audit() {
     let mut operator = Client::operator().await;
     let (me, user) = (operator.user_id().await, Client::new().await.user_id().await);
@@ -301,9 +300,9 @@ async fn actions_of_operators_are_in_the_audit() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_see_the_seats_of_orders() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let ticket = json!({"title": "concert", "price": "20.00", "seat": "7"});
     let ticket = Client::signed_up(url).await.post("/api/tickets", ticket).await.is(201).id();
     let order = Client::signed_up(url).await.order(&ticket).await;

@@ -1,22 +1,25 @@
 //! Rows O1 to O16 of `docs/reference/COMPATIBILITY.md`, as far as HTTP shows them, and the further rules of orders.
 
+use std::time::Duration;
+
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
-use crate::server::World;
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o1_ordering_needs_somebody_signed_in() {
     nobody().post("/api/orders", json!({"ticketId": NO_SUCH_ID})).await.fails(401, "Not authorized", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o2_ordering_without_a_ticket_id_is_400() {
     let mut buyer = Client::new().await;
     for body in [json!({}), json!({"ticketId": ""}), json!({"ticketId": "x"}), json!({"ticketId": 5})] {
@@ -25,15 +28,15 @@ async fn o2_ordering_without_a_ticket_id_is_400() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o3_ordering_an_unknown_ticket_is_404() {
     let response = Client::new().await.post("/api/orders", json!({"ticketId": NO_SUCH_ID})).await;
     assert_eq!(response.fails(404, "Not Found", None).code(), "ticket_not_found");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o4_ordering_a_reserved_ticket_is_400_and_says_when_to_come_back() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let response = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
     let response = response.fails(400, "Ticket is already reserved", None);
@@ -47,18 +50,18 @@ async fn o4_ordering_a_reserved_ticket_is_400_and_says_when_to_come_back() {
     assert_eq!((own.code(), &own.body["orderId"]), ("ticket_reserved_by_you", &json!(order)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o4_a_sold_ticket_is_400_as_well() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     let response = Client::new().await.post("/api/orders", json!({"ticketId": ticket})).await;
     assert_eq!(response.fails(400, "Ticket is already reserved", None).code(), "ticket_sold");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o5_ordering_reserves_the_ticket_for_fifteen_minutes() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let response = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(201);
     let order = &response.body;
     let user = buyer.get("/api/users/currentuser").await.body["currentUser"]["id"].clone();
@@ -72,9 +75,9 @@ async fn o5_ordering_reserves_the_ticket_for_fifteen_minutes() {
     assert!(!response.header("log-index").is_empty() && response.header("etag").starts_with("W/\"0-"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o6_the_list_has_the_callers_orders_only() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let (one, mut buyer) = a_ticket_and_a_buyer(url).await;
     let (two, mut other) = a_ticket_and_a_buyer(url).await;
     let three = Client::new().await.ticket("30").await;
@@ -92,28 +95,28 @@ async fn o6_the_list_has_the_callers_orders_only() {
     assert!(!page.header("x-next-cursor").is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o7_the_list_needs_somebody_signed_in() {
     nobody().get("/api/orders").await.fails(401, "Not authorized", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o8_the_callers_own_order_is_shown() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.is(200).id(), order);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o9_somebody_elses_order_is_401() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let response = Client::new().await.get(&format!("/api/orders/{order}")).await;
     assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
     nobody().get(&format!("/api/orders/{order}")).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o10_an_unknown_order_is_404_and_a_malformed_id_400() {
     let mut buyer = Client::new().await;
     buyer.get(&format!("/api/orders/{NO_SUCH_ID}")).await.fails(404, "Not Found", None);
@@ -121,9 +124,9 @@ async fn o10_an_unknown_order_is_404_and_a_malformed_id_400() {
     nobody().get("/api/orders/abc").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o11_cancelling_is_204_and_frees_the_ticket() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
     let response = buyer.delete(&path).await.is(204);
@@ -135,9 +138,9 @@ async fn o11_cancelling_is_204_and_frees_the_ticket() {
     Client::new().await.order(&ticket).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o12_cancelling_somebody_elses_unknown_or_as_nobody() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     Client::new().await.delete(&format!("/api/orders/{order}")).await.is(401);
     buyer.delete(&format!("/api/orders/{NO_SUCH_ID}")).await.is(404);
@@ -145,27 +148,30 @@ async fn o12_cancelling_somebody_elses_unknown_or_as_nobody() {
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "created");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o15_a_lock_that_expires_cancels_the_order_and_frees_the_ticket() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::hasty().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
-    let over = buyer.until(&path, |response| response.body["status"] == "cancelled").await;
-    assert_eq!(over.body["reason"], "expired");
-    Client::signed_up(&World::hasty().url).await.order(&ticket).await;
+    clock::advance(clock::LOCK - Duration::from_secs(2)).await;
+    assert_eq!(buyer.get(&path).await.body["status"], "created");
+    clock::advance(Duration::from_secs(1)).await;
+    let over = buyer.get(&path).await.body;
+    assert_eq!([&over["status"], &over["reason"]], ["cancelled", "expired"]);
+    Client::signed_up(SHARED_URL).await.order(&ticket).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn o16_a_paid_order_is_complete() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "complete");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r15_several_tickets_are_locked_all_or_none() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let mut seller = Client::new().await;
     let (a, b, c) = (seller.ticket("10").await, seller.ticket("20.50").await, seller.ticket("30").await);
     let mut buyer = Client::signed_up(url).await;
@@ -183,9 +189,9 @@ async fn r15_several_tickets_are_locked_all_or_none() {
     buyer.post("/api/orders", json!({"ticketId": c, "tickets": [{"ticketId": c}]})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lock_is_extended_once() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let path = format!("/api/orders/{order}");
     let extended = buyer.post(&format!("{path}/extend"), json!({})).await.is(200);
@@ -195,9 +201,9 @@ async fn a_lock_is_extended_once() {
     Client::new().await.post(&format!("{path}/extend"), json!({})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_policy_changes_the_tags_of_orders() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let path = format!("/api/orders/{}", buyer.order(&ticket).await);
     let tag = buyer.get(&path).await.is(200).header("etag").to_string();
@@ -207,9 +213,9 @@ async fn a_new_policy_changes_the_tags_of_orders() {
     assert_eq!(again.get(&path).await.is(200).body["extensionsLeft"], json!(3));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_history_tells_which_entry_decided() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let placed = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(201);
     let path = format!("/api/orders/{}", placed.id());
     buyer.delete(&path).await.is(204);
@@ -224,9 +230,9 @@ async fn the_history_tells_which_entry_decided() {
     assert_eq!(ticket_history[1]["orderId"], json!(placed.id()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_a_user_may_hold_only_so_many_locks() {
-    let url = &World::hasty().url;
+    let url = &World::new(Policy { locks_per_user_max: 3, ..Policy::default() }).await.url;
     let mut seller = Client::signed_up(url).await;
     let rows: Vec<Value> = (0..4).map(|n| json!({"title": format!("t{n}"), "price": 5})).collect();
     let made = seller.post("/api/tickets/bulk", json!(rows)).await.is(200).body;
@@ -236,15 +242,15 @@ async fn d16_a_user_may_hold_only_so_many_locks() {
     assert_eq!((response.code(), &response.body["max"]), ("too_many_locks", &json!(3)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r19_locks_that_run_out_unpaid_lead_to_a_cool_down() {
-    let url = &World::hasty().url;
+    let url = &World::new(Policy { cooldown_after_expiries: 2, ..Policy::default() }).await.url;
     let mut seller = Client::signed_up(url).await;
     let mut buyer = Client::signed_up(url).await;
     for _ in 0..2 {
         let ticket = seller.ticket("5").await;
-        let order = buyer.order(&ticket).await;
-        buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "cancelled").await;
+        buyer.order(&ticket).await;
+        clock::advance(clock::LOCK).await;
     }
     let ticket = seller.ticket("5").await;
     let response = buyer.post("/api/orders", json!({"ticketId": ticket})).await.is(429);
@@ -252,7 +258,7 @@ async fn r19_locks_that_run_out_unpaid_lead_to_a_cool_down() {
     assert!(response.header("retry-after").parse::<u64>().unwrap() > 500, "{response:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn orders_and_sales_show_seat_and_event() {
     let (mut seller, mut buyer) = (Client::new().await, Client::new().await);
     let body = |row: &str| json!({"title": "Otters", "price": 20, "eventName": "Otter Night", "venue": "Hall 2", "row": row, "seat": "14"});
@@ -287,9 +293,9 @@ async fn orders_and_sales_show_seat_and_event() {
     shows(&seller.get("/api/sales").await.is(200).body[0], "4");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn rejected_buyers_add_nothing_to_the_log() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     buyer.order(&ticket).await;
     let mut late = Client::signed_up(&world.url).await;

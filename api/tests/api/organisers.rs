@@ -2,18 +2,19 @@
 
 use holdfast_ledger::command::{Command, Service};
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, PASSWORD, nobody};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::old_cluster::at_version;
+use holdfast_testkit::people::{ACCEPT, Person, STAFF};
+use holdfast_testkit::shows::{self, Show, each, rejected};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
-
-use crate::client::{Client, PASSWORD, nobody};
-use crate::harness::old_cluster::at_version;
-use crate::harness::people::{ACCEPT, Person, STAFF};
-use crate::harness::shows::{self, Show, each, rejected};
-use crate::server::World;
 
 const PROFILE: &str = "/api/organisers/me";
 
 async fn person() -> Person {
-    Person::at(&World::shared().url).await
+    Person::at(SHARED_URL).await
 }
 
 async fn on_sale(organiser: &Client) -> Show {
@@ -35,13 +36,13 @@ async fn notifications(world: &World) -> Client {
     let key = ServiceKey::from_seed(Service::Notifications, &[77; 32]);
     let (key_id, public_key) = (key.key_id().to_string(), key.public_key().to_vec());
     world.as_system(Command::RegisterServiceKey { service: Service::Notifications, key_id, public_key }).await;
-    let now_s = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs();
+    let now_s = clock::now_s();
     Client::anonymous(&world.url).with("authorization", format!("Bearer {}", key.token("holdfast", now_s)))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_profile_names_the_seller_and_its_address_counts_once_it_is_confirmed() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut ann = Person::at(&world.url).await;
     for (field, value) in [("name", " "), ("termsUrl", "javascript:alert(1)"), ("contactEmail", "box office")] {
         let mut profile = json!({"name": "Corn Exchange"});
@@ -77,7 +78,7 @@ async fn a_profile_names_the_seller_and_its_address_counts_once_it_is_confirmed(
     assert_eq!(visitor.get(&show.path("")).await.is(200).body["seller"]["contactEmail"], "box@corn.example");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_invitation_is_for_one_address_and_works_once() {
     let (mut ann, mut bob, mut carol) = (person().await, person().await, person().await);
     rejected(&ann.client.post(STAFF, json!({"email": bob.email, "role": "boss"})).await, 400, "invalid", Some("role"));
@@ -103,11 +104,11 @@ async fn an_invitation_is_for_one_address_and_works_once() {
     assert_eq!(ann.client.get(STAFF).await.is(200).body, json!([]), "an erasure ends the membership");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_manager_works_through_the_ordinary_routes_until_they_are_removed() {
     let (mut ann, mut bob) = (person().await, person().await);
     let member = ann.employ(&mut bob, "manager").await;
-    let mut program = bob.program(&World::shared().url).await;
+    let mut program = bob.program(SHARED_URL).await;
     let (mut show, draft) = (on_sale(&bob.client).await, Show::draft(&ann.client, json!({})).await);
     assert_eq!(show.send("GET", "", Value::Null).await.is(200).body["organiserId"], ann.id);
     let (order, mut buyer) = bought(&show).await;
@@ -141,7 +142,7 @@ async fn a_manager_works_through_the_ordinary_routes_until_they_are_removed() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_box_office_finds_shows_and_admits_but_changes_nothing_and_sees_no_takings() {
     let (mut ann, mut bob) = (person().await, person().await);
     ann.employ(&mut bob, "box_office").await;
@@ -168,7 +169,7 @@ async fn the_box_office_finds_shows_and_admits_but_changes_nothing_and_sees_no_t
     assert!(admitted.status < 300, "{admitted:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_who_joins_a_staff_keeps_their_own_listings_until_they_choose() {
     let (mut ann, mut bob) = (person().await, person().await);
     let own = on_sale(&bob.client).await;
@@ -189,7 +190,7 @@ async fn a_seller_who_joins_a_staff_keeps_their_own_listings_until_they_choose()
     assert_eq!(ann.client.put("/api/users/me/workplace", json!({ "organiserId": bob.id })).await.code(), "not_owner");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organiser_with_a_sold_ticket_is_erased_only_after_the_cancellation() {
     let mut ann = person().await;
     let mut show = on_sale(&ann.client).await;
@@ -211,7 +212,7 @@ async fn an_organiser_with_a_sold_ticket_is_erased_only_after_the_cancellation()
     ann.client.send("DELETE", "/api/users/me", password()).await.is(204);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cluster_below_version_7_takes_back_its_policy_and_has_no_profiles() {
     let (node, url) = at_version(6).await;
     let mut ann = Person::at(&url).await;

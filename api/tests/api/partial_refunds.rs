@@ -1,13 +1,13 @@
 //! Refunds of single tickets and of amounts, sellers' decisions on requests, and statements that add up.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::refunds::{TwoSellers, capture};
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID};
-use crate::harness::refunds::{TwoSellers, capture};
-use crate::server::World;
 use crate::shows::{Show, each, rejected};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_amount_goes_back_once_and_the_tickets_stay_valid() {
     let mut sale = TwoSellers::paid().await;
     sale.operator = sale.operator.with("idempotency-key", "nine dollars");
@@ -22,7 +22,7 @@ async fn an_amount_goes_back_once_and_the_tickets_stay_valid() {
     assert_eq!(sale.earned_minor().await, [4_500, 3_600], "the sellers lose together what went back");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_ticket_goes_back_and_only_its_seller_pays() {
     let mut sale = TwoSellers::paid().await;
     let [anns, carls] = sale.tickets.clone();
@@ -47,7 +47,7 @@ async fn one_ticket_goes_back_and_only_its_seller_pays() {
     assert_eq!(sale.buyer.get(&format!("/api/tickets/{anns}")).await.body["status"], "sold");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_that_is_unclear_or_too_large_moves_no_money() {
     let mut sale = TwoSellers::paid().await;
     let ticket = sale.tickets[0].clone();
@@ -73,7 +73,7 @@ async fn a_refund_that_is_unclear_or_too_large_moves_no_money() {
     assert_eq!(each(&sale.refunded(50).await["refunds"], "amount"), [50]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_seller_answers_for_their_own_tickets() {
     let mut sale = TwoSellers::paid().await;
     let (ask, response) =
@@ -96,9 +96,9 @@ async fn each_seller_answers_for_their_own_tickets() {
     rejected(&sale.buyer.post(&ask, json!({ "ticketIds": [sale.tickets[0]] })).await, 409, "refund_refused", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_request_is_taken_after_the_shows_deadline() {
-    let (mut show, mut buyer) = (Show::standing(&World::shared().url, 20, 5).await, Client::new().await);
+    let (mut show, mut buyer) = (Show::standing(SHARED_URL, 20, 5).await, Client::new().await);
     let order = show.order(&buyer, json!({ "quantity": 1 })).await.is(201).id();
     capture(&mut buyer, &order).await;
     let ask = format!("/api/orders/{order}/refund-request");
@@ -108,9 +108,9 @@ async fn no_request_is_taken_after_the_shows_deadline() {
     assert_eq!(buyer.post(&ask, json!({})).await.is(201).body["refundRequest"]["answer"], Value::Null);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_free_ticket_goes_back_without_the_provider() {
-    let (mut show, buyer) = (Show::standing(&World::shared().url, 0, 5).await, Client::new().await);
+    let (mut show, buyer) = (Show::standing(SHARED_URL, 0, 5).await, Client::new().await);
     let order = show.order(&buyer, json!({ "quantity": 2 })).await.is(201);
     let part = json!({ "ticketIds": [order.body["tickets"][0]["id"]] });
     let path = format!("/api/operator/orders/{}/refund", order.id());
@@ -119,9 +119,9 @@ async fn a_free_ticket_goes_back_without_the_provider() {
     assert_eq!(show.stock().await, [4, 0, 1]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_resale_leaves_the_organiser_what_the_provider_holds() {
-    let mut show = Show::standing(&World::shared().url, 50, 5).await;
+    let mut show = Show::standing(SHARED_URL, 50, 5).await;
     let (mut reseller, mut buyer) = (Client::new().await, Client::new().await);
     let first = show.order(&reseller, json!({ "quantity": 1 })).await.is(201);
     capture(&mut reseller, &first.id()).await;
@@ -145,7 +145,7 @@ async fn a_resale_leaves_the_organiser_what_the_provider_holds() {
     assert_eq!(buyer.get(&show.path("/takings")).await.is(200).body, json!({ "totals": [], "refunds": [] }));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_read_the_takings_of_the_whole_shop() {
     let (mut seller, mut buyer, mut operator) = (Client::new().await, Client::new().await, Client::operator().await);
     // No other test sells in this currency.

@@ -6,13 +6,15 @@ use holdfast_api::Settings;
 use holdfast_ledger::entities::Policy;
 use holdfast_services::payments::provider::ChargeStatus;
 use holdfast_services::payments::sandbox::ChargeLine;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, TestResponse, a_ticket_and_a_buyer};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::short_locks;
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
-use crate::client::{Client, NO_SUCH_ID, TestResponse, a_ticket_and_a_buyer};
-use crate::server::{World, settings};
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// Returns the provider's records of an order.
@@ -25,12 +27,12 @@ async fn settled(buyer: &mut Client, payment: &str, status: &str) -> TestRespons
     buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == status).await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p1_paying_needs_somebody_signed_in() {
     nobody().pay(NO_SUCH_ID, "tok_visa").await.fails(401, "Not authorized", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p2_paying_without_token_or_order_is_400() {
     let mut buyer = Client::new().await;
     buyer.pay(NO_SUCH_ID, "").await.fails(400, "Invalid value", Some("token"));
@@ -41,33 +43,33 @@ async fn p2_paying_without_token_or_order_is_400() {
     buyer.pay(NO_SUCH_ID, "no token").await.fails(400, "Invalid value", Some("token"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p3_paying_an_unknown_order_is_404() {
     Client::new().await.pay(NO_SUCH_ID, "tok_visa").await.fails(404, "Not Found", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p4_paying_somebody_elses_order_is_401() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let response = Client::new().await.pay(&order, "tok_visa").await;
     assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
-    assert!(charges(World::shared(), &order).is_empty());
+    assert!(charges(World::shared().await, &order).is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p5_paying_a_cancelled_order_is_400() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.delete(&format!("/api/orders/{order}")).await.is(204);
     let response = buyer.pay(&order, "tok_visa").await;
     assert_eq!(response.fails(400, "Cannot pay for an cancelled order", None).code(), "order_cancelled");
-    assert!(charges(World::shared(), &order).is_empty());
+    assert!(charges(World::shared().await, &order).is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p6_paying_returns_201_and_charges_the_locked_price_in_whole_cents() {
-    let world = World::shared();
+    let world = World::shared().await;
     // 19.99 * 100 is not a whole number in floating point (row D11).
     let ticket = Client::new().await.ticket("19.99").await;
     let mut buyer = Client::new().await;
@@ -84,7 +86,7 @@ async fn p6_paying_returns_201_and_charges_the_locked_price_in_whole_cents() {
     assert_eq!((&sold.body["status"], &sold.body["orderId"]), (&json!("sold"), &json!(order)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p6_a_declined_payment_is_402_and_frees_the_ticket() {
     for (token, code) in [
         ("tok_chargeDeclined", "generic_decline"),
@@ -92,7 +94,7 @@ async fn p6_a_declined_payment_is_402_and_frees_the_ticket() {
         ("tok_chargeDeclinedInsufficientFunds", "insufficient_funds"),
         ("tok_nonsense", "resource_missing"),
     ] {
-        let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+        let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
         let order = buyer.order(&ticket).await;
         let response = buyer.pay(&order, token).await.is(402);
         assert_eq!((response.code(), &response.body["declineCode"]), ("payment_declined", &json!(code)));
@@ -102,9 +104,9 @@ async fn p6_a_declined_payment_is_402_and_frees_the_ticket() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_declined_buyer_keeps_the_ticket_while_attempts_remain() {
-    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
+    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() }).await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     let declined = buyer.pay(&order, "tok_chargeDeclined").await.is(402);
@@ -115,9 +117,9 @@ async fn a_declined_buyer_keeps_the_ticket_while_attempts_remain() {
     assert_eq!(buyer.pay(&order, "tok_visa").await.is(201).body["orderStatus"], "complete");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_wrong_digit_does_not_give_the_ticket_to_the_line() {
-    let world = World::new(Policy { payment_attempts_max: 3, ..Policy::default() });
+    let world = World::new(Policy { payment_attempts_max: 3, ..Policy::default() }).await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     let (mut next, line) = (Client::signed_up(&world.url).await, format!("/api/tickets/{ticket}/line"));
@@ -128,9 +130,9 @@ async fn one_wrong_digit_does_not_give_the_ticket_to_the_line() {
     assert_eq!(buyer.pay(&order, "tok_visa").await.is(201).body["orderStatus"], "complete");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p6_a_slow_bank_is_202_with_location_and_then_complete() {
-    let world = World::shared();
+    let world = World::shared().await;
     let impatient = world.with(Settings { payment_wait: Duration::from_millis(100), ..settings() });
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&impatient).await;
     let order = buyer.order(&ticket).await;
@@ -154,18 +156,18 @@ async fn p6_a_slow_bank_is_202_with_location_and_then_complete() {
     assert_eq!((later.code(), later.header("idempotency-replayed")), ("order_complete", ""));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p6_a_capture_that_fails_leaves_the_order_complete_for_an_operator() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let paid = buyer.pay(&order, "tok_captureFails").await.is(201);
     let failed = settled(&mut buyer, &paid.id(), "capture_failed").await;
     assert_eq!((&failed.body["orderStatus"], &failed.body["failure"]), (&json!("complete"), &json!("capture_failed")));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn p6_card_numbers_are_rejected_at_the_door() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let body = json!({ "token": "tok_visa", "orderId": order });
     let keyed = buyer.with("idempotency-key", "4242424242424242").post("/api/payments", body).await.is(400);
@@ -180,9 +182,9 @@ async fn p6_card_numbers_are_rejected_at_the_door() {
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "created");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_payment_is_shown_to_its_buyer_only() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let payment = buyer.pay(&order, "pm_card_visa").await.is(201).id();
     let path = format!("/api/payments/{payment}");
@@ -193,9 +195,9 @@ async fn a_payment_is_shown_to_its_buyer_only() {
     buyer.get("/api/payments/x").await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d2_paying_twice_is_one_payment_and_one_charge() {
-    let world = World::shared();
+    let world = World::shared().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     let first = buyer.pay(&order, "tok_visa").await.is(201);
@@ -206,9 +208,9 @@ async fn d2_paying_twice_is_one_payment_and_one_charge() {
     assert_eq!((lines.len(), lines[0].standing), (1, ChargeStatus::Captured));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d2_payments_at_once_are_one_charge() {
-    let world = World::shared();
+    let world = World::shared().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     let pays = (0..8).map(|_| {
@@ -220,10 +222,10 @@ async fn d2_payments_at_once_are_one_charge() {
     assert_eq!(charges(world, &order).len(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d2_two_workers_at_once_charge_once() {
-    let world = World::shared();
-    let second = tokio::spawn(crate::server::carry_payments(world.app(), world.sandbox.clone()));
+    let world = World::shared().await;
+    let second = tokio::spawn(holdfast_testkit::world::carry_payments(world.app(), world.sandbox.clone()));
     for token in ["tok_visa", "tok_slow_100", "tok_slow_20", "tok_mastercard"] {
         let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
         let order = buyer.order(&ticket).await;
@@ -236,9 +238,9 @@ async fn d2_two_workers_at_once_charge_once() {
     second.abort();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d3_money_that_comes_after_the_seat_was_sold_is_voided() {
-    let world = World::hasty();
+    let world = &World::new(short_locks(Policy::default(), 200)).await;
     let (ticket, mut late) = a_ticket_and_a_buyer(&world.url).await;
     let lost = late.order(&ticket).await;
     let waiting = {
@@ -259,9 +261,9 @@ async fn d3_money_that_comes_after_the_seat_was_sold_is_voided() {
     assert_eq!(late.get(&format!("/api/orders/{lost}")).await.body["status"], "cancelled");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r1_money_that_comes_late_completes_where_the_seat_is_still_free() {
-    let world = World::hasty();
+    let world = &World::new(short_locks(Policy::default(), 200)).await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_slow_3500").await.is(201);
@@ -271,20 +273,20 @@ async fn r1_money_that_comes_late_completes_where_the_seat_is_still_free() {
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "complete");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d4_paying_after_the_lock_ran_out_is_rejected_and_nothing_is_charged() {
-    let world = World::hasty();
+    let world = World::shared().await;
     let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
     let order = buyer.order(&ticket).await;
-    buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "cancelled").await;
+    clock::advance(clock::LOCK).await;
     let response = buyer.pay(&order, "tok_visa").await;
     assert_eq!(response.fails(400, "Cannot pay for an cancelled order", None).code(), "order_expired");
     assert!(charges(world, &order).is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d5_a_paid_order_cannot_be_cancelled() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     assert_eq!(buyer.delete(&format!("/api/orders/{order}")).await.is(409).code(), "order_complete");

@@ -7,28 +7,28 @@ use futures_util::FutureExt;
 use futures_util::future::join_all;
 use holdfast_api::app::arrivals::Arrival;
 use holdfast_api::app::priority::Priority;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::slots::all_slots;
+use holdfast_testkit::world::World;
+use holdfast_testkit::{network, until};
 
-use crate::client::Client;
-use crate::harness::slots::{all_slots, until};
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn arrivals_are_limited_as_long_as_a_buyer_waits_for_the_provider() {
-    let world = World::shared();
+    let world = World::shared().await;
     let app = world.app();
-    let url = world.serve(app.clone());
+    let url = network::serve(app.clone());
     let ticket = Client::signed_up(&url).await.ticket("20.00").await;
     let mut buyer = Client::signed_up(&url).await;
     let order = buyer.order(&ticket).await;
     assert!(!app.priority.is_limited(Arrival::Begin));
     tokio::select! {
         response = buyer.pay(&order, "tok_slow") => panic!("arrivals were never limited: {response:?}"),
-        () = until(|| app.priority.is_limited(Arrival::Begin)) => {}
+        () = until("arrivals are limited", async || app.priority.is_limited(Arrival::Begin)) => {}
     }
-    until(|| !app.priority.is_limited(Arrival::Begin)).await;
+    until("the limit ends", async || !app.priority.is_limited(Arrival::Begin)).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_request_that_hangs_gives_up_its_slot() {
     let priority = Priority::default();
     let mut slots = all_slots(&priority, Arrival::Begin);
@@ -37,11 +37,11 @@ async fn a_request_that_hangs_gives_up_its_slot() {
         biased;
         () = priority.run(Arrival::Begin, true, pending()) => unreachable!("it never ends"),
         () = priority.run(Arrival::Begin, true, async { assert_eq!(priority.in_flight(Arrival::Begin), 2) }) => {}
-        () = until(|| false) => {}
+        () = until("the slot is given up", async || false) => {}
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_flood_of_pages_is_limited_before_the_first_payment() {
     let priority = Priority::default();
     let mut flood = Vec::new();
@@ -54,7 +54,7 @@ async fn a_flood_of_pages_is_limited_before_the_first_payment() {
     assert!(priority.is_limited(Arrival::Look) && !priority.is_limited(Arrival::Begin));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_more_payments_wait_the_fewer_orders_run() {
     let (priority, cores) = (Priority::default(), std::thread::available_parallelism().unwrap().get());
     let running = |payments_per_core: usize| {
@@ -64,17 +64,17 @@ async fn the_more_payments_wait_the_fewer_orders_run() {
     assert_eq!([0, 1, 7, 1_000].map(running), [[4, 32], [4, 16], [4, 4], [4, 1]]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pages_are_shed_while_orders_queue_for_too_long() {
-    let world = World::shared();
+    let world = World::shared().await;
     let app = world.app();
-    let mut visitor = Client::anonymous(&world.serve(app.clone()));
+    let mut visitor = Client::anonymous(&network::serve(app.clone()));
     let mut slots = all_slots(&app.priority, Arrival::Begin);
     slots.pop();
     // Each order keeps the only free slot for its whole lease.
     let orders = join_all((0..600).map(|_| app.priority.run(Arrival::Begin, true, pending::<()>())));
     let page = async {
-        until(|| app.priority.order_wait() > Duration::from_secs(10)).await;
+        until("the requests wait", async || app.priority.order_wait() > Duration::from_secs(10)).await;
         visitor.get("/api/tickets").await
     };
     tokio::select! {

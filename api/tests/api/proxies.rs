@@ -1,26 +1,25 @@
 //! Requests that come through a proxy: who is limited, and which writes are attributed to our own pages.
 
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
+use holdfast_testkit::client::{Client, PASSWORD, new_email, nobody};
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
-
-use crate::client::{Client, PASSWORD, new_email, nobody};
-use crate::server::{World, settings};
 
 const PUBLIC_URL: &str = "https://tickets.example";
 
 /// Starts a server that trusts a proxy on this machine, and allows each address `requests`.
-fn behind_a_proxy(requests: u32) -> String {
+async fn behind_a_proxy(requests: u32) -> String {
     let few = Quota { requests, window_s: 3_600 };
-    World::shared().with(Settings {
+    World::shared().await.with(Settings {
         trusted_proxies: TrustedProxies::parse(&["127.0.0.1".into()]).unwrap(),
         rate_limits: RateLimits { per_address: few, ..RateLimits::default() },
         ..settings()
     })
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_visitor_behind_a_trusted_proxy_has_a_budget() {
-    let url = behind_a_proxy(3);
+    let url = behind_a_proxy(3).await;
     let visitor = |address: &str| Client::anonymous(&url).with("x-forwarded-for", address);
     for _ in 0..3 {
         visitor("198.51.100.7").get("/api/tickets").await.is(200);
@@ -31,9 +30,9 @@ async fn each_visitor_behind_a_trusted_proxy_has_a_budget() {
     Client::anonymous(&url).with("forwarded", "for=198.51.100.7").get("/api/tickets").await.is(429);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn visitors_whom_the_proxy_does_not_name_clearly_share_a_budget() {
-    let url = behind_a_proxy(3);
+    let url = behind_a_proxy(3).await;
     // The proxy writes one of the headers, and passes the visitor's own on.
     let unclear = Client::anonymous(&url).with("x-forwarded-for", "198.51.100.7").with("forwarded", "for=6.6.6.6");
     let unreadable = Client::anonymous(&url).with("x-forwarded-for", "198.51.100.8, unknown");
@@ -47,11 +46,11 @@ async fn visitors_whom_the_proxy_does_not_name_clearly_share_a_budget() {
     Client::anonymous(&url).get("/api/tickets").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nobody_else_names_a_visitor() {
     let few = Quota { requests: 2, window_s: 3_600 };
     let rate_limits = RateLimits { per_address: few, limit_loopback: true, ..RateLimits::default() };
-    let url = World::shared().with(Settings { rate_limits, ..settings() });
+    let url = World::shared().await.with(Settings { rate_limits, ..settings() });
     for number in 0..2 {
         Client::anonymous(&url)
             .with("x-forwarded-for", format!("198.51.100.{number}"))
@@ -62,7 +61,7 @@ async fn nobody_else_names_a_visitor() {
     Client::anonymous(&url).with("x-forwarded-for", "198.51.100.9").get("/api/tickets").await.is(429);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn passwords_are_not_guessed_through_a_proxy_on_this_machine() {
     let email = new_email();
     nobody().post("/api/users/signup", json!({ "email": email, "password": PASSWORD })).await.is(201);
@@ -76,7 +75,7 @@ async fn passwords_are_not_guessed_through_a_proxy_on_this_machine() {
     assert_eq!(statuses.iter().filter(|status| **status == 429).count(), 10, "{statuses:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_browser_vouches_for_our_own_pages() {
     let user = Client::new().await.with("sec-fetch-site", "same-origin");
     let ticket = || json!({ "title": "x", "price": 1 });
@@ -86,9 +85,9 @@ async fn a_browser_vouches_for_our_own_pages() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_trusted_proxy_names_the_host() {
-    let url = behind_a_proxy(100);
+    let url = behind_a_proxy(100).await;
     let user = Client::signed_up(&url).await.with("origin", PUBLIC_URL);
     let ticket = || json!({ "title": "x", "price": 1 });
     assert_eq!(user.clone().post("/api/tickets", ticket()).await.is(403).code(), "cross_site");
@@ -97,7 +96,7 @@ async fn a_trusted_proxy_names_the_host() {
     elsewhere.with("x-forwarded-host", "tickets.example").post("/api/tickets", ticket()).await.is(403);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_password_of_a_proxy_is_not_ours() {
     let user = Client::new().await.with("authorization", "Basic dTpw");
     assert!(user.clone().get("/api/users/currentuser").await.is(200).body["currentUser"].is_object());

@@ -2,11 +2,12 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, NO_SUCH_ID};
+use holdfast_testkit::clock;
+use holdfast_testkit::refunds::{TwoSellers, capture};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID};
-use crate::harness::refunds::{TwoSellers, capture};
-use crate::server::World;
 use crate::shows::{Show, each, rejected};
 
 async fn give_profile(organiser: &mut Client, legal_name: &str) {
@@ -18,7 +19,7 @@ fn amounts(of: &Value) -> Value {
     json!([of["net"], of["tax"], of["gross"]])
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_has_its_receipt_and_a_credit_note_for_each_refund() {
     let (mut organiser, mut buyer) = (Client::new().await, Client::new().await);
     give_profile(&mut organiser, "Riverside Ltd").await;
@@ -58,7 +59,7 @@ async fn an_order_has_its_receipt_and_a_credit_note_for_each_refund() {
     assert_eq!(buyer.get("/api/sales/bookings").await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_sees_only_their_own_receipt_of_a_shared_order() {
     let (mut ann, mut carl, mut buyer) = (Client::new().await, Client::new().await, Client::new().await);
     give_profile(&mut ann, "Ann").await;
@@ -71,7 +72,7 @@ async fn a_seller_sees_only_their_own_receipt_of_a_shared_order() {
     assert_eq!(each(&carl.get(&path).await.is(200).body, "gross"), [40]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organisers_webhook_is_their_own_and_hidden_from_older_services() {
     const OWN: &str = "/api/organisers/me/webhooks";
     let TwoSellers { sellers: [mut ann, mut carl], tickets, mut operator, .. } = TwoSellers::paid().await;
@@ -87,9 +88,9 @@ async fn an_organisers_webhook_is_their_own_and_hidden_from_older_services() {
     carl.put(&path, json!({"url": "https://carl.example/"})).await.is(404);
     carl.delete(&path).await.is(404);
 
-    let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[43; 32]));
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[43; 32]));
     world.as_system(key.register()).await;
-    let token = format!("Bearer {}", key.token("holdfast", world.app().now_s()));
+    let token = format!("Bearer {}", key.token("holdfast", clock::now_s()));
     let mut service = Client::anonymous(&world.url).with("authorization", token);
     let listed = |list: Value| list.as_array().unwrap().iter().find(|row| row["url"] == url).cloned();
     assert_eq!(listed(service.get("/api/services/webhooks").await.is(200).body), None);

@@ -1,15 +1,15 @@
 //! Buyers request refunds on the order, and operators decide there.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
-
-use crate::client::{Client, NO_SUCH_ID, a_ticket_and_a_buyer};
-use crate::server::World;
 
 const OPEN: &str = "/api/operator/refund-requests?limit=100";
 
 /// Creates a buyer with a paid order. Returns the order's id, too.
 async fn paid() -> (Client, String) {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     (buyer, order)
@@ -20,7 +20,7 @@ fn is_listed(list: &Value, order: &str) -> bool {
     list.as_array().expect("a list").iter().any(|one| one["id"] == order)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refusal_has_a_reason_that_the_buyer_reads() {
     let (mut buyer, order) = paid().await;
     let (path, desk) = (format!("/api/orders/{order}"), format!("/api/operator/orders/{order}"));
@@ -49,7 +49,7 @@ async fn a_refusal_has_a_reason_that_the_buyer_reads() {
     assert_eq!(operator.post(&refuse, json!({"reason": "No"})).await.is(409).code(), "refund_not_asked");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_grants_the_request() {
     let (buyer, order) = paid().await;
     let path = format!("/api/orders/{order}");
@@ -59,13 +59,13 @@ async fn a_refund_grants_the_request() {
         assert_eq!(asked.header("idempotency-replayed") == "true", is_repeat);
         assert!(asked.body["refundRequest"].get("reason").is_none(), "none was given");
     }
-    World::shared().refund(&order).await;
+    World::shared().await.refund(&order).await;
     let back = buyer.until(&path, |response| response.body["status"] == "refunded").await.body;
     assert_eq!(back["refundRequest"]["answer"], "granted");
     assert!(!is_listed(&Client::operator().await.get(OPEN).await.is(200).body, &order));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_buyer_of_a_paid_order_asks() {
     let (mut buyer, order) = paid().await;
     let ask = format!("/api/orders/{order}/refund-request");
@@ -79,7 +79,7 @@ async fn only_the_buyer_of_a_paid_order_asks() {
     ] {
         assert_eq!(buyer.post(&ask, body).await.is(400).code(), code);
     }
-    let (ticket, mut other) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut other) = a_ticket_and_a_buyer(SHARED_URL).await;
     let unpaid = other.order(&ticket).await;
     let early = other.post(&format!("/api/orders/{unpaid}/refund-request"), json!({})).await.is(409);
     assert_eq!(early.code(), "not_refundable");

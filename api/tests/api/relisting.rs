@@ -1,11 +1,11 @@
 //! Tickets that are sold again, and tickets that are corrected while a buyer has them.
 
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer, nobody};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::json;
 
-use crate::client::{Client, a_ticket_and_a_buyer, nobody};
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_withdrawn_ticket_is_put_on_sale_again() {
     let mut seller = Client::new().await;
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
@@ -20,13 +20,13 @@ async fn a_withdrawn_ticket_is_put_on_sale_again() {
     Client::new().await.order(path.rsplit('/').next().unwrap()).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_is_a_state_of_the_order_and_of_the_sale() {
     let (mut seller, mut buyer) = (Client::new().await, Client::new().await);
     let ticket = seller.ticket("20").await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
-    World::shared().refund(&order).await;
+    World::shared().await.refund(&order).await;
     let path = format!("/api/orders/{order}");
     let back = buyer.until(&path, |response| response.body["status"] == "refunded").await.body;
     assert_eq!(back["refunded"], json!(20));
@@ -38,7 +38,7 @@ async fn a_refund_is_a_state_of_the_order_and_of_the_sale() {
     Client::new().await.order(&ticket).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_moved_concert_is_corrected_and_its_price_is_not() {
     let mut seller = Client::new().await;
     let concert = |day: &str, price: u32| json!({"title": "Moved", "price": price, "startsAt": format!("2031-05-{day}T18:00:00Z"), "venue": "Town Hall"});
@@ -63,9 +63,9 @@ async fn a_moved_concert_is_corrected_and_its_price_is_not() {
     stranger.fails(400, "Cannot edit a reserved ticket", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_line_names_the_event() {
-    let (ticket, mut holder) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut holder) = a_ticket_and_a_buyer(SHARED_URL).await;
     holder.order(&ticket).await;
     let mut waiting = Client::new().await;
     let place = waiting.post(&format!("/api/tickets/{ticket}/line"), json!({})).await.is(201).body;

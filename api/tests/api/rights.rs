@@ -5,16 +5,17 @@ use holdfast_ledger::entities::Roles;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, a_ticket_and_a_buyer};
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_stream_of_a_revoked_service_ends() {
-    let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[41; 32]));
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[41; 32]));
     world.as_system(key.register()).await;
-    let token = key.token("holdfast", world.app().now_s());
+    let token = key.token("holdfast", clock::now_s());
     let service = Client::anonymous(&world.url).with("authorization", format!("Bearer {token}"));
     let mut events = service.follow("/api/events", None).await;
     Client::new().await;
@@ -24,14 +25,14 @@ async fn the_stream_of_a_revoked_service_ends() {
     assert!(events.next().await.is_none());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_its_seller_reads_the_external_id_of_a_ticket() {
     let mut seller = Client::new().await;
     let created = seller.post("/api/tickets", json!({"title": "Final", "price": 90, "externalId": "868533"})).await;
     assert_eq!(created.body["externalId"], "868533");
     let (one, list) =
         (format!("/api/tickets/{}", created.id()), format!("/api/tickets?seller={}", seller.user_id().await));
-    let nobody = Client::anonymous(&World::shared().url);
+    let nobody = Client::anonymous(SHARED_URL);
     for (mut reader, id) in
         [(seller, json!("868533")), (Client::new().await, Value::Null), (nobody.clone(), Value::Null)]
     {
@@ -43,9 +44,9 @@ async fn only_its_seller_reads_the_external_id_of_a_ticket() {
     assert_eq!((&streamed["title"], &streamed["externalId"]), (&json!("Final"), &Value::Null));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn if_match_is_compared_after_the_owner() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let mut stranger = Client::new().await.with("if-match", "\"77\"");
     for (method, path, body) in [
@@ -65,7 +66,7 @@ async fn if_match_is_compared_after_the_owner() {
     buyer.with("if-match", "\"77\"").send("POST", &format!("/api/orders/{order}/extend"), None).await.is(412);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_password_of_a_webhook_is_masked_and_survives_a_change() {
     const WEBHOOKS: &str = "/api/operator/webhooks";
     let (url, masked) = ("https://shop:s3cret@hooks.example/in", "https://shop:***@hooks.example/in");
@@ -78,6 +79,6 @@ async fn the_password_of_a_webhook_is_masked_and_survives_a_change() {
     let path = format!("{WEBHOOKS}/{id}");
     admin.put(&path, json!({"url": masked, "eventTypes": ["order:completed"]})).await.is(200);
     admin.put(&path, json!({"url": "https://shop:***@elsewhere.example/in"})).await.is(400);
-    let stored = World::shared().node.read(Consistency::Linearizable, query::webhooks).await.unwrap();
+    let stored = World::shared().await.node.read(Consistency::Linearizable, query::webhooks).await.unwrap();
     assert_eq!(stored.iter().find(|(known, _)| known.to_string() == id).unwrap().1.url, url);
 }

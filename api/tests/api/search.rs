@@ -1,11 +1,10 @@
 //! Searches as people type them, and the tickets that they mean.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
-use crate::client::Client;
-use crate::server::World;
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_word_on_a_ticket_finds_it() {
     let mut seller = Client::new().await;
     let long = "Two pangolins together, lower level, on the aisle, with a great view of the stage, sent to your phone";
@@ -17,7 +16,7 @@ async fn every_word_on_a_ticket_finds_it() {
     ] {
         seller.post("/api/tickets", body).await.is(201);
     }
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     for (words, count) in
         [("pangolin", 3), ("PANGOLÍN", 3), ("pangolinvision", 1), ("センザンコウ", 1), ("pangolin row", 1)]
     {
@@ -28,7 +27,7 @@ async fn every_word_on_a_ticket_finds_it() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn texts_are_counted_in_letters() {
     let mut seller = Client::new().await;
     let title = |letters: usize| json!({"title": "東".repeat(letters), "price": 5});

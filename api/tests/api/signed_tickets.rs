@@ -1,17 +1,17 @@
 //! Tests of signed tickets: who gets them, and the result of their check at the door.
 
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, a_ticket_and_a_buyer};
-use crate::server::World;
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// Creates a buyer with a complete order, and returns both with the order's ticket.
 async fn bought() -> (Client, String, String) {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
     (buyer, order, ticket)
@@ -24,7 +24,7 @@ async fn verify(token: &str) -> Value {
     sent
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_bought_ticket_is_good_and_says_which_it_is() {
     let (mut buyer, order, ticket) = bought().await;
     let tickets = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(200).body;
@@ -39,7 +39,7 @@ async fn a_bought_ticket_is_good_and_says_which_it_is() {
     assert_eq!(again[0]["token"], json!(token), "the same ticket is the same text");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_short_form_is_the_same_ticket() {
     let (mut buyer, order, _) = bought().await;
     let signed = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(200).body[0].clone();
@@ -50,7 +50,7 @@ async fn the_short_form_is_the_same_ticket() {
     assert_eq!(verify(&code[..code.len() - 8]).await["reason"], "malformed", "a part of it");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_signed_ticket_comes_as_an_image_and_as_a_file() {
     let (mut buyer, order, ticket) = bought().await;
     let signed = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(200).body;
@@ -68,27 +68,27 @@ async fn a_signed_ticket_comes_as_an_image_and_as_a_file() {
     nobody().get(&dir).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_that_is_not_complete_has_no_tickets() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let response = buyer.get(&format!("/api/orders/{order}/tickets")).await.is(409);
     assert_eq!(response.code(), "order_not_complete");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refunded_ticket_is_not_good_any_more() {
     let (mut buyer, order, _) = bought().await;
     let path = format!("/api/orders/{order}/tickets");
     let token = buyer.get(&path).await.is(200).body[0]["token"].as_str().unwrap().to_string();
     buyer.until(&format!("/api/orders/{order}"), |response| response.body["status"] == "complete").await;
-    World::shared().refund(&order).await;
+    World::shared().await.refund(&order).await;
     let verified = verify(&token).await;
     assert_eq!((&verified["valid"], &verified["reason"]), (&json!(false), &json!("refunded")));
     assert_eq!(buyer.get(&path).await.is(409).code(), "order_refunded");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn foreign_tickets_are_invalid() {
     let (mut buyer, order, _) = bought().await;
     let token =

@@ -1,21 +1,20 @@
 //! Rows T1 to T17 of `docs/reference/COMPATIBILITY.md`, and the further rules of tickets.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, a_ticket_and_a_buyer, new_email};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
-use crate::client::{Client, NO_SUCH_ID, PASSWORD, a_ticket_and_a_buyer, new_email};
-use crate::server::World;
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t1_creating_needs_somebody_signed_in() {
     nobody().post("/api/tickets", json!({})).await.fails(401, "Not authorized", None);
     Client::new().await.post("/api/tickets", json!({})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t2_creating_without_a_title_is_400() {
     let mut seller = Client::new().await;
     for title in [json!(""), json!(null), json!("  "), json!(5)] {
@@ -24,7 +23,7 @@ async fn t2_creating_without_a_title_is_400() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t3_creating_with_a_bad_price_is_400() {
     let mut seller = Client::new().await;
     for price in
@@ -35,7 +34,7 @@ async fn t3_creating_with_a_bad_price_is_400() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t4_creating_returns_201_with_price_as_number() {
     let mut seller = Client::new().await;
     for (sent, stored) in [(json!("20.00"), json!(20)), (json!(19.99), json!(19.99)), (json!(5), json!(5))] {
@@ -48,7 +47,7 @@ async fn t4_creating_returns_201_with_price_as_number() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t4_more_decimals_than_the_currency_has_are_400() {
     let mut seller = Client::new().await;
     for (price, currency) in [("19.999", "USD"), ("5.5", "JPY")] {
@@ -74,7 +73,7 @@ async fn t4_more_decimals_than_the_currency_has_are_400() {
     assert_eq!(response.body["errors"][0]["field"], "currency");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t4_details_come_back_as_they_were_sent() {
     let sent = json!({"title": "concert", "price": 10, "externalId": "x-1", "eventName": "Dodgers", "venue": "Stadium",
         "section": "A", "row": "1", "seat": "2", "startsAt": "2030-01-01T20:00:00.000Z",
@@ -85,9 +84,9 @@ async fn t4_details_come_back_as_they_were_sent() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t5_the_list_is_public_and_has_no_reserved_tickets() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let seller = nobody().get(&format!("/api/tickets/{ticket}")).await.body["userId"].as_str().unwrap().to_string();
     let path = format!("/api/tickets?seller={seller}");
     let listed = nobody().get(&path).await.is(200);
@@ -97,19 +96,19 @@ async fn t5_the_list_is_public_and_has_no_reserved_tickets() {
     assert_eq!(nobody().get(&path).await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t6_a_ticket_is_shown_to_anybody() {
     let ticket = Client::new().await.ticket("20.00").await;
     let response = nobody().get(&format!("/api/tickets/{ticket}")).await.is(200);
     assert_eq!((&response.body["title"], &response.body["price"]), (&json!("concert"), &json!(20)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t7_an_unknown_ticket_is_404() {
     nobody().get(&format!("/api/tickets/{NO_SUCH_ID}")).await.fails(404, "Not Found", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t8_a_malformed_id_is_400_naming_the_field() {
     for id in ["1", "zzzzzzzzzzzzzzzzzzzzzzzz", "%ff", "0000000000000001000000000", "..%2f"] {
         let response = nobody().get(&format!("/api/tickets/{id}")).await;
@@ -117,13 +116,13 @@ async fn t8_a_malformed_id_is_400_naming_the_field() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t9_editing_needs_somebody_signed_in() {
     let body = json!({"title": "x", "price": 20});
     nobody().put(&format!("/api/tickets/{NO_SUCH_ID}"), body).await.fails(401, "Not authorized", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t10_editing_with_a_bad_title_or_price_is_400() {
     let mut seller = Client::new().await;
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
@@ -134,16 +133,16 @@ async fn t10_editing_with_a_bad_title_or_price_is_400() {
     seller.put(&path, json!({"title": "x", "price": "1.999"})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t11_editing_an_unknown_ticket_is_404() {
     let body = json!({"title": "x", "price": 20});
     let response = Client::new().await.put(&format!("/api/tickets/{NO_SUCH_ID}"), body).await;
     response.fails(404, "Not Found", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t12_editing_a_reserved_ticket_is_400_before_ownership() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     buyer.order(&ticket).await;
     let body = json!({"title": "x", "price": 20});
     let mut stranger = Client::new().await;
@@ -151,7 +150,7 @@ async fn t12_editing_a_reserved_ticket_is_400_before_ownership() {
     assert_eq!(response.fails(400, "Cannot edit a reserved ticket", None).code(), "ticket_not_editable");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t13_editing_somebody_elses_ticket_is_401() {
     let ticket = Client::new().await.ticket("20").await;
     let body = json!({"title": "x", "price": 20});
@@ -159,7 +158,7 @@ async fn t13_editing_somebody_elses_ticket_is_401() {
     assert_eq!(response.fails(401, "Not authorized", None).code(), "not_owner");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t14_editing_returns_200_with_the_next_version() {
     let mut seller = Client::new().await;
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
@@ -171,9 +170,9 @@ async fn t14_editing_returns_200_with_the_next_version() {
     assert_eq!(events, ["ticket:created", "ticket:updated"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t15_t16_lock_and_release_set_and_unset_the_order_and_raise_the_version() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}");
     let order = buyer.order(&ticket).await;
     let locked = nobody().get(&path).await.body;
@@ -183,7 +182,7 @@ async fn t15_t16_lock_and_release_set_and_unset_the_order_and_raise_the_version(
     assert_eq!((free.get("orderId"), &free["version"]), (None, &json!(2)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn t17_if_match_lets_only_one_of_two_edits_through() {
     let mut seller = Client::new().await;
     let path = format!("/api/tickets/{}", seller.ticket("20").await);
@@ -198,7 +197,7 @@ async fn t17_if_match_lets_only_one_of_two_edits_through() {
     seller.with("if-match", "2").put(&path, edit(15)).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_known_version_is_304() {
     let ticket = Client::new().await.ticket("20").await;
     let path = format!("/api/tickets/{ticket}");
@@ -207,9 +206,9 @@ async fn a_known_version_is_304() {
     nobody().with("if-none-match", "\"1\"").get(&path).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_tag_changes_with_the_deadline_and_the_line() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let path = format!("/api/tickets/{ticket}");
     let order = buyer.order(&ticket).await;
     let tag = async || nobody().get(&path).await.is(200).header("etag").to_string();
@@ -226,9 +225,9 @@ async fn a_tag_changes_with_the_deadline_and_the_line() {
     buyer.with("if-none-match", shown.header("etag")).get(&format!("/api/orders/{order}")).await.is(304);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn if_match_holds_for_every_change() {
-    let (ticket, mut buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     let order = buyer.order(&ticket).await;
     let mut seller = Client::new().await;
     let own = format!("/api/tickets/{}", seller.ticket("20").await);
@@ -261,7 +260,7 @@ async fn if_match_holds_for_every_change() {
     seller.with("if-match", "\"0\"").delete(&own).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn unknown_fields_are_named() {
     let mut seller = Client::new().await;
     let ticket = json!({"title": "Konzert", "price": "46.19", "Currency": "EUR", "eventname": "x"});
@@ -291,7 +290,7 @@ async fn unknown_fields_are_named() {
     assert_eq!(response.body["errors"][0]["field"], "events");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_file_of_bad_tickets_is_answered_line_by_line() {
     let mut seller = Client::new().await;
     let response =
@@ -300,7 +299,7 @@ async fn a_file_of_bad_tickets_is_answered_line_by_line() {
     assert_eq!(response.body[1]["errors"][0]["field"], "title");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_list_without_limit_is_whole_and_in_the_order_of_making() {
     let mut seller = Client::new().await;
     let rows: Vec<Value> = (0..130).map(|n| json!({"title": format!("whole {n}"), "price": 200 - n})).collect();
@@ -318,7 +317,7 @@ async fn a_list_without_limit_is_whole_and_in_the_order_of_making() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_the_list_comes_in_pages_by_link() {
     let mut seller = Client::new().await;
     let rows: Vec<Value> = (0..7).map(|n| json!({"title": format!("paged {n}"), "price": n + 1})).collect();
@@ -342,7 +341,7 @@ async fn d16_the_list_comes_in_pages_by_link() {
     assert_eq!(titles, (0..7).map(|n| format!("paged {n}")).collect::<Vec<_>>());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_the_list_is_searched_and_filtered() {
     let mut seller = Client::new().await;
     for (title, price) in [("zebra parade", "10"), ("zebra race", "20"), ("quagga race", "30")] {
@@ -362,7 +361,7 @@ async fn d16_the_list_is_searched_and_filtered() {
     nobody().get("/api/tickets?seller=me").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn bulk_creation_answers_each_line_and_is_repeatable() {
     let mut seller = Client::new().await;
     let rows = json!([
@@ -384,7 +383,7 @@ async fn bulk_creation_answers_each_line_and_is_repeatable() {
     nobody().post("/api/tickets/bulk", json!([])).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r3_a_scheduled_price_takes_effect_at_release() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20").await;
@@ -404,7 +403,7 @@ async fn r3_a_scheduled_price_takes_effect_at_release() {
     seller.put(&format!("{path}/next-price"), json!({"price": "x"})).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn r11_a_withdrawn_ticket_is_off_sale_and_a_locked_one_is_at_release() {
     let mut seller = Client::new().await;
     let mut buyer = Client::new().await;
@@ -421,7 +420,7 @@ async fn r11_a_withdrawn_ticket_is_off_sale_and_a_locked_one_is_at_release() {
     buyer.delete(&format!("/api/tickets/{free}")).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sale_shows_the_price_that_was_paid() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20.00").await;
@@ -436,7 +435,7 @@ async fn a_sale_shows_the_price_that_was_paid() {
     nobody().get("/api/sales").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d16_the_list_is_filtered_by_event() {
     let mut seller = Client::new().await;
     let mut of = async |event: &str| {
@@ -448,7 +447,7 @@ async fn d16_the_list_is_filtered_by_event() {
     assert_eq!((listed.as_array().unwrap().len(), &listed[0]["id"]), (1, &json!(ticket)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_correction_succeeds_while_a_buyer_locks_the_ticket() {
     let mut seller = Client::new().await;
     for _ in 0..20 {

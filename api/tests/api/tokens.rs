@@ -3,11 +3,12 @@
 
 use holdfast_api::SigningKey;
 use holdfast_ledger::command::Command;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{SEED, World, settings};
+use holdfast_testkit::{clock, network};
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use serde_json::{Value, json};
-
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::{SEED, World, settings};
 
 /// The claims of one of our tokens.
 pub struct Claims<'a> {
@@ -27,7 +28,7 @@ impl Claims<'_> {
 }
 
 fn now_s() -> u64 {
-    std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs()
+    clock::now_s()
 }
 
 fn private(seed: &[u8; 32]) -> EncodingKey {
@@ -69,7 +70,7 @@ fn encoded(value: &Value) -> String {
 /// needs a user.
 async fn is_nobodys(token: &str) {
     for bearer in [false, true] {
-        let mut client = Client::anonymous(&World::shared().url);
+        let mut client = Client::anonymous(SHARED_URL);
         match bearer {
             true => client = client.with("authorization", format!("Bearer {token}")),
             false => client.cookie = Some(format!("session={token}")),
@@ -83,9 +84,9 @@ async fn is_nobodys(token: &str) {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_forged_or_mangled_token_is_nobodys() {
-    let (mut client, claims) = somebody(&World::shared().url).await;
+    let (mut client, claims) = somebody(SHARED_URL).await;
     let good = sign(&Claims::good(), claims.clone());
     client.cookie = Some(format!("session={good}"));
     client.get("/api/orders").await.is(200);
@@ -125,9 +126,9 @@ async fn a_forged_or_mangled_token_is_nobodys() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_expired_token_holds_as_long_as_its_session() {
-    let (mut client, claims) = somebody(&World::shared().url).await;
+    let (mut client, claims) = somebody(SHARED_URL).await;
     let expired = sign(&Claims { expires_s: now_s() - 60, ..Claims::good() }, claims);
     client.cookie = Some(format!("session={expired}"));
     client.clone().get("/api/orders").await.is(200);
@@ -136,34 +137,34 @@ async fn an_expired_token_holds_as_long_as_its_session() {
     client.get("/api/orders").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_token_of_somebody_elses_session_is_nobodys() {
-    let (_, one) = somebody(&World::shared().url).await;
-    let (_, other) = somebody(&World::shared().url).await;
+    let (_, one) = somebody(SHARED_URL).await;
+    let (_, other) = somebody(SHARED_URL).await;
     let mixed = json!({"sub": one["sub"], "sid": other["sid"], "epoch": 0});
     is_nobodys(&sign(&Claims::good(), mixed)).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_banned_users_token_is_nobodys() {
-    let (client, claims) = somebody(&World::shared().url).await;
+    let (client, claims) = somebody(SHARED_URL).await;
     let user = claims["sub"].as_str().unwrap().parse().unwrap();
-    World::shared().as_system(Command::BanUser { user }).await;
+    World::shared().await.as_system(Command::BanUser { user }).await;
     is_nobodys(client.cookie.unwrap().strip_prefix("session=").unwrap()).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_demoted_operators_token_is_nobodys() {
-    let (client, claims) = somebody(&World::shared().url).await;
+    let (client, claims) = somebody(SHARED_URL).await;
     let user = claims["sub"].as_str().unwrap().parse().unwrap();
     let roles = holdfast_ledger::entities::Roles { seller: false, ..Default::default() };
-    World::shared().as_system(Command::SetRoles { user, roles }).await;
+    World::shared().await.as_system(Command::SetRoles { user, roles }).await;
     is_nobodys(client.cookie.unwrap().strip_prefix("session=").unwrap()).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn retiring_a_key_ends_its_sessions_and_keeps_its_tickets() {
-    let world = World::shared();
+    let world = World::shared().await;
     let key = SigningKey::from_seed(&[8; 32]);
     let key_id = key.key_id().to_string();
     world.as_system(key.register()).await;
@@ -182,11 +183,11 @@ async fn retiring_a_key_ends_its_sessions_and_keeps_its_tickets() {
     assert!(lists(here.get("/.well-known/ticket-keys.json").await.is(200).body));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_changes_its_key_keeps_everybody_signed_in() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let app = world.app();
-    let url = world.serve(app.clone());
+    let url = network::serve(app.clone());
     let mut user = Client::signed_up(&url).await;
     let next = SigningKey::from_seed(&[9; 32]);
     let next_id = next.key_id().to_string();

@@ -2,16 +2,18 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, new_email};
-use crate::server::World;
 use crate::shows::{Show, all_pages, each, rejected};
 
 const HELD: &str = "/api/users/me/tickets";
 
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// A buyer with two standing tickets of $20, whose payment is captured.
@@ -25,7 +27,7 @@ struct Bought {
 
 impl Bought {
     async fn new() -> Bought {
-        let (show, mut buyer) = (Show::standing(&World::shared().url, 20, 2).await, Client::new().await);
+        let (show, mut buyer) = (Show::standing(SHARED_URL, 20, 2).await, Client::new().await);
         let order = show.order(&buyer, json!({"quantity": 2})).await.is(201).id();
         buyer.pay(&order, "tok_visa").await.is(201);
         let rows = buyer.until(HELD, |held| held.body[1]["resalePriceMax"] == 20).await.body;
@@ -61,7 +63,7 @@ fn token(transfer: &Value) -> Value {
     json!({"token": transfer["token"]})
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_accepted_transfer_voids_the_old_code_and_only_the_holder_gets_the_new_one() {
     let (mut bought, mut friend) = (Bought::new().await, Client::new().await);
     let (transfer, old, order) = (bought.offer(0).await, bought.rows[0].clone(), bought.order.clone());
@@ -92,7 +94,7 @@ async fn an_accepted_transfer_voids_the_old_code_and_only_the_holder_gets_the_ne
     rejected(&bought.show.organiser.post(&admit, json!({"orderId": order})).await, 409, "ticket_transferred", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_that_is_used_cancelled_or_forged_is_rejected_with_its_reason() {
     let (mut bought, mut friend, mut late) = (Bought::new().await, Client::new().await, Client::new().await);
     let (used, cancelled) = (bought.offer(0).await, bought.offer(1).await);
@@ -117,11 +119,11 @@ async fn a_link_that_is_used_cancelled_or_forged_is_rejected_with_its_reason() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_accepts_an_emailed_link_and_comes_back_by_their_own() {
-    let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[43; 32]));
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[43; 32]));
     world.as_system(key.register()).await;
-    let mut service = nobody().with("authorization", format!("Bearer {}", key.token("holdfast", world.app().now_s())));
+    let mut service = nobody().with("authorization", format!("Bearer {}", key.token("holdfast", clock::now_s())));
     let (mut bought, email) = (Bought::new().await, new_email());
     let offer = json!({"ticketIds": [bought.ticket(0), bought.ticket(1)], "email": email});
     let invitation =
@@ -144,7 +146,7 @@ async fn a_guest_accepts_an_emailed_link_and_comes_back_by_their_own() {
     assert_eq!(each(&phone.get(HELD).await.is(200).body, "issue"), [1, 1]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pages_of_held_tickets_have_bought_and_received_ones_once() {
     let (mut first, mut own, mut last) = (Bought::new().await, Bought::new().await, Bought::new().await);
     for transfer in [first.offer(0).await, first.offer(1).await, last.offer(1).await] {
@@ -155,7 +157,7 @@ async fn pages_of_held_tickets_have_bought_and_received_ones_once() {
     assert_eq!(json!(each(&held, "ticketId")), json!(expected));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_resale_refunds_the_reseller_and_leaves_the_stock_as_it_was() {
     let (mut bought, mut buyer) = (Bought::new().await, Client::new().await);
     let (resale, old, offers) = (bought.resale(0), bought.rows[0].clone(), bought.show.path("/resale"));
@@ -183,7 +185,7 @@ async fn a_resale_refunds_the_reseller_and_leaves_the_stock_as_it_was() {
     rejected(&bought.buyer.delete(&resale).await, 409, "ticket_resold", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_withdrawal_waits_for_the_buyer_who_has_locked_the_listing() {
     let (mut bought, mut buyer) = (Bought::new().await, Client::new().await);
     let resale = bought.resale(0);
@@ -198,7 +200,7 @@ async fn a_withdrawal_waits_for_the_buyer_who_has_locked_the_listing() {
     rejected(&bought.buyer.delete(&resale).await, 404, "resale_not_found", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organiser_forbids_resale_and_ends_transfers() {
     let (mut bought, mut buyer) = (Bought::new().await, Client::new().await);
     let (first, second) = (bought.resale(0), bought.resale(1));

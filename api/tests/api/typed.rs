@@ -1,12 +1,11 @@
 //! Prices, addresses, passwords and names as people type them, through the API and through the pages.
 
 use holdfast_api::Settings;
+use holdfast_testkit::client::{Client, PASSWORD, new_email, nobody};
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
-use crate::client::{Client, PASSWORD, new_email, nobody};
-use crate::server::{World, settings};
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_is_read_as_it_was_meant_or_not_at_all() {
     let mut seller = Client::new().await;
     let mut sell = async |price: &str, currency: &str| {
@@ -21,7 +20,7 @@ async fn a_price_is_read_as_it_was_meant_or_not_at_all() {
     assert_eq!(sell("€12.50", "USD").await, "invalid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_price_that_a_buyer_saw_is_read_in_the_same_way() {
     let ticket = Client::new().await.ticket("1250.50").await;
     let mut buyer = Client::new().await;
@@ -31,9 +30,9 @@ async fn the_price_that_a_buyer_saw_is_read_in_the_same_way() {
     buyer.post("/api/orders", order("1.250,50")).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn prices_that_cards_cannot_be_charged_are_rejected() {
-    let url = World::shared().with(Settings { charges_cards: true, ..settings() });
+    let url = World::shared().await.with(Settings { charges_cards: true, ..settings() });
     let mut seller = Client::signed_up(&url).await;
     let ticket = |price: &str, currency: &str| json!({"title": "x", "price": price, "currency": currency});
     for (price, currency, field, code) in [
@@ -58,7 +57,7 @@ async fn prices_that_cards_cannot_be_charged_are_rejected() {
     assert_eq!([edited.code(), planned.code(), relisted.code()], ["price_too_small"; 3]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_password_is_the_same_on_every_keyboard() {
     let email = new_email();
     let sign = |password: &str| json!({"email": email, "password": password});
@@ -67,7 +66,7 @@ async fn a_password_is_the_same_on_every_keyboard() {
     nobody().post("/api/users/signin", sign("Zurich 2026")).await.is(400);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_address_without_email_cannot_sign_up() {
     let name = new_email().split('@').next().unwrap().to_string();
     let sign = |email: &str| json!({"email": email, "password": PASSWORD});
@@ -95,7 +94,7 @@ async fn an_address_without_email_cannot_sign_up() {
     assert_eq!(operator.get(&path).await.is(200).body[0]["id"], json!(order));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_title_has_something_to_see() {
     let mut seller = Client::new().await;
     let mut sell = async |title: &str| seller.post("/api/tickets", json!({"title": title, "price": 5})).await;
@@ -103,7 +102,7 @@ async fn a_title_has_something_to_see() {
     sell("\u{200b}").await.fails(400, "Title is required", Some("title"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_filter_counts_in_each_tickets_currency() {
     let mut seller = Client::new().await;
     for (price, currency) in [(20, "EUR"), (60, "EUR"), (20, "USD"), (5_000, "JPY")] {
@@ -117,7 +116,7 @@ async fn a_price_filter_counts_in_each_tickets_currency() {
     assert_eq!(count("minPrice=5000").await, 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_repeated_import_reports_each_line() {
     let mut seller = Client::new().await;
     let row = |price: &str| json!([{"title": "Row 1", "price": price, "externalId": "a1"}]);

@@ -1,16 +1,17 @@
 //! Rows A1 to A13, X9 and X10 of `docs/reference/COMPATIBILITY.md`: accounts and sessions.
 
 use holdfast_api::Settings;
+use holdfast_testkit::client::{Client, PASSWORD, a_ticket_and_a_buyer, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{World, settings};
 use serde_json::{Value, json};
 
-use crate::client::{Client, PASSWORD, a_ticket_and_a_buyer, new_email};
-use crate::server::{World, settings};
-
 fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a1_signup_returns_201_with_email_id_and_cookie() {
     let email = new_email();
     let response = nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
@@ -20,7 +21,7 @@ async fn a1_signup_returns_201_with_email_id_and_cookie() {
     assert!(response.header("set-cookie").starts_with("session=ey"), "{response:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_token_in_the_body_signs_in_without_a_cookie() {
     let mut nobody = nobody();
     let credentials = json!({"email": new_email(), "password": PASSWORD, "withToken": true});
@@ -41,7 +42,7 @@ async fn a_token_in_the_body_signs_in_without_a_cookie() {
     nobody.with("authorization", format!("Bearer {token}")).get("/api/orders").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_proxys_password_does_not_sign_out() {
     let user = Client::new().await;
     let behind = user.with("authorization", "Basic dTpw");
@@ -53,7 +54,7 @@ async fn a_proxys_password_does_not_sign_out() {
     assert_eq!(response.code(), "cross_site");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_401_names_the_scheme_to_sign_in_with() {
     let somebodys = Client::new().await.ticket("20").await;
     let responses = [
@@ -68,7 +69,7 @@ async fn a_401_names_the_scheme_to_sign_in_with() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn blanks_around_an_address_are_dropped() {
     let email = new_email();
     let body = |email: String| json!({"email": email, "password": PASSWORD});
@@ -82,7 +83,7 @@ async fn blanks_around_an_address_are_dropped() {
     assert_eq!(changed.body["email"], json!(other));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a2_signup_with_a_bad_email_is_400_on_email() {
     for email in [json!("alskdflaskjfd"), json!(""), json!(null), json!(12), json!("a@b"), json!(["a@b.de"])] {
         let body = json!({"email": email, "password": PASSWORD});
@@ -90,7 +91,7 @@ async fn a2_signup_with_a_bad_email_is_400_on_email() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a3_signup_with_a_bad_password_is_400_on_password() {
     let words = "Password must be between 4 and 20 characters";
     for password in [json!("p"), json!("   p   "), json!(null), json!(1234), json!("p".repeat(129))] {
@@ -101,14 +102,14 @@ async fn a3_signup_with_a_bad_password_is_400_on_password() {
     nobody().post("/api/users/signup", long).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a2_a3_both_are_named_at_once() {
     let response = nobody().post("/api/users/signup", json!({})).await.is(400);
     let fields: Vec<_> = response.body["errors"].as_array().unwrap().iter().map(|error| &error["field"]).collect();
     assert_eq!(fields, ["email", "password"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a4_signup_with_a_used_email_is_400() {
     let email = new_email();
     let body = |email: &str| json!({"email": email, "password": PASSWORD});
@@ -119,7 +120,7 @@ async fn a4_signup_with_a_used_email_is_400() {
     assert_eq!(response.code(), "email_in_use");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a5_no_answer_holds_the_password_or_its_hash() {
     let mut user = Client::new().await;
     for path in ["/api/users/currentuser", "/api/orders", "/api/tickets?seller=me"] {
@@ -128,7 +129,7 @@ async fn a5_no_answer_holds_the_password_or_its_hash() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a6_signin_returns_200_with_email_id_and_cookie() {
     let email = new_email();
     let body = json!({"email": email, "password": PASSWORD});
@@ -140,13 +141,13 @@ async fn a6_signin_returns_200_with_email_id_and_cookie() {
     assert_eq!(client.get("/api/users/currentuser").await.body["currentUser"]["id"], json!(id));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a7_signin_with_a_bad_email_is_400() {
     let body = json!({"email": "nope", "password": PASSWORD});
     nobody().post("/api/users/signin", body).await.fails(400, "Email must be valid", Some("email"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a8_signin_without_a_password_is_400() {
     for password in [json!(""), json!("   "), json!(null)] {
         let body = json!({"email": "test@test.com", "password": password});
@@ -154,13 +155,13 @@ async fn a8_signin_without_a_password_is_400() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a9_a10_unknown_email_and_wrong_password_get_the_same_answer() {
     let email = new_email();
     nobody().post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     let wrong = nobody().post("/api/users/signin", json!({"email": email, "password": "wrong"})).await;
     let unknown = nobody().post("/api/users/signin", json!({"email": new_email(), "password": "wrong"})).await;
-    let body = |mut response: crate::client::TestResponse| {
+    let body = |mut response: holdfast_testkit::client::TestResponse| {
         response.body["requestId"] = Value::Null;
         response.body.take()
     };
@@ -169,7 +170,7 @@ async fn a9_a10_unknown_email_and_wrong_password_get_the_same_answer() {
     assert_eq!(wrong, body(unknown.fails(400, "Invalid credentials", None)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a11_signout_is_200_clears_the_cookie_and_ends_the_session() {
     let mut user = Client::new().await;
     let kept = user.clone();
@@ -182,7 +183,7 @@ async fn a11_signout_is_200_clears_the_cookie_and_ends_the_session() {
     nobody().post("/api/users/signout", json!({})).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a12_currentuser_returns_the_account() {
     let email = new_email();
     let mut client = nobody();
@@ -195,7 +196,7 @@ async fn a12_currentuser_returns_the_account() {
     assert_eq!((&current["roles"], &current["verified"]), (&json!(["buyer", "seller"]), &json!(false)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a13_currentuser_is_null_for_nobody_and_for_a_bad_token() {
     assert_eq!(nobody().get("/api/users/currentuser").await.is(200).body, json!({"currentUser": null}));
     for token in ["garbage", "a.b.c", "", "eyJhbGciOiJub25lIn0.e30."] {
@@ -207,7 +208,7 @@ async fn a13_currentuser_is_null_for_nobody_and_for_a_bad_token() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn x10_a_token_whose_signature_was_changed_is_nobodys() {
     let mut user = Client::new().await;
     let token = user.cookie.clone().unwrap();
@@ -217,16 +218,16 @@ async fn x10_a_token_whose_signature_was_changed_is_nobodys() {
     user.get("/api/orders").await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_bearer_token_is_as_good_as_the_cookie() {
     let user = Client::new().await;
     let token = user.cookie.as_ref().unwrap().strip_prefix("session=").unwrap().to_string();
     nobody().with("authorization", format!("Bearer {token}")).get("/api/orders").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d13_cookies_are_httponly_samesite_and_secure_under_https() {
-    let world = World::shared();
+    let world = World::shared().await;
     let mut client = nobody();
     let body = json!({"email": new_email(), "password": PASSWORD});
     let plain = client.post("/api/users/signup", body).await.is(201);
@@ -247,19 +248,15 @@ async fn d13_cookies_are_httponly_samesite_and_secure_under_https() {
 }
 
 /// Starts a server whose wall clock is `ms` ahead. Tokens of the shared server are older there by that time.
-fn ahead_by(ms: u64) -> String {
-    let clock = std::sync::Arc::new(move || {
-        let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
-        now.as_millis() as u64 + ms
-    });
-    World::shared().with(Settings { wall_clock: clock, ..settings() })
+async fn ahead_by(ms: u64) -> String {
+    World::shared().await.with(Settings { wall_clock: std::sync::Arc::new(move || clock::now_ms() + ms), ..settings() })
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn buyers_pay_without_renewed_cookies() {
-    let (ticket, buyer) = a_ticket_and_a_buyer(&World::shared().url).await;
+    let (ticket, buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     // Each request is sent with the cookie of the sign-up, an hour after it.
-    let buyer = buyer.at(&ahead_by(3_600_000));
+    let buyer = buyer.at(&ahead_by(3_600_000).await);
     let order = buyer.clone().order(&ticket).await;
     assert_eq!(buyer.clone().pay(&order, "tok_visa").await.is(201).body["orderStatus"], "complete");
     let token = buyer.cookie.as_ref().unwrap().strip_prefix("session=").unwrap();
@@ -267,9 +264,9 @@ async fn buyers_pay_without_renewed_cookies() {
     bearer.clone().get("/api/orders").await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d13_an_old_token_ends_with_its_session() {
-    let mut user = Client::new().await.at(&ahead_by(3_600_000));
+    let mut user = Client::new().await.at(&ahead_by(3_600_000).await);
     let refreshed = user.post("/api/users/refresh", json!({})).await.is(200);
     assert!(refreshed.header("set-cookie").starts_with("session=ey"));
     let kept = user.clone();
@@ -278,9 +275,9 @@ async fn d13_an_old_token_ends_with_its_session() {
     kept.clone().post("/api/users/refresh", json!({})).await.is(401);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d13_an_old_token_is_renewed_on_the_way() {
-    let later = ahead_by(600_000);
+    let later = ahead_by(600_000).await;
     let mut user = Client::new().await;
     assert!(user.get("/api/orders").await.headers.get("set-cookie").is_none(), "a fresh token stays");
     let response = user.at(&later).get("/api/orders").await.is(200);
@@ -293,14 +290,14 @@ async fn d13_an_old_token_is_renewed_on_the_way() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d13_a_banned_user_is_out_at_once() {
-    let world = World::shared();
+    let world = World::shared().await;
     let email = new_email();
     let mut user = nobody();
     let body = json!({"email": email, "password": PASSWORD});
     let id = user.post("/api/users/signup", body.clone()).await.is(201).id();
-    let (ticket, _) = crate::client::a_ticket_and_a_buyer(&world.url).await;
+    let (ticket, _) = holdfast_testkit::client::a_ticket_and_a_buyer(&world.url).await;
     user.order(&ticket).await;
     world.as_system(holdfast_ledger::command::Command::BanUser { user: id.parse().unwrap() }).await;
     user.get("/api/orders").await.fails(401, "Not authorized", None);
@@ -310,7 +307,7 @@ async fn d13_a_banned_user_is_out_at_once() {
     assert_eq!(released.body["status"], "available");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn d14_of_sign_ups_at_once_with_one_email_one_succeeds() {
     let email = new_email();
     let tries = (0..10).map(|_| {
@@ -322,7 +319,7 @@ async fn d14_of_sign_ups_at_once_with_one_email_one_succeeds() {
     assert_eq!(statuses, [vec![201], vec![400; 9]].concat());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_public_keys_check_our_tokens() {
     use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
     let user = Client::new().await;
@@ -340,10 +337,10 @@ async fn the_public_keys_check_our_tokens() {
     assert!(!token.contains("@") && claims.get("email").is_none(), "no personal data in a token");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sign_up_and_sign_in_accept_the_further_members_of_a_form() {
     let form = json!({"email": new_email(), "password": PASSWORD, "confirmPassword": PASSWORD, "remember": true});
-    let mut client = Client::anonymous(&World::shared().url);
+    let mut client = Client::anonymous(SHARED_URL);
     client.post("/api/users/signup", form.clone()).await.is(201);
     client.post("/api/users/signin", form).await.is(200);
 }

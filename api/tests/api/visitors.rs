@@ -3,13 +3,14 @@
 use holdfast_api::RateLimits;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Quotas, VisitorQuotas};
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::gates::{Gate, buy, person, show_at, tonight};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::{Show, each, rejected};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
-use crate::client::{Client, PASSWORD, new_email};
-use crate::harness::gates::{Gate, buy, person, show_at, tonight};
-use crate::harness::shows::{Show, each, rejected};
 use crate::limits::behind_a_proxy;
-use crate::server::World;
 
 const CAMPUS: &str = "192.0.2.1";
 const ELSEWHERE: &str = "198.51.100.1";
@@ -25,9 +26,9 @@ async fn account(mut visitor: Client) -> Client {
     visitor
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_address_holds_half_of_the_unsold_tickets_unless_the_cluster_has_no_such_quota() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let at = behind_a_proxy(&world, RateLimits::default());
     let (show, other) = (Show::standing(&world.url, 20, 32).await, Show::standing(&world.url, 20, 32).await);
     let (eight, one) = (json!({"quantity": 8}), json!({"quantity": 1}));
@@ -50,9 +51,9 @@ async fn an_address_holds_half_of_the_unsold_tickets_unless_the_cluster_has_no_s
     show.order(&last, one).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn places_on_waiting_lists_and_in_lines_count_towards_an_address() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     world.as_system(Command::SetQuotas(Quotas { locks_per_address_max: Some(8), ..Quotas::NEW_CLUSTER })).await;
     let at = behind_a_proxy(&world, RateLimits::default());
     let (show, other) = (Show::standing(&world.url, 20, 8).await, Show::standing(&world.url, 20, 100).await);
@@ -77,9 +78,9 @@ async fn places_on_waiting_lists_and_in_lines_count_towards_an_address() {
     other.order(&second, json!({"quantity": 4})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn invitations_are_limited_by_sender_and_by_address() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let quotas = VisitorQuotas {
         invitations_per_sender_max: Some(2),
         emails_per_address_max: Some(4),
@@ -111,13 +112,13 @@ async fn invitations_are_limited_by_sender_and_by_address() {
     verify(ELSEWHERE).await.is(202);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_long_search_is_rejected_and_a_long_word_is_still_found() {
     let name = "Rindfleischetikettierungsüberwachungsaufgabenübertragungsgesetz";
     let mut show = Show::draft(&Client::new().await, json!({ "name": name })).await;
     show.category(json!({"name": "Standing", "price": 5, "capacity": 9})).await;
     show.publish().await;
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     assert_eq!(nobody.get(&format!("/api/shows?q={name}")).await.is(200).body[0]["name"], name);
     for (path, field) in [("shows", "q"), ("shows", "name"), ("tickets", "q"), ("tickets", "event")] {
         nobody.get(&format!("/api/{path}?{field}={}", "%C3%A4".repeat(300))).await.is(200);
@@ -126,7 +127,7 @@ async fn a_long_search_is_rejected_and_a_long_word_is_still_found() {
     rejected(&nobody.get(&format!("/api/shows?from={}", "1".repeat(4_097))).await, 400, "too_long", Some("query"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_gate_finds_twenty_holders_and_no_further_page() {
     let mut show = show_at(&Client::new().await, &tonight(), 0).await;
     for _ in 0..21 {
@@ -145,7 +146,7 @@ async fn a_gate_finds_twenty_holders_and_no_further_page() {
     rejected(&gate.get("door-list?limit=1001").await, 400, "invalid", Some("limit"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_door_of_another_seller_learns_nothing_about_an_admission() {
     let (show, mut own) =
         (show_at(&Client::new().await, &tonight(), 0).await, Show::draft(&Client::new().await, json!({})).await);
@@ -161,13 +162,13 @@ async fn the_door_of_another_seller_learns_nothing_about_an_admission() {
     rejected(&own.organiser.get(&show.path("/door")).await, 403, "not_owner", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_key_that_sells_or_reads_may_read_the_door() {
     let mut show = show_at(&Client::new().await, &tonight(), 0).await;
     for (scope, status) in [("sell", 200), ("read", 200), ("buy", 403)] {
         let key = json!({"name": scope, "scopes": [scope], "password": PASSWORD});
         let key = show.organiser.post("/api/users/me/keys", key).await.is(201);
         let bearer = format!("Bearer {}", key.body["token"].as_str().unwrap());
-        Client::anonymous(&World::shared().url).with("authorization", bearer).get(&show.path("/door")).await.is(status);
+        Client::anonymous(SHARED_URL).with("authorization", bearer).get(&show.path("/door")).await.is(status);
     }
 }

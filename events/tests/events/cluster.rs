@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use holdfast_events::broker::{SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
+use holdfast_measure::wait::until;
 use holdfast_relay::publisher::Settings;
 
 use super::servers::{Server, VERSIONS, cluster};
-use super::support::{Ledger, eventually, is_complete, quick, relay};
+use super::support::{Ledger, is_complete, quick, relay};
 
 /// Returns whether the ledger's stream has three replicas, and all of them are up to date.
 async fn has_three_copies(server: &Server) -> bool {
@@ -32,7 +33,7 @@ async fn events_continue_while_one_of_three_servers_is_down() {
     relay.has_published(100).await;
 
     servers[2].start_again().await;
-    eventually("the stream has three copies", || has_three_copies(&servers[0])).await;
+    until("the stream has three copies", || has_three_copies(&servers[0])).await;
     // The relay uses the first server that responds, which is this one.
     servers[0].kill();
     ledger.emit_tickets(100);
@@ -49,7 +50,7 @@ async fn a_server_that_is_cut_off_from_its_cluster_is_skipped() {
     // After a restart it has no leader, and accepts connections all the same.
     servers[0].kill();
     servers[0].launch();
-    eventually("it accepts connections", || async { cut_off.connect().await.is_ok() }).await;
+    until("it accepts connections", async || cut_off.connect().await.is_ok()).await;
     let broker: SharedBroker = Arc::new(Nats::new(&[servers[0].url(), healthy.url()], None).expect("addresses"));
     let ledger = Ledger::new(1);
     ledger.emit_tickets(10);
@@ -66,7 +67,7 @@ async fn events_continue_when_the_stream_changes_its_leader() {
     let ledger = Ledger::new(1);
     let relay = relay(&ledger, &broker, Settings { ack_timeout: Duration::from_secs(2), ..quick() });
     relay.has_published(0).await;
-    eventually("the stream has three copies", || has_three_copies(&servers[0])).await;
+    until("the stream has three copies", || has_three_copies(&servers[0])).await;
     let client = async_nats::connect(servers[0].url()).await.expect("a server");
     ledger.emit_tickets(1_000);
     relay.has_published(1).await;

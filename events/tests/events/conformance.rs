@@ -304,7 +304,7 @@ async fn conforms(broker: SharedBroker, first: u64) {
     waiting_workers_get_each_message_without_waiting_for_more(&broker, first).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_broker_in_memory_conforms() {
     conforms(memory(1).1, 41).await;
 }

@@ -17,10 +17,11 @@ use holdfast_events::memory::Faults;
 use holdfast_events::wire::{self, Body};
 use holdfast_ledger::event::{EventBody, EventType};
 use holdfast_ledger::id::{Id, UserId};
+use holdfast_measure::wait::until;
 use tokio::sync::watch;
 
 use super::servers::{Server, VERSIONS};
-use super::support::{Ledger, eventually, memory, quick, relay};
+use super::support::{Ledger, memory, quick, relay};
 
 /// Workers of consumers; they end with the test.
 struct Workers(watch::Sender<bool>);
@@ -108,7 +109,7 @@ impl Handler for Bank {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn balances_are_right_after_late_repeated_and_reordered_events() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(5));
     let accounts: Vec<Id> = (0..20).map(|ordinal| Id::mint(0, 3, ordinal)).collect();
@@ -133,7 +134,7 @@ async fn balances_are_right_after_late_repeated_and_reordered_events() {
             workers.start(&broker, settings, inbox.clone(), provider.clone());
         }
     }
-    eventually("every account has had all of its changes", || async {
+    until("every account has had all of its changes", async || {
         banks.iter().all(|provider| accounts.iter().all(|account| provider.account(*account).versions.len() >= 4))
     })
     .await;
@@ -195,7 +196,7 @@ async fn failed_events_become_dead_letters_and_are_replayed(broker: SharedBroker
     let (workers, moody) =
         (Workers::new(), Moody::refusing("poison", HandlerError::Failed("it tastes bad\nvery".into())));
     workers.start(&broker, settings("tasters"), inbox(), moody.clone());
-    eventually("the others are handled", || async { moody.handled().len() == 2 }).await;
+    until("the others are handled", async || moody.handled().len() == 2).await;
 
     let connection = broker.connect().await.unwrap();
     let letters = dead::list(&*connection, 0, 10).await.unwrap();
@@ -207,18 +208,18 @@ async fn failed_events_become_dead_letters_and_are_replayed(broker: SharedBroker
 
     assert!(dead::replay(&*connection, letter.seq).await.unwrap());
     assert!(!dead::replay(&*connection, letter.seq).await.unwrap(), "it is on its way already");
-    eventually("it fails again and is laid down again", || async {
+    until("it fails again and is laid down again", async || {
         dead::list(&*connection, letter.seq, 10).await.unwrap().len() == 1
     })
     .await;
     moody.relent();
     let again = dead::list(&*connection, 0, 10).await.unwrap().pop().expect("the letter").seq;
     assert!(dead::replay(&*connection, again).await.unwrap());
-    eventually("it is handled", || async { moody.handled().contains(&("poison".into(), true)) }).await;
+    until("it is handled", async || moody.handled().contains(&("poison".into(), true))).await;
     assert_eq!(dead::list(&*connection, 0, 10).await.unwrap(), []);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_bad_event_becomes_a_dead_letter_and_can_be_replayed() {
     failed_events_become_dead_letters_and_are_replayed(memory(1).1).await;
 }
@@ -231,7 +232,7 @@ async fn dead_letters_work_on_nats() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn unreadable_events_become_dead_letters_at_once() {
     let (_, broker) = memory(1);
     let connection = broker.connect().await.unwrap();
@@ -241,12 +242,12 @@ async fn unreadable_events_become_dead_letters_at_once() {
     connection.publish(&ledger_stream(0), nonsense, Some(0)).await.unwrap().await.unwrap();
     let (workers, moody) = (Workers::new(), Moody::default());
     workers.start(&broker, settings("readers"), inbox(), moody.clone());
-    eventually("it is laid down", || async { dead::list(&*connection, 0, 10).await.unwrap().len() == 1 }).await;
+    until("it is laid down", async || dead::list(&*connection, 0, 10).await.unwrap().len() == 1).await;
     let letter = dead::list(&*connection, 0, 10).await.unwrap().remove(0);
     assert!(letter.reason.contains("ticket:eaten"), "{}", letter.reason);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn consumers_wait_for_an_unreachable_party() {
     let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
     let _relay = relay(&ledger, &broker, quick());
@@ -259,7 +260,7 @@ async fn consumers_wait_for_an_unreachable_party() {
     let connection = broker.connect().await.unwrap();
     assert_eq!(dead::list(&*connection, 0, 10).await.unwrap(), []);
     moody.relent();
-    eventually("it is handled", || async { moody.handled().len() == 1 }).await;
+    until("it is handled", async || moody.handled().len() == 1).await;
 }
 
 /// Keeps the last version of every entity, and reads the ledger after a gap.
@@ -290,7 +291,7 @@ impl Handler for Copies {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn consumers_follow_the_new_stream_after_a_restore() {
     let (older, (_, broker)) = (Ledger::new(1), memory(1));
     let ticket = Id::mint(0, 3, 1);
@@ -302,17 +303,17 @@ async fn consumers_follow_the_new_stream_after_a_restore() {
     let (workers, copies) = (Workers::new(), Copies::default());
     workers.start(&broker, settings("copies"), inbox(), copies.clone());
     let version = |copies: &Copies| copies.versions.lock().unwrap().get(&ticket).copied();
-    eventually("the older lineage is followed", || async { version(&copies) == Some(5) }).await;
+    until("the older lineage is followed", async || version(&copies) == Some(5)).await;
     drop(old_relay);
 
     restored.emit_ticket(ticket, 3, "after");
     let _new_relay = relay(&restored, &broker, quick());
-    eventually("the newer lineage counts", || async { version(&copies) == Some(3) }).await;
+    until("the newer lineage counts", async || version(&copies) == Some(3)).await;
     assert_eq!(*copies.lineages.lock().unwrap(), [1]);
     assert_eq!(*copies.read_anew.lock().unwrap(), [ticket], "its versions start again");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn bans_are_replayed_before_tokens_are_trusted() {
     let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
     let (mallory, alice) = (UserId(Id::mint(0, 1, 1)), UserId(Id::mint(0, 1, 2)));
@@ -324,7 +325,7 @@ async fn bans_are_replayed_before_tokens_are_trusted() {
     assert!(users.is_banned(alice, now_ms), "nothing is known yet");
     let stop = watch::Sender::new(false);
     tokio::spawn(banned::follow(broker, users.clone(), stop.subscribe()));
-    eventually("they are replayed", || async { users.is_replayed() }).await;
+    until("they are replayed", async || users.is_replayed()).await;
     assert!(users.is_banned(mallory, now_ms) && !users.is_banned(alice, now_ms));
     stop.send_replace(true);
 }

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use holdfast_events::broker::{Message, SharedBroker, ledger_stream};
 use holdfast_events::nats::Nats;
+use holdfast_measure::wait::until;
 use holdfast_relay::publisher::{Phase, Settings};
 
 use super::servers::{Server, VERSIONS, copy_directory};
-use super::support::{Ledger, eventually, is_complete, quick, relay};
+use super::support::{Ledger, is_complete, quick, relay};
 
 fn patient() -> Settings {
     Settings { window_max: 256, ack_timeout: Duration::from_secs(2), ..quick() }
@@ -23,10 +24,8 @@ async fn each_event_is_published_once_through_broker_kills() {
         for _ in 0..3 {
             ledger.emit_tickets(1_000);
             let half = ledger.last() - 500;
-            eventually("some are published", || async {
-                relays.iter().any(|relay| relay.relay.status().published >= half)
-            })
-            .await;
+            until("some are published", async || relays.iter().any(|relay| relay.relay.status().published >= half))
+                .await;
             server.kill();
             ledger.emit_tickets(100);
             server.start_again().await;
@@ -75,7 +74,7 @@ async fn a_wiped_or_restored_broker_is_filled_again() {
         server.start_again().await;
         ledger.emit_tickets(10);
         if version != VERSIONS[0] {
-            eventually("the error names the missing feature", || async {
+            until("the error names the missing feature", async || {
                 let trouble = relay.relay.status().trouble.unwrap_or_default();
                 trouble.contains("has to begin with message 300, which NATS can from 2.10 on")
             })
@@ -95,7 +94,7 @@ async fn a_wrong_address_is_one_log_line_with_retries() {
     ledger.emit_tickets(5);
     let nowhere: SharedBroker = Arc::new(Nats::new(&["nats://127.0.0.1:1".into()], None).expect("an address"));
     let relay = relay(&ledger, &nowhere, patient());
-    eventually("it has tried twice", || async { relay.relay.status().errors >= 2 }).await;
+    until("it has tried twice", async || relay.relay.status().errors >= 2).await;
     let status = relay.relay.status();
     let trouble = status.trouble.expect("a reason");
     assert_eq!(status.phase, Phase::Retrying);
@@ -119,7 +118,7 @@ async fn a_stream_with_unsafe_settings_is_rejected() {
     let ledger = Ledger::new(1);
     ledger.emit_tickets(5);
     let relay = relay(&ledger, &server.broker(), patient());
-    eventually("the error names the problem", || async { relay.relay.status().trouble.is_some() }).await;
+    until("the error names the problem", async || relay.relay.status().trouble.is_some()).await;
     let trouble = relay.relay.status().trouble.expect("a reason");
     assert_eq!(trouble, "stream LEDGER_V1_0000: max_bytes is 100000, and must be unlimited");
 }
@@ -136,7 +135,7 @@ async fn a_stray_message_stops_the_relay_until_the_stream_is_removed() {
     let stray = Message { subject: "ledger.v1.test".into(), headers: Vec::new(), body: "hello".into() };
     assert_eq!(connection.publish(&stream, stray, None).await.expect("sent").await, Ok(3));
     ledger.emit_tickets(20);
-    eventually("the relay names the message and the way out", || async {
+    until("the relay names the message and the way out", async || {
         let status = relay.relay.status();
         let trouble = status.trouble.unwrap_or_default();
         status.phase == Phase::Stopped
@@ -162,7 +161,7 @@ async fn a_failure_stays_visible_until_an_event_is_stored() {
     let full = async_nats::jetstream::stream::Config { max_message_size: 1, ..config.clone() };
     jetstream.update_stream(full).await.expect("a limit");
     ledger.emit_tickets(5);
-    eventually("a publish fails", || async { relay.relay.status().phase == Phase::Retrying }).await;
+    until("a publish fails", async || relay.relay.status().phase == Phase::Retrying).await;
     let errors = relay.relay.status().errors;
     while relay.relay.status().errors < errors + 10 {
         let status = relay.relay.status();

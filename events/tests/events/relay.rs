@@ -12,12 +12,13 @@ use holdfast_events::broker::{
 };
 use holdfast_events::memory::Faults;
 use holdfast_events::wire::publish;
+use holdfast_measure::wait::until;
 use holdfast_relay::outbox::Outbox;
 use holdfast_relay::publisher::Phase;
 
 use tokio::sync::Barrier;
 
-use super::support::{Ledger, compared, eventually, is_complete, memory, quick, relay};
+use super::support::{Ledger, compared, is_complete, memory, quick, relay};
 
 /// Returns faults of every kind on the way to the stream.
 fn rough() -> Faults {
@@ -30,7 +31,7 @@ fn rough() -> Faults {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn two_relays_publish_each_event_once() {
     for seed in 1..=3 {
         let (ledger, (memory, broker)) = (Ledger::new(1), memory(seed));
@@ -49,7 +50,7 @@ async fn two_relays_publish_each_event_once() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn lost_events_are_published_again_under_the_same_numbers() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     let relay = relay(&ledger, &broker, quick());
@@ -74,7 +75,7 @@ async fn lost_events_are_published_again_under_the_same_numbers() {
     relay.has_published(630).await;
     is_complete(&ledger, &broker).await;
 
-    eventually("the ledger gets a report", || async { ledger.acked() == 630 }).await;
+    until("the ledger gets a report", async || ledger.acked() == 630).await;
     assert_eq!(ledger.trim(400), 400);
     memory.wipe();
     ledger.emit_tickets(10);
@@ -83,29 +84,29 @@ async fn lost_events_are_published_again_under_the_same_numbers() {
     assert_eq!(memory.messages(&ledger_stream(0)).first().map(|stored| stored.seq), Some(400), "numbers stay");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_outbox_keeps_events_that_the_broker_lost() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(100);
     let relay = relay(&ledger, &broker, quick());
-    eventually("the ledger gets a report", || async { ledger.acked() == 100 }).await;
+    until("the ledger gets a report", async || ledger.acked() == 100).await;
     assert_eq!((ledger.trim(11), ledger.losses()), (11, 0));
     // Every publish is lost, so the stream stays empty. The rows that it needs could be dropped meanwhile.
     memory.set_faults(Faults { publish_lost_permille: 1_000, ..Faults::default() });
     memory.wipe();
-    eventually("the loss is known", || async { ledger.losses() == 1 && memory.last(&ledger_stream(0)) == 10 }).await;
+    until("the loss is known", async || ledger.losses() == 1 && memory.last(&ledger_stream(0)) == 10).await;
     assert_eq!((ledger.trim(60), ledger.acked()), (11, 10));
     // The report of an older session comes too late.
     holdfast_relay::outbox::Outbox::acknowledge(&ledger, 100, 0).await.unwrap();
     assert_eq!(ledger.trim(60), 11);
     memory.set_faults(Faults::default());
     relay.has_published(100).await;
-    eventually("the ledger gets another report", || async { ledger.acked() == 100 }).await;
+    until("the ledger gets another report", async || ledger.acked() == 100).await;
     assert_eq!((ledger.trim(60), ledger.losses()), (60, 1));
     is_complete(&ledger, &broker).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_empty_stream_from_before_the_first_stored_event_is_replaced() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(20);
@@ -116,13 +117,13 @@ async fn an_empty_stream_from_before_the_first_stored_event_is_replaced() {
     assert_eq!(memory.messages(&ledger_stream(0)).first().map(|stored| stored.seq), Some(8));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_relay_waits_for_an_unreachable_broker() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     memory.stop();
     let relay = relay(&ledger, &broker, quick());
     ledger.emit_tickets(1_000);
-    eventually("the relay reports its reason", || async {
+    until("the relay reports its reason", async || {
         let status = relay.relay.status();
         status.phase == Phase::Retrying && status.trouble.is_some_and(|trouble| trouble.contains("unavailable"))
     })
@@ -130,11 +131,11 @@ async fn the_relay_waits_for_an_unreachable_broker() {
     assert_eq!(ledger.acked(), 0);
     memory.start();
     relay.has_published(1_000).await;
-    eventually("the ledger gets a report", || async { ledger.acked() == 1_000 }).await;
+    until("the ledger gets a report", async || ledger.acked() == 1_000).await;
     is_complete(&ledger, &broker).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_does_not_lead_publishes_nothing() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.set_leads(false);
@@ -145,10 +146,10 @@ async fn a_node_that_does_not_lead_publishes_nothing() {
     ledger.set_leads(true);
     relay.has_published(10).await;
     ledger.set_leads(false);
-    eventually("it follows", || async { relay.relay.status().phase == Phase::Following }).await;
+    until("it follows", async || relay.relay.status().phase == Phase::Following).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_stream_that_is_ahead_of_the_ledger_stops_the_relay() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(20);
@@ -162,7 +163,7 @@ async fn a_stream_that_is_ahead_of_the_ledger_stops_the_relay() {
     assert_eq!(memory.messages(&ledger_stream(0)).len(), 20);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_stream_of_another_ledger_is_not_published_to() {
     let ((ours, theirs), (memory, broker)) = ((Ledger::new(1), Ledger::new(2)), memory(1));
     theirs.emit_tickets(20);
@@ -173,7 +174,7 @@ async fn the_stream_of_another_ledger_is_not_published_to() {
     assert_eq!(memory.messages(&ledger_stream(0)).len(), 20);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_relay_continues_the_stream_of_another_build() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(1);
@@ -191,7 +192,7 @@ async fn the_relay_continues_the_stream_of_another_build() {
     assert_eq!(memory.messages(&stream).len(), 11);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_relay_stops_if_lost_events_were_dropped() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(20);
@@ -204,7 +205,7 @@ async fn the_relay_stops_if_lost_events_were_dropped() {
     assert!(reason.contains("ends with event 10 and events before 15 are no longer stored"), "{reason}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_restored_ledger_publishes_to_its_own_stream() {
     let (older, (memory, broker)) = (Ledger::new(1), memory(1));
     older.emit_tickets(20);
@@ -311,7 +312,7 @@ impl Connection for UnfencedConnection {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn without_the_fence_the_check_reports_duplicates() {
     let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
     let unfenced: SharedBroker = Arc::new(Unfenced(broker.clone(), Arc::new(Barrier::new(2))));
@@ -329,7 +330,7 @@ async fn without_the_fence_the_check_reports_duplicates() {
     assert!(report.differences.iter().any(|line| line.contains("a second time")), "{report:#?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_check_names_missing_changed_and_foreign_events() {
     let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(10);

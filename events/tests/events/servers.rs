@@ -29,7 +29,7 @@ fn tools() -> PathBuf {
     std::env::var_os("HOLDFAST_TOOLS").map(PathBuf::from).or_else(beside).expect("a place for tools")
 }
 
-/// Returns the binary of this version, or `None` if setup has not installed it; `make test` has.
+/// Returns the binary of this version, or `None` if setup has not installed it.
 fn installed(version: &str) -> Option<PathBuf> {
     let program = tools().join(version);
     if !program.exists() {

@@ -1,6 +1,5 @@
 //! An outbox that a test fills, and brokers for its relay.
 
-use std::future::Future;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -9,25 +8,13 @@ use holdfast_events::memory::Memory;
 use holdfast_ledger::entities::Holding;
 use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{Id, UserId};
+use holdfast_measure::wait::until;
 use holdfast_raft::node::Unavailable;
 use holdfast_relay::check::{OutboxRows, Report, check};
 use holdfast_relay::outbox::{Outbox, OutboxStats, Rows};
 use holdfast_relay::publisher::{Phase, Relay, Settings};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
-
-/// The longest wait for a condition. A passing test takes a fraction of it.
-const TIMEOUT: Duration = Duration::from_secs(60);
-
-/// Waits until `condition` holds.
-pub async fn eventually<F: Future<Output = bool>>(what: &str, condition: impl Fn() -> F) {
-    let waiting = async {
-        while !condition().await {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    };
-    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "this did not happen: {what}");
-}
 
 pub fn memory(seed: u64) -> (Memory, SharedBroker) {
     let memory = Memory::new(seed, 1_000_000);
@@ -246,7 +233,7 @@ pub fn relay(ledger: &Ledger, broker: &SharedBroker, settings: Settings) -> Runn
 
 impl Running {
     pub async fn has_published(&self, seq: u64) {
-        eventually(&format!("event {seq} is published"), || async {
+        until(&format!("event {seq} is published"), async || {
             let status = self.relay.status();
             status.phase == Phase::Relaying && status.published >= seq
         })
@@ -254,7 +241,7 @@ impl Running {
     }
 
     pub async fn is_stopped(&self) -> String {
-        eventually("the relay stops", || async { self.relay.status().phase == Phase::Stopped }).await;
+        until("the relay stops", async || self.relay.status().phase == Phase::Stopped).await;
         self.relay.status().trouble.expect("a stop has a reason")
     }
 }

@@ -51,3 +51,26 @@ impl Clock for SystemClock {
         since.tv_sec as u64 * 1_000 + since.tv_nsec as u64 / 1_000_000
     }
 }
+
+/// Clocks that follow the time of the async runtime, which a test can pause and advance.
+#[derive(Debug, Clone, Copy)]
+pub struct RuntimeClock {
+    began: tokio::time::Instant,
+    began_wall_ms: u64,
+}
+
+impl RuntimeClock {
+    pub fn starting_at(wall_ms: u64) -> RuntimeClock {
+        RuntimeClock { began: tokio::time::Instant::now(), began_wall_ms: wall_ms }
+    }
+}
+
+impl Clock for RuntimeClock {
+    fn wall_ms(&self) -> u64 {
+        self.began_wall_ms + self.monotonic_ms()
+    }
+
+    fn monotonic_ms(&self) -> u64 {
+        self.began.elapsed().as_millis() as u64
+    }
+}

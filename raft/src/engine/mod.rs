@@ -148,6 +148,11 @@ pub trait Engine: Debug + Send + Sync + 'static {
     /// Records the sizes of the engine's write buffers and block cache as metrics.
     fn report_caches(&self) {}
 
+    /// Returns whether a call may block its thread, as one to a real disk does.
+    fn blocks(&self) -> bool {
+        true
+    }
+
     /// Returns the duration of a write in simulated time, which the caller sleeps before it. Zero where time is real.
     fn delay(&self, durability: Durability) -> Duration {
         let _ = durability;

@@ -133,6 +133,10 @@ impl SimEngine {
 }
 
 impl Engine for SimEngine {
+    fn blocks(&self) -> bool {
+        false
+    }
+
     fn write(&self, batch: Batch, durability: Durability) -> Result<(), EngineError> {
         let mut held = self.held.write().expect("nothing panics while it holds the rows");
         held.waiting.extend(frame(&batch));

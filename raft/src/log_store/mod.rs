@@ -128,7 +128,7 @@ impl LogStore {
     ) -> LogStore {
         let chain = found.chain;
         let (log, ops) = LogStore::over(found, fatal, watchdog, durable_end);
-        runtime::dedicated(Writer::new(log.shared.clone(), chain, watermark).run(ops));
+        runtime::dedicated(log.shared.engine.blocks(), Writer::new(log.shared.clone(), chain, watermark).run(ops));
         log
     }
 

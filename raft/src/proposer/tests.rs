@@ -111,7 +111,7 @@ fn settings() -> Settings {
     Settings { leader_wait_ms: 200, batches_in_flight_max: 2, ..Settings::default() }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn proposals_that_arrive_together_share_an_entry_but_not_a_response() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
@@ -131,7 +131,7 @@ async fn proposals_that_arrive_together_share_an_entry_but_not_a_response() {
     assert!(entries.iter().all(|batch| batch.time_ms == 77), "stamped by the leader");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn new_arrivals_are_proposed_after_all_other_commands() {
     let fake = Fake::leading();
     // Only the first two entries succeed.
@@ -148,7 +148,7 @@ async fn new_arrivals_are_proposed_after_all_other_commands() {
     assert_eq!(results, [Err(Unavailable::Unknown), Ok(1), Err(Unavailable::Unknown), Ok(2)]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_group_is_never_torn_apart_and_entries_have_a_limit() {
     let fake = Fake::leading();
     let settings = Settings { entry_commands_max: 4, ..settings() };
@@ -160,7 +160,7 @@ async fn a_group_is_never_torn_apart_and_entries_have_a_limit() {
     assert!(fake.entries.lock().unwrap().iter().all(|batch| batch.commands.len() == 3));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_batches_that_were_certainly_not_proposed_are_tried_again() {
     let fake = Fake::leading();
     fake.writes.lock().unwrap().extend([Attempt::NotProposed, Attempt::NotProposed, Attempt::Completed(())]);
@@ -173,7 +173,7 @@ async fn only_batches_that_were_certainly_not_proposed_are_tried_again() {
     assert_eq!(fake.entries.lock().unwrap().len(), 1, "not proposed a second time");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn without_a_leader_the_caller_learns_that_nothing_was_done() {
     let fake = Fake::leading();
     *fake.leader.lock().unwrap() = Leader::Unknown;
@@ -182,7 +182,7 @@ async fn without_a_leader_the_caller_learns_that_nothing_was_done() {
     assert!(fake.entries.lock().unwrap().is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_follower_forwards_once_and_takes_no_second_hop() {
     let fake = Fake::following();
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
@@ -192,7 +192,7 @@ async fn a_follower_forwards_once_and_takes_no_second_hop() {
     assert_eq!(fake.forwarded.load(Ordering::Relaxed), 1, "it came from a node that took this one for the leader");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
     let fake = Fake::following();
     fake.forwards.lock().unwrap().extend([
@@ -205,7 +205,7 @@ async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
     assert_eq!(fake.forwarded.load(Ordering::Relaxed), 3);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_group_that_a_stopping_leader_rejected_is_tried_again() {
     let fake = Fake::following();
     fake.forwards.lock().unwrap().push_back(Attempt::Completed(vec![Err(Unavailable::Stopping)]));
@@ -214,7 +214,7 @@ async fn a_group_that_a_stopping_leader_rejected_is_tried_again() {
     assert_eq!(fake.forwarded.load(Ordering::Relaxed), 2);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn excess_proposals_are_rejected_before_anything_is_done() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
@@ -232,7 +232,7 @@ async fn excess_proposals_are_rejected_before_anything_is_done() {
     assert_eq!(responses.iter().filter(|response| response.is_ok()).count(), 20 - overloaded);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_with_an_old_backlog_rejects_new_orders_until_it_is_gone() {
     let fake = Fake::leading();
     fake.gate.forget_permits(1_000_000);
@@ -265,7 +265,7 @@ async fn a_node_with_an_old_backlog_rejects_new_orders_until_it_is_gone() {
     assert!(takes());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_proposal_after_the_stop_is_rejected() {
     let stop = Stop::default();
     let proposer = Proposer::start(Fake::leading(), &settings(), stop.clone());
@@ -278,7 +278,7 @@ async fn a_proposal_after_the_stop_is_rejected() {
     assert_eq!(proposer.propose(group(&[1]), false).await, Err(Unavailable::Stopping));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn proposals_to_a_silent_leader_fail_on_failover() {
     let fake = Fake::following();
     fake.silent.store(true, Ordering::Relaxed);

@@ -97,20 +97,24 @@ impl Spawner {
     }
 }
 
-/// Runs a loop that blocks on a disk on a separate thread of the runtime. It ends when `future` does.
+/// Runs a loop that writes to a disk, until `future` ends. If the disk `blocks`, the loop gets a separate thread.
+/// Otherwise it is an ordinary task, because a paused clock does not advance while such a thread runs.
 ///
 /// Must be called inside a tokio runtime, whose timers `future` may use. The thread belongs to the runtime, so that the
 /// runtime's shutdown waits for it. If a database were still closing while the process exits, it would find its mutexes
 /// destroyed, and abort.
 #[cfg(not(madsim))]
-pub fn dedicated(future: impl Future<Output = ()> + Send + 'static) {
+pub fn dedicated(blocks: bool, future: impl Future<Output = ()> + Send + 'static) {
     let runtime = tokio::runtime::Handle::current();
-    tokio::task::spawn_blocking(move || runtime.block_on(future));
+    match blocks {
+        true => tokio::task::spawn_blocking(move || runtime.block_on(future)),
+        false => runtime.spawn(future),
+    };
 }
 
 /// Runs `future` as a task of the simulated node, which ends with the node.
 #[cfg(madsim)]
-pub fn dedicated(future: impl Future<Output = ()> + Send + 'static) {
+pub fn dedicated(_blocks: bool, future: impl Future<Output = ()> + Send + 'static) {
     tokio::spawn(future);
 }
 
@@ -128,7 +132,7 @@ mod tests {
         runtime.block_on(async {
             assert_eq!(super::blocking(|| 7).await, 7);
             let (sender, receiver) = tokio::sync::oneshot::channel();
-            super::dedicated(async move {
+            super::dedicated(true, async move {
                 tokio::time::sleep(std::time::Duration::from_millis(1)).await;
                 sender.send(8).expect("somebody waits");
             });

@@ -303,8 +303,9 @@ pub async fn open(
         version: Arc::new(AtomicU8::new(version)),
     });
     shared.raise_durable_end(found.mark.last_applied);
+    let blocks = found.engine.blocks();
     let work = Flusher::new(Arc::downgrade(&shared), disk, found.engine, found.directory, synced_end);
-    runtime::dedicated(work.run(ops));
+    runtime::dedicated(blocks, work.run(ops));
     Ok((StateMachine::new(shared.clone()), StateHandle { shared }))
 }
 

@@ -1,14 +1,16 @@
 //! A browser without JavaScript, for the tests of the pages.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
-use reqwest::redirect::Policy;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
+use reqwest::cookie::{CookieStore, Jar};
 use serde_json::json;
-
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::World;
 
 /// A page, read whole.
 pub struct Page {
@@ -65,27 +67,26 @@ impl Page {
 /// A browser without JavaScript: keeps cookies, follows nothing by itself.
 pub struct Browser {
     pub url: String,
-    pub http: reqwest::Client,
+    cookies: Arc<Jar>,
 }
 
 impl Browser {
     pub fn at(url: &str) -> Browser {
-        let http = reqwest::Client::builder().cookie_store(true).redirect(Policy::none()).build().unwrap();
-        Browser { url: url.into(), http }
+        Browser { url: url.into(), cookies: Arc::default() }
     }
 
     /// Returns a client of the same user for another server.
     pub fn at_another(&self, url: &str) -> Browser {
-        Browser { url: url.into(), http: self.http.clone() }
+        Browser { url: url.into(), cookies: self.cookies.clone() }
     }
 
     pub fn new() -> Browser {
-        Browser::at(&World::shared().url)
+        Browser::at(SHARED_URL)
     }
 
     /// Creates a user with the sign-up form.
     pub async fn signed_up() -> (Browser, String) {
-        Browser::signed_up_at(&World::shared().url).await
+        Browser::signed_up_at(SHARED_URL).await
     }
 
     /// Creates a user with the sign-up form of another server.
@@ -104,15 +105,26 @@ impl Browser {
         browser
     }
 
+    /// Sends a request with the cookies for its URL, and keeps those of the response.
+    async fn fetch(&self, mut request: reqwest::RequestBuilder) -> reqwest::Response {
+        let url = request.try_clone().expect("no stream").build().expect("a valid request").url().clone();
+        if let Some(cookies) = self.cookies.cookies(&url) {
+            request = request.header("cookie", cookies);
+        }
+        let response = network::send(request).await;
+        self.cookies.set_cookies(&mut response.headers().get_all("set-cookie").iter(), &url);
+        response
+    }
+
     pub async fn send(&self, request: reqwest::RequestBuilder) -> Page {
-        let response = request.header("accept", "text/html").send().await.expect("the server answers");
+        let response = self.fetch(request.header("accept", "text/html")).await;
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let location = headers.get("location").map_or("", |value| value.to_str().unwrap()).to_string();
         Page { status, location, headers, html: response.text().await.expect("the answer is whole") }
     }
 
     pub async fn get(&self, path: &str) -> Page {
-        self.send(self.http.get(format!("{}{path}", self.url))).await
+        self.send(network::HTTP.get(format!("{}{path}", self.url))).await
     }
 
     /// Sends a form, and confirms the price if the page asks whether it is right.
@@ -126,7 +138,7 @@ impl Browser {
     }
 
     async fn post_once(&self, path: &str, fields: &[(&str, &str)]) -> Page {
-        self.send(self.http.post(format!("{}{path}", self.url)).form(fields)).await
+        self.send(network::HTTP.post(format!("{}{path}", self.url)).form(fields)).await
     }
 
     /// Sends the form of `page` for `action` with the typed fields.
@@ -151,7 +163,7 @@ impl Browser {
             part("name=\"csv\"", b""),
             b"--limit--\r\n".to_vec(),
         ];
-        let request = self.http.post(format!("{}{action}", self.url)).body(parts.concat());
+        let request = network::HTTP.post(format!("{}{action}", self.url)).body(parts.concat());
         self.send(request.header("content-type", "multipart/form-data; boundary=limit")).await
     }
 
@@ -167,7 +179,7 @@ impl Browser {
         let found = Client::operator().await.get(&format!("/api/operator/users?q={email}")).await.is(200);
         let user = found.body[0]["id"].as_str().unwrap().parse().unwrap();
         let roles = Roles { seller: true, operator_read: true, operator_admin: true };
-        World::shared().as_system(Command::SetRoles { user, roles }).await;
+        World::shared().await.as_system(Command::SetRoles { user, roles }).await;
         let fields = [("email", email.as_str()), ("password", PASSWORD)];
         browser.submit("/auth/signin", "/auth/signin", &fields).await.is(303);
         browser
@@ -198,8 +210,8 @@ pub async fn sent_bytes(browser: &Browser, path: &str) -> usize {
     let page = browser.get(path).await.is(200);
     let mut bytes = 0;
     for link in page.html.split('"').filter(|text| text.starts_with("/assets/")).chain([path]) {
-        let request = browser.http.get(format!("{}{link}", browser.url)).header("accept-encoding", "gzip");
-        bytes += request.send().await.unwrap().error_for_status().unwrap().bytes().await.unwrap().len();
+        let request = network::HTTP.get(format!("{}{link}", browser.url)).header("accept-encoding", "gzip");
+        bytes += browser.fetch(request).await.error_for_status().unwrap().bytes().await.unwrap().len();
     }
     bytes
 }

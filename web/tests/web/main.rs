@@ -4,8 +4,6 @@
 mod account;
 mod browser;
 mod door;
-#[path = "../../../api/tests/harness/mod.rs"]
-mod harness;
 mod operator;
 mod seller;
 mod shop;
@@ -14,4 +12,4 @@ mod wallet;
 
 use holdfast_web::router;
 
-use self::harness::{client, server};
+holdfast_testkit::submit!(holdfast_testkit::network::Routes(router));

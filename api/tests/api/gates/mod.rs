@@ -1,6 +1,6 @@
 //! The door of a show: gates, scans, offline uploads, and the guest list.
 
+use holdfast_testkit::gates::*;
+
 mod offline;
 mod scans;
-
-use crate::harness::gates::*;

@@ -1,10 +1,10 @@
 //! The upload of scans that gates made without a network.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{Gate, buy, show_at, tonight};
-use crate::client::Client;
-use crate::server::World;
 use crate::shows::{each, rejected};
 
 fn scan(row: &Value, id: &str, minute: u32) -> Value {
@@ -12,7 +12,7 @@ fn scan(row: &Value, id: &str, minute: u32) -> Value {
     json!({"scanId": id, "ticketId": row["ticketId"], "orderId": row["orderId"], "issue": row["issue"], "scannedAt": at})
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_upload_reports_double_entries_and_void_tickets_once() {
     let (mut show, buyer) = (show_at(&Client::new().await, &tonight(), 0).await, Client::new().await);
     let (tickets, refunded) = (buy(&show, &buyer, 2).await, buy(&show, &buyer, 1).await.remove(0));
@@ -23,7 +23,7 @@ async fn an_upload_reports_double_entries_and_void_tickets_once() {
     let row = |ticket: &Value| {
         list.body.as_array().unwrap().iter().find(|row| row["ticketId"] == ticket["ticketId"]).unwrap()
     };
-    World::shared().refund(refunded["orderId"].as_str().unwrap()).await;
+    World::shared().await.refund(refunded["orderId"].as_str().unwrap()).await;
 
     // The south gate's first scan reached the ledger, and only its response was lost.
     assert_eq!(south.verdict(&tickets[1], "lost").await, "in");

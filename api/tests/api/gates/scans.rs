@@ -1,14 +1,15 @@
 //! Scans at a gate, and what its link allows.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{Gate, buy, person, show_at, tickets_of, tonight};
-use crate::client::{Client, PASSWORD};
-use crate::server::World;
 use crate::shows::{START, each, rejected};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_scan_of_many_admits_and_its_retry_does_too() {
     let show = show_at(&Client::new().await, &tonight(), 0).await;
     let tickets = buy(&show, &Client::new().await, 2).await;
@@ -25,7 +26,7 @@ async fn one_scan_of_many_admits_and_its_retry_does_too() {
     assert_eq!((&second["admittedCount"], &second["expectedCount"]), (&json!(1), &json!(2)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_of_another_show_of_the_same_evening_is_not_used_up() {
     let (organiser, buyer, starts) = (Client::new().await, Client::new().await, tonight());
     let (here, there) = (show_at(&organiser, &starts, 0).await, show_at(&organiser, &starts, 0).await);
@@ -34,7 +35,7 @@ async fn a_ticket_of_another_show_of_the_same_evening_is_not_used_up() {
     assert_eq!(Gate::of(&organiser, &there.id, "There").await.verdict(&ticket, "1").await, "in");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_for_another_evening_needs_a_second_step_which_can_be_undone() {
     let show = show_at(&Client::new().await, START, 0).await;
     let ticket = buy(&show, &Client::new().await, 1).await.remove(0);
@@ -58,7 +59,7 @@ async fn a_ticket_for_another_evening_needs_a_second_step_which_can_be_undone() 
     assert_eq!(rows[0]["actor"], format!("gate:{}", gate.id));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_of_another_seller_of_an_open_show_is_never_admitted() {
     let (name, starts) = (crate::shows::details()["name"].clone(), tonight());
     let (sellers, mut buyer, mut tickets) =
@@ -78,13 +79,13 @@ async fn a_ticket_of_another_seller_of_an_open_show_is_never_admitted() {
     rejected(&buyer.post(&format!("{}/gates", gate.show), json!({"name": "Mine"})).await, 403, "not_owner", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_void_code_names_its_reason() {
     let mut show = show_at(&Client::new().await, &tonight(), 20).await;
     let (mut buyer, mut friend) = (Client::new().await, person("friend").await);
     let (tickets, refunded) = (buy(&show, &buyer, 4).await, buy(&show, &buyer, 1).await.remove(0));
     let gate = Gate::of(&show.organiser, &show.id, "Door 1").await;
-    World::shared().refund(refunded["orderId"].as_str().unwrap()).await;
+    World::shared().await.refund(refunded["orderId"].as_str().unwrap()).await;
     assert_eq!(gate.verdict(&refunded, "1").await, "refunded");
 
     let offer = buyer.post("/api/transfers", json!({"ticketIds": [tickets[0]["ticketId"]]})).await.is(201);
@@ -114,7 +115,7 @@ async fn a_void_code_names_its_reason() {
     assert_eq!(gate.verdict(&tickets[3], "9").await, "cancelled");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_opens_its_own_door_only_until_it_is_revoked() {
     let mut organiser = Client::new().await;
     let (show, other) = (show_at(&organiser, &tonight(), 0).await, show_at(&organiser, &tonight(), 0).await);
@@ -126,7 +127,7 @@ async fn a_link_opens_its_own_door_only_until_it_is_revoked() {
     rejected(&staff.post(&show.path("/gates"), json!({"name": "Mine"})).await, 401, "not_signed_in", None);
     rejected(&gate.get("guests").await, 400, "invalid", Some("q"));
     for token in [format!("{}{}", gate.id, "0".repeat(32)), gate.id.clone(), "x".into()] {
-        let mut mistyped = Client::anonymous(&World::shared().url).with("gate-token", token);
+        let mut mistyped = Client::anonymous(SHARED_URL).with("gate-token", token);
         rejected(&mistyped.get(&show.path("/door")).await, 404, "gate_not_found", None);
     }
     rejected(&gate.post("scans", json!({"code": ticket["code"]})).await, 400, "invalid", Some("scanId"));
@@ -140,7 +141,7 @@ async fn a_link_opens_its_own_door_only_until_it_is_revoked() {
     assert!(listed[0]["revokedAt"].is_string() && listed[0]["token"].is_null(), "{listed}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_retried_creation_returns_the_same_gate() {
     let show = show_at(&Client::new().await, START, 0).await;
     let mut organiser = show.organiser.with("idempotency-key", "gate");
@@ -149,7 +150,7 @@ async fn a_retried_creation_returns_the_same_gate() {
     assert_eq!(organiser.post(&show.path("/gates"), json!({"name": "Door 1"})).await.is(201).body, first);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_is_found_by_address_or_order_number_until_they_are_erased() {
     let show = show_at(&Client::new().await, &tonight(), 0).await;
     let mut anna = person("Anna.Muller").await;

@@ -6,11 +6,12 @@ use holdfast_ledger::entities::{Rank, RoomToken};
 use holdfast_ledger::limits::ROOM_HEARTBEAT_MS;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::{network, until};
 use serde_json::{Value, json};
 
 use super::Sale;
 use super::passes::verified;
-use crate::client::Client;
 use crate::limits::behind_a_proxy;
 use crate::shows::{Show, all_pages, each, rejected};
 
@@ -26,11 +27,11 @@ fn counted(app: &holdfast_api::App) -> u32 {
     app.rooms.take_report().into_values().flatten().map(|span| span.tokens).sum()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn repeats_of_one_account_count_once() {
     let mut sale = Sale::scheduled("account", 10).await;
     let app = sale.world.app();
-    let url = sale.world.serve(app.clone());
+    let url = network::serve(app.clone());
     let bob = verified(&sale.world, "bob@example.org").await.at(&url);
     let carl = verified(&sale.world, "carl@example.org").await.at(&url);
     for client in [&bob; 20].into_iter().chain([&carl]) {
@@ -45,11 +46,11 @@ async fn repeats_of_one_account_count_once() {
     assert!((1..=2).contains(&later), "{later}: the requests span at most two periods of ten minutes");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_retry_with_its_key_has_the_same_lot() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let app = sale.world.app();
-    let keyed = Client::anonymous(&sale.world.serve(app.clone())).with("idempotency-key", "mine");
+    let keyed = Client::anonymous(&network::serve(app.clone())).with("idempotency-key", "mine");
     let subject = async |client: &Client| sale.join(client).await.is(201).body["subject"].clone();
     let first = subject(&keyed).await;
     assert_eq!((subject(&keyed).await, counted(&app)), (first.clone(), 1));
@@ -68,7 +69,7 @@ async fn a_retry_with_its_key_has_the_same_lot() {
     assert_eq!(organiser.put(&path, json!({"mode": "account"})).await.is(200).body["status"], "closed");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn tokens_have_a_budget_of_their_own() {
     let sale = Sale::scheduled("anonymous", 10).await;
     let hourly = |requests| Quota { requests, window_s: 3_600 };
@@ -83,7 +84,7 @@ async fn tokens_have_a_budget_of_their_own() {
 }
 
 /// Twenty tickets allow twenty unused passes, and a quarter of those is five.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_address_holds_a_quarter_of_the_unused_passes() {
     let mut sale = Sale::scheduled("anonymous", 20).await;
     let at = behind_a_proxy(&sale.world, RateLimits::default());
@@ -113,7 +114,7 @@ async fn one_address_holds_a_quarter_of_the_unused_passes() {
     sale.enter(&mut at(CAMPUS), &tokens[5]).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn full_rooms_take_nothing_from_the_pace() {
     let mut sale = Sale::scheduled("anonymous", 100).await;
     sale.world.as_system(Command::SetRoomCeiling { passes_per_s: 9 }).await;
@@ -135,7 +136,7 @@ async fn full_rooms_take_nothing_from_the_pace() {
     sale.status_when(|room| room["pace"] == 9).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_postponed_sale_gets_a_new_draw_and_the_record_keeps_both() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     sale.open().await;
@@ -173,7 +174,7 @@ async fn a_postponed_sale_gets_a_new_draw_and_the_record_keeps_both() {
 }
 
 /// Without these advances, every quiet minute would look like an outage, and no pass would ever expire.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_leader_keeps_a_quiet_room_changing_while_a_pass_runs() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     sale.open().await;
@@ -184,10 +185,7 @@ async fn the_leader_keeps_a_quiet_room_changing_while_a_pass_runs() {
     let room = async || node.read(Consistency::Stale, |state| query::room(state, id)).await.unwrap().unwrap();
     let later_ms = node.agreed_time_ms() + 2 * ROOM_HEARTBEAT_MS - 2_000;
     assert!(room().await.needs_heartbeat(later_ms));
-    while room().await.needs_heartbeat(later_ms) {
-        assert!(node.agreed_time_ms() < later_ms + 120_000, "the room never changes");
-        tokio::time::sleep(std::time::Duration::from_millis(200)).await;
-    }
+    until("the room changes", async || !room().await.needs_heartbeat(later_ms)).await;
 }
 
 #[test]

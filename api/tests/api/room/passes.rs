@@ -7,11 +7,12 @@ use holdfast_ledger::entities::SignedIn;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::network;
+use holdfast_testkit::world::{SEED, World};
 use serde_json::{Value, json};
 
 use super::Sale;
-use crate::client::Client;
-use crate::server::{SEED, World};
 use crate::shows::{Show, rejected, segment};
 
 /// Signs up a user whose address is verified.
@@ -27,7 +28,7 @@ pub async fn verified(world: &World, email: &str) -> Client {
     client
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_way_to_a_lock_needs_a_pass_and_a_pass_has_one_live_order() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let stalls = sale.show.category(json!({"name": "Stalls", "price": 30})).await;
@@ -63,7 +64,7 @@ async fn every_way_to_a_lock_needs_a_pass_and_a_pass_has_one_live_order() {
     sale.show.order(&other, json!({"quantity": 1})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn forged_foreign_and_used_tokens_get_no_pass() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let mut elsewhere = Show::standing(&sale.world.url, 20, 10).await;
@@ -96,7 +97,7 @@ async fn forged_foreign_and_used_tokens_get_no_pass() {
     rejected(&elsewhere.order(&guest, json!({"quantity": 1})).await, 403, "pass_required", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_silence_of_the_cluster_ends_neither_a_pass_nor_a_turn() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let mut buyer = Client::signed_up(&sale.world.url).await;
@@ -107,13 +108,13 @@ async fn a_silence_of_the_cluster_ends_neither_a_pass_nor_a_turn() {
     // A node's estimate of ledger time never goes back, so its reads now see the time eleven minutes ahead.
     let app = sale.world.app();
     app.ledger_clock.observe(app.node.agreed_time_ms() + 11 * 60_000);
-    let (mut buyer, mut visitor) = (buyer.at(&sale.world.serve(app.clone())), sale.visitor.at(&sale.world.serve(app)));
+    let (mut buyer, mut visitor) = (buyer.at(&network::serve(app.clone())), sale.visitor.at(&network::serve(app)));
     let later = buyer.get(&sale.show.path("/room/pass")).await.is(200).body;
     assert!(later["expiresAt"].as_str() > pass["expiresAt"].as_str(), "{pass} became {later}");
     sale.enter(&mut visitor, &unused).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn in_account_mode_a_mailbox_has_one_lot() {
     let mut sale = Sale::scheduled("account", 10).await;
     rejected(&sale.join(&sale.visitor).await, 401, "not_signed_in", None);

@@ -6,11 +6,12 @@ use futures_util::{StreamExt, stream};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
 use holdfast_raft::node::Consistency;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network;
+use holdfast_testkit::world::{World, settings};
 use serde_json::{Value, json};
 
 use super::Sale;
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::{World, settings};
 use crate::shows::{Show, all_pages, each, rejected};
 
 fn bytes(hex: &Value) -> Vec<u8> {
@@ -22,12 +23,12 @@ fn sha256(bytes: &[u8]) -> String {
 }
 
 /// The server of this test runs no `run_rooms`, so its counts stay in memory. The node itself adds a few entries.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn two_thousand_people_wait_without_a_log_entry() {
     const PEOPLE: usize = 2_000;
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let app = sale.world.app();
-    sale.visitor = Client::anonymous(&sale.world.serve(app.clone()));
+    sale.visitor = Client::anonymous(&network::serve(app.clone()));
     let buyer = Client::signed_up(&sale.visitor.url).await;
     let id = sale.show.id.parse().unwrap();
     let size = async || {
@@ -58,7 +59,7 @@ async fn two_thousand_people_wait_without_a_log_entry() {
     assert_eq!(report, [PEOPLE]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_status_is_the_same_for_all_and_reveals_the_secret_at_the_opening() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let path = sale.show.path("/room");
@@ -89,7 +90,7 @@ async fn the_status_is_the_same_for_all_and_reveals_the_secret_at_the_opening() 
     assert_eq!(each(&recorded, "rank"), [&ranks[0], &ranks[1]]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_token_whose_count_was_lost_is_called_all_the_same() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     // This server never reports its tokens, like a node that crashes.
@@ -101,7 +102,7 @@ async fn a_token_whose_count_was_lost_is_called_all_the_same() {
     sale.enter(&mut sale.visitor.clone(), &token).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_room_pauses_while_all_is_held_and_then_says_sold_out() {
     let mut sale = Sale::scheduled("anonymous", 2).await;
     sale.open().await;
@@ -123,9 +124,9 @@ async fn the_room_pauses_while_all_is_held_and_then_says_sold_out() {
     second.until(&record, |record| record.body["closures"] == 1).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn organisers_and_operators_manage_rooms() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({})).await;
     let (mut other, path, email) = (Client::anonymous(&world.url), show.path("/room"), new_email());
     let credentials = json!({"email": email, "password": PASSWORD});

@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{Show, all_pages, each, rejected, segment};
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::World;
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn two_hundred_concurrent_buyers_take_400_standing_tickets_without_one_rejection() {
-    let (mut show, nobody) =
-        (Show::standing(&World::shared().url, 20, 400).await, Client::anonymous(&World::shared().url));
+    let (mut show, nobody) = (Show::standing(SHARED_URL, 20, 400).await, Client::anonymous(SHARED_URL));
     let buyers = join_all((0..201).map(|_| async {
         let mut buyer = nobody.clone();
         buyer.post("/api/users/signup", json!({"email": new_email(), "password": PASSWORD})).await.is(201);
@@ -31,7 +31,7 @@ async fn two_hundred_concurrent_buyers_take_400_standing_tickets_without_one_rej
     rejected(&show.order(&buyers[200], json!({"quantity": 1})).await, 409, "sold_out", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_party_gets_adjacent_seats_and_is_never_split() {
     let (mut show, buyer) =
         (Show::draft(&Client::new().await, json!({"ticketsPerBuyerMax": 7})).await, Client::new().await);
@@ -55,7 +55,7 @@ async fn a_party_gets_adjacent_seats_and_is_never_split() {
     assert_eq!(show.stock().await, [3, 6, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn named_prices_share_a_stock_and_a_free_order_needs_no_payment() {
     let (mut show, mut buyer) = (Show::draft(&Client::new().await, json!({})).await, Client::new().await);
     let prices = json!([{"name": "Reduced", "price": 20}, {"name": "Child", "price": 0}]);
@@ -83,7 +83,7 @@ async fn named_prices_share_a_stock_and_a_free_order_needs_no_payment() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nothing_is_sold_before_the_sale_starts() {
     let mut show = Show::draft(&Client::new().await, json!({"saleStartsAt": "2099-01-01T10:00"})).await;
     show.category(json!({"name": "Standing", "price": 5, "capacity": 9})).await;
@@ -92,9 +92,9 @@ async fn nothing_is_sold_before_the_sale_starts() {
     assert_eq!(show.send("GET", "", Value::Null).await.body["closed"], "not_started");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn freed_stock_becomes_an_order_of_the_waiting_party() {
-    let show = Show::standing(&World::shared().url, 20, 2).await;
+    let show = Show::standing(SHARED_URL, 20, 2).await;
     let (mut first, mut waiting, mut leaving) = (Client::new().await, Client::new().await, Client::new().await);
     let (list, party) = (show.path("/waiting-list"), json!({"quantity": 2}));
     rejected(&waiting.post(&list, party.clone()).await, 409, "stock_available", None);
@@ -110,9 +110,9 @@ async fn freed_stock_becomes_an_order_of_the_waiting_party() {
     assert_eq!(leaving.get("/api/orders").await.body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_move_during_the_lock_is_shown_before_anything_is_charged() {
-    let (mut show, mut buyer) = (Show::standing(&World::shared().url, 20, 2).await, Client::new().await);
+    let (mut show, mut buyer) = (Show::standing(SHARED_URL, 20, 2).await, Client::new().await);
     let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
     show.send("PATCH", "", json!({"venue": "Car park"})).await.is(200);
     let line = buyer.get(&format!("/api/orders/{order}")).await.body["ticket"].clone();
@@ -124,9 +124,9 @@ async fn a_move_during_the_lock_is_shown_before_anything_is_charged() {
     buyer.pay(&order, "tok_visa").await.is(201);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_stadium_is_added_in_one_request_and_counted_exactly() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (mut show, mut buyer) =
         (Show::draft(&Client::signed_up(&world.url).await, json!({})).await, Client::signed_up(&world.url).await);
     let upper = show.category(json!({"name": "Upper", "price": 30})).await;

@@ -1,11 +1,11 @@
 //! Cancelling and moving a show, and writing to its buyers.
 
 use holdfast_ledger::entities::Roles;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
 use super::{START, Show, details, each, rejected};
-use crate::client::Client;
-use crate::server::World;
 
 const LATER: &str = "2099-07-04T02:10:00.000Z";
 
@@ -22,7 +22,7 @@ async fn codes(holder: &mut Client) -> Vec<Value> {
 }
 
 async fn is_valid(code: &Value) -> bool {
-    let checked = Client::anonymous(&World::shared().url).post("/api/tickets/verify", json!({ "token": code })).await;
+    let checked = Client::anonymous(SHARED_URL).post("/api/tickets/verify", json!({ "token": code })).await;
     checked.is(200).body["valid"] == true
 }
 
@@ -35,9 +35,9 @@ async fn give_away(sender: &mut Client) -> Client {
     friend
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancellation_refunds_what_its_dry_run_names() {
-    let mut show = Show::standing(&World::shared().url, 20, 9).await;
+    let mut show = Show::standing(SHARED_URL, 20, 9).await;
     let (mut bob, mut carol, mut dave) = (Client::new().await, Client::new().await, Client::new().await);
     let orders =
         [bought(&show, &mut bob, 2).await, bought(&show, &mut bob, 1).await, bought(&show, &mut carol, 1).await];
@@ -72,7 +72,7 @@ async fn a_cancellation_refunds_what_its_dry_run_names() {
     assert_eq!(carol.get(&orders[2]).await.body["status"], "refunded");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_operators_cancel_the_shows_of_others() {
     let (mut ann, mut operator) = (Client::new().await, Client::operator().await);
     let mut reader = Client::with_roles(Roles { operator_read: true, ..Roles::default() }).await;
@@ -96,9 +96,9 @@ async fn only_operators_cancel_the_shows_of_others() {
     rejected(&draft.send("POST", "/cancel", Value::Null).await, 409, "show_not_published", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_move_keeps_the_codes_and_refunds_earlier_payers_on_request() {
-    let mut show = Show::standing(&World::shared().url, 20, 9).await;
+    let mut show = Show::standing(SHARED_URL, 20, 9).await;
     let (mut bob, mut carol) = (Client::new().await, Client::new().await);
     let order = bought(&show, &mut bob, 2).await;
     let mut friend = give_away(&mut bob).await;
@@ -137,9 +137,9 @@ async fn a_move_keeps_the_codes_and_refunds_earlier_payers_on_request() {
     assert!(is_valid(&codes(&mut friend).await[0]).await);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn messages_are_bounded_in_length_and_number() {
-    let mut show = Show::standing(&World::shared().url, 20, 2).await;
+    let mut show = Show::standing(SHARED_URL, 20, 2).await;
     bought(&show, &mut Client::new().await, 2).await;
     for (message, code) in [(" \n".into(), "required"), ("é".repeat(2_001), "too_long")] {
         rejected(&show.send("POST", "/messages", json!({ "message": message })).await, 400, code, Some("message"));
@@ -157,7 +157,7 @@ async fn messages_are_bounded_in_length_and_number() {
     assert_eq!(each(&jobs, "notices"), [1; 10]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_rules_after_a_sale_follow_a_move() {
     let rules = json!({
         "city": " Los  Angeles ", "organiserName": "The Hall", "resaleAllowed": false,

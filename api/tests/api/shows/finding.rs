@@ -1,15 +1,15 @@
 //! The list of shows is complete and in order, however many there are.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{START, Show, all_pages, each};
-use crate::client::Client;
-use crate::server::World;
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_thousand_shows_are_listed_and_searched_whole() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     // Each ticket makes an open show. They are created in the reverse order of their starts.
     let ticket = |number: u32| {
@@ -37,9 +37,9 @@ async fn a_thousand_shows_are_listed_and_searched_whole() {
     assert_eq!(seller.get("/api/shows?q=dogers").await.body.as_array().unwrap().len(), 20, "in one response");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_section_is_found_among_a_thousand_shows() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     let ticket = |number: u32| {
         let name = match number {
@@ -66,9 +66,9 @@ async fn a_section_is_found_among_a_thousand_shows() {
     assert_eq!(prices("q=dodgers+balcony").await, [0; 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_list_has_what_can_still_be_visited() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (mut seller, mut nobody) = (Client::signed_up(&world.url).await, Client::anonymous(&world.url));
     let past = |name: &str, sells: bool| json!({"title": "Pass", "price": 5, "eventName": name, "startsAt": "2020-01-01T10:00:00Z", "sellsAfterStart": sells});
     let tickets = json!([past("Over", false), past("Exhibition", true), {"title": "Voucher", "price": 5}]);

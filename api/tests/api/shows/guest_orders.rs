@@ -1,11 +1,11 @@
 //! A guest's tickets can be found again by their address, and only by its owner.
 
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::guests::{mailer, purchase, verify};
 use super::{each, rejected};
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::World;
 
 const TICKETS: &str = "/api/users/me/tickets";
 
@@ -33,9 +33,9 @@ async fn resent(world: &World, user: &str) -> usize {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_correction_sends_new_codes_and_shuts_out_the_old_address() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (mut buyer, link) = purchase(&world, &new_email()).await;
     let (mut stranger, id) = (opened(&world, &link).await, buyer.user_id().await);
     let old = codes(&mut stranger).await;
@@ -52,9 +52,9 @@ async fn a_correction_sends_new_codes_and_shuts_out_the_old_address() {
     assert_eq!(each(&emailed, "code"), Vec::from_iter(&new));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_rejected_request_leaves_the_address_and_its_link() {
-    let (world, email) = (World::shared(), new_email());
+    let (world, email) = (World::shared().await, new_email());
     let (mut buyer, link) = purchase(world, &email).await;
     let paid = buyer.get("/api/orders").await.body[0]["id"].clone();
     for (order, status) in [(json!("0".repeat(24)), 404), (paid, 201)] {
@@ -71,9 +71,9 @@ async fn a_rejected_request_leaves_the_address_and_its_link() {
     opened(world, &link).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_link_of_an_address_opens_all_its_orders() {
-    let (world, email) = (World::shared(), new_email());
+    let (world, email) = (World::shared().await, new_email());
     let (_, first) = purchase(world, &email.to_uppercase()).await;
     let (mut typist, second) = purchase(world, &email).await;
     assert_eq!(codes(&mut typist).await.len(), 2, "typing an address opens nothing of it");
@@ -83,9 +83,9 @@ async fn every_link_of_an_address_opens_all_its_orders() {
     assert_eq!(codes(&mut opened(world, &first).await).await, all);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn finding_tickets_reveals_nothing_and_sends_five_emails_a_day() {
-    let (world, email) = (World::fresh(), new_email());
+    let (world, email) = (World::fresh().await, new_email());
     let id = purchase(&world, &email).await.0.user_id().await;
     let mut anybody = Client::anonymous(&world.url);
     let unknown = anybody.post("/api/users/find-tickets", json!({ "email": new_email() })).await.is(202).body;
@@ -97,9 +97,9 @@ async fn finding_tickets_reveals_nothing_and_sends_five_emails_a_day() {
     assert_eq!(resent(&world, &id).await, 5);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_account_receives_the_guest_orders_of_an_address_that_it_has_verified() {
-    let (world, email) = (World::fresh(), new_email());
+    let (world, email) = (World::fresh().await, new_email());
     let (mut account, waiting) = (Client::anonymous(&world.url), "/api/users/me/guest-orders");
     let bought = codes(&mut purchase(&world, &email).await.0).await;
     account.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
@@ -114,9 +114,9 @@ async fn an_account_receives_the_guest_orders_of_an_address_that_it_has_verified
     assert_eq!(codes(&mut account).await.len(), 4);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_is_erased_from_their_link_or_by_an_operator() {
-    let (world, mut operator) = (World::shared(), Client::operator().await);
+    let (world, mut operator) = (World::shared().await, Client::operator().await);
     let (mut buyer, link) = purchase(world, &new_email()).await;
     let (path, erase) = (format!("/api/operator/users/{}", buyer.user_id().await), Some(json!({})));
     rejected(&buyer.send("DELETE", "/api/users/me", erase.clone()).await, 403, "email_not_proven", None);

@@ -4,12 +4,14 @@ use holdfast_api::{Quota, RateLimits};
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::Quotas;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{Show, each, rejected};
-use crate::client::{Client, PASSWORD, new_email};
 use crate::limits::behind_a_proxy;
-use crate::server::World;
 
 pub(super) async fn guest(mut visitor: Client) -> Client {
     visitor.send("POST", "/api/users/guest", None).await.is(201);
@@ -20,8 +22,7 @@ pub(super) async fn guest(mut visitor: Client) -> Client {
 pub(super) async fn mailer(world: &World) -> Client {
     let key = ServiceKey::from_seed(Service::Notifications, &[42; 32]);
     world.as_system(key.register()).await;
-    Client::anonymous(&world.url)
-        .with("authorization", format!("Bearer {}", key.token("holdfast", world.app().now_s())))
+    Client::anonymous(&world.url).with("authorization", format!("Bearer {}", key.token("holdfast", clock::now_s())))
 }
 
 pub(super) fn token_of(url: &Value) -> Value {
@@ -50,9 +51,9 @@ pub(super) async fn verify(world: &World, user: &mut Client) {
     user.post("/api/users/verify", token_of(&link["url"])).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_becomes_an_account_only_by_the_emailed_link() {
-    let (world, email) = (World::shared(), new_email());
+    let (world, email) = (World::shared().await, new_email());
     let (mut buyer, link) = purchase(world, &email).await;
     let current = buyer.get("/api/users/currentuser").await.body["currentUser"].clone();
     assert_eq!((&current["guest"], &current["email"]), (&json!(true), &json!(email)));
@@ -71,9 +72,9 @@ async fn a_guest_becomes_an_account_only_by_the_emailed_link() {
     assert_eq!(buyer.get("/api/users/me/tickets").await.body, tickets);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guests_purchases_join_the_verified_account_of_their_address() {
-    let (world, email) = (World::fresh(), new_email());
+    let (world, email) = (World::fresh().await, new_email());
     let mut account = Client::anonymous(&world.url);
     account.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     verify(&world, &mut account).await;
@@ -91,9 +92,9 @@ async fn a_guests_purchases_join_the_verified_account_of_their_address() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_ends_when_the_guest_corrects_the_address() {
-    let world = World::shared();
+    let world = World::shared().await;
     let ((mut buyer, link), free) = (purchase(world, &new_email()).await, Show::standing(&world.url, 0, 10).await);
     let order = free.order(&buyer, json!({"quantity": 1})).await.is(201).id();
     let confirmed = buyer.post("/api/payments", json!({"orderId": order, "email": new_email()})).await.is(200);
@@ -101,19 +102,19 @@ async fn a_link_ends_when_the_guest_corrects_the_address() {
     rejected(&buyer.post("/api/users/guest/link", link).await, 400, "link_invalid", Some("token"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_show_can_require_a_verified_account() {
     let mut show = Show::draft(&Client::new().await, json!({"requiresVerifiedAccount": true})).await;
     show.category(json!({"name": "Standing", "price": 5, "capacity": 9})).await;
     show.publish().await;
-    for buyer in [guest(Client::anonymous(&World::shared().url)).await, Client::new().await] {
+    for buyer in [guest(Client::anonymous(SHARED_URL)).await, Client::new().await] {
         rejected(&show.order(&buyer, json!({"quantity": 1})).await, 403, "verified_account_required", None);
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn free_accounts_and_guests_share_the_locks_of_their_address() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     world.as_system(Command::SetQuotas(Quotas { locks_per_address_max: Some(10), ..Quotas::NEW_CLUSTER })).await;
     let credentials = Quota { requests: 4, window_s: 3_600 };
     let at = behind_a_proxy(&world, RateLimits { credentials, ..RateLimits::default() });

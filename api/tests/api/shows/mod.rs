@@ -11,4 +11,4 @@ mod organising;
 mod prices;
 mod productions;
 
-pub use crate::harness::shows::*;
+pub use holdfast_testkit::shows::*;

@@ -1,11 +1,11 @@
 //! What a show offers before anything is locked: the best seats of each category, and the free seats of each section.
 
+use holdfast_testkit::client::Client;
 use serde_json::{Value, json};
 
 use super::{Show, all_pages, each, rejected, segment};
-use crate::client::Client;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_gets_the_seats_that_were_offered() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let stalls = show.category(json!({"name": "Stalls", "price": 58})).await;
@@ -34,7 +34,7 @@ async fn an_order_gets_the_seats_that_were_offered() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sections_count_their_free_seats_by_category() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let dear = show.category(json!({"name": "Dear", "price": 58})).await;

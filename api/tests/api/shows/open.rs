@@ -1,18 +1,18 @@
 //! Loose tickets form open shows, in which a seat is sold once and a statement keeps the past.
 
 use holdfast_ledger::command::Command;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::{START, all_pages, details, each, rejected};
-use crate::client::Client;
-use crate::server::World;
 
 fn seat(event: &Value, seat: u32, price: u32) -> Value {
     json!({"title": "Seat", "price": price, "eventName": event, "venue": "Town Hall", "startsAt": START,
         "section": "Stalls", "row": "A", "seat": seat.to_string()})
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_open_show_has_all_its_tickets_and_each_seat_once() {
     let (mut ann, mut bob, event) = (Client::new().await, Client::new().await, details()["name"].clone());
     for batch in [1..=600, 601..=1_200] {
@@ -29,12 +29,12 @@ async fn an_open_show_has_all_its_tickets_and_each_seat_once() {
     assert_eq!(bob.get("/api/shows?seller=me").await.body[0]["own"]["free"], 1);
     rejected(&ann.send("PATCH", &path, Some(json!({"name": "Mine"}))).await, 403, "not_owner", None);
 
-    World::shared().as_system(Command::BanUser { user: bob.user_id().await.parse().unwrap() }).await;
+    World::shared().await.as_system(Command::BanUser { user: bob.user_id().await.parse().unwrap() }).await;
     assert_eq!(ann.get(&format!("/api/tickets/{}", own.id())).await.body["sellerGone"], true);
     assert_eq!(ann.get(&path).await.body["free"], 1_200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seat_that_changes_during_the_lock_rejects_the_next_payment_once() {
     let (mut seller, mut buyer, event) = (Client::new().await, Client::new().await, details()["name"].clone());
     let ticket = seller.post("/api/tickets", seat(&event, 1, 400)).await.is(201).id();
@@ -52,7 +52,7 @@ async fn a_seat_that_changes_during_the_lock_rejects_the_next_payment_once() {
     assert_eq!(each(&seller.get("/api/sales").await.body, "seat"), ["30"], "the statement has it as it was sold");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sellers_of_one_order_lose_together_what_went_back() {
     let (mut ann, mut cy, mut buyer) = (Client::new().await, Client::new().await, Client::new().await);
     let tickets = [ann.ticket("60").await, cy.ticket("40").await].map(|ticket| json!({ "ticketId": ticket }));
@@ -61,7 +61,7 @@ async fn sellers_of_one_order_lose_together_what_went_back() {
     buyer.until(&format!("/api/payments/{payment}"), |payment| payment.body["status"] == "captured").await;
     let refund = Command::RecordExternalRefund { payment: payment.parse().unwrap(), amount_refunded_minor: 5_000 };
     let actor = holdfast_ledger::command::Actor::Service(holdfast_ledger::command::Service::Payments);
-    assert!(World::shared().app().propose(actor, None, refund).await.unwrap().is_ok());
+    assert!(World::shared().await.app().propose(actor, None, refund).await.unwrap().is_ok());
     for (seller, share) in [(&mut ann, 30), (&mut cy, 20)] {
         let sale = seller.get("/api/sales").await.is(200).body[0].clone();
         assert_eq!((&sale["refunded"], &sale["ticketRefunded"]), (&json!(50), &json!(share)));
@@ -69,13 +69,13 @@ async fn sellers_of_one_order_lose_together_what_went_back() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refunded_sale_stays_in_the_statement_when_its_seat_is_sold_again() {
     let (mut seller, mut buyer) = (Client::new().await, Client::new().await);
     let ticket = seller.ticket("90").await;
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
-    World::shared().refund(&order).await;
+    World::shared().await.refund(&order).await;
     buyer.until(&format!("/api/orders/{order}"), |order| order.body["status"] == "refunded").await;
     seller.post(&format!("/api/tickets/{ticket}/relist"), json!({"price": 70})).await.is(200);
     let again = buyer.order(&ticket).await;

@@ -4,14 +4,16 @@ use std::io::Cursor;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::World;
 use image::{ImageFormat, Rgba, RgbaImage};
 use serde_json::{Value, json};
 
 use super::{Show, details, each, rejected, segment};
-use crate::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
-use crate::server::World;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_draft_exists_for_its_organiser_alone() {
     let mut show = Show::draft(&Client::new().await, json!({"startsAt": "2099-06-26T19:10"})).await;
     let category = show.category(json!({"name": "Floor", "price": "45,50", "capacity": 10})).await;
@@ -28,7 +30,7 @@ async fn a_draft_exists_for_its_organiser_alone() {
     rejected(&other.post(&show.path("/categories"), json!({"name": "A", "price": 1})).await, 403, "not_owner", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn bad_input_names_its_field_and_changes_nothing() {
     let mut organiser = Client::new().await;
     for (field, value) in
@@ -63,9 +65,9 @@ async fn bad_input_names_its_field_and_changes_nothing() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_category_changes_its_price_and_keeps_what_is_locked() {
-    let (mut show, mut buyer) = (Show::standing(&World::shared().url, 20, 10).await, Client::new().await);
+    let (mut show, mut buyer) = (Show::standing(SHARED_URL, 20, 10).await, Client::new().await);
     let order = show.order(&buyer, json!({"quantity": 3})).await.is(201).id();
     let category = format!(
         "/categories/{}",
@@ -78,7 +80,7 @@ async fn a_category_changes_its_price_and_keeps_what_is_locked() {
     rejected(&show.order(&buyer, json!({"quantity": 1, "maxPrice": 20})).await, 409, "above_max_price", None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_revision_changes_what_is_sent_and_moves_the_end_of_the_sale_with_the_start() {
     let times = json!({"saleEndsAt": "2099-06-26T17:10", "description": "One\r\n\r\nTwo", "refundRule": "None"});
     let mut show = Show::draft(&Client::new().await, times).await;
@@ -104,14 +106,14 @@ fn png(width: u32, height: u32) -> Vec<u8> {
     file.into_inner()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_picture_is_encoded_again_in_two_sizes() {
-    let mut show = Show::standing(&World::shared().url, 20, 10).await;
-    let (path, url) = (show.path("/picture"), &World::shared().url);
+    let mut show = Show::standing(SHARED_URL, 20, 10).await;
+    let (path, url) = (show.path("/picture"), SHARED_URL);
     let upload = async |file: Vec<u8>| show.organiser.clone().send_raw("PUT", &path, Some(("image/png", file))).await;
     let paths = upload([png(800, 600), b"<script>".to_vec()].concat()).await.is(200).body["picture"].clone();
     for (size, dimensions) in [("small", (640, 360)), ("large", (1_067, 600))] {
-        let response = reqwest::get(format!("{url}{}", paths[size].as_str().unwrap())).await.unwrap();
+        let response = network::get(format!("{url}{}", paths[size].as_str().unwrap())).await;
         assert_eq!(response.headers()["cache-control"], "public, max-age=31536000, immutable");
         let picture = image::load_from_memory_with_format(&response.bytes().await.unwrap(), ImageFormat::Jpeg).unwrap();
         assert_eq!((picture.width(), picture.height()), dimensions);
@@ -119,7 +121,7 @@ async fn a_picture_is_encoded_again_in_two_sizes() {
     }
 
     // The header of a JPEG file claims 16,000 by 16,000 pixels.
-    let mut bomb = reqwest::get(format!("{url}{path}/small")).await.unwrap().bytes().await.unwrap().to_vec();
+    let mut bomb = network::get(format!("{url}{path}/small")).await.bytes().await.unwrap().to_vec();
     let frame = bomb.windows(2).position(|marker| marker == [0xff, 0xc0]).unwrap();
     bomb[frame + 5..frame + 9].copy_from_slice(&[0x3e, 0x80, 0x3e, 0x80]);
     rejected(&upload(bomb).await, 400, "too_large", Some("picture"));
@@ -131,9 +133,9 @@ async fn a_picture_is_encoded_again_in_two_sizes() {
     show.send("GET", "/picture/small", Value::Null).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_decide_who_may_organise_and_how_many_shows() {
-    let (world, credentials) = (World::fresh(), json!({"email": new_email(), "password": PASSWORD}));
+    let (world, credentials) = (World::fresh().await, json!({"email": new_email(), "password": PASSWORD}));
     let (mut operator, mut organiser) = (Client::anonymous(&world.url), Client::signed_up(&world.url).await);
     let user = operator.post("/api/users/signup", credentials.clone()).await.is(201).id().parse().unwrap();
     world.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;

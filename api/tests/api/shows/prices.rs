@@ -2,12 +2,12 @@
 
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use holdfast_ledger::entities::Policy;
+use holdfast_testkit::client::{Client, nobody};
+use holdfast_testkit::world::{World, settings};
 use serde_json::{Value, json};
 
 use super::guests::mailer;
 use super::{Show, each, rejected, segment};
-use crate::client::{Client, nobody};
-use crate::server::{World, settings};
 
 const PAST: &str = "2020-01-01T00:00:00.000Z";
 const FUTURE: &str = "2098-01-01T00:00:00.000Z";
@@ -32,7 +32,7 @@ async fn unavailable(show: &Show, buyer: &Client, party: Value) -> Value {
     response.body["reason"].clone()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_sells_only_in_its_period_and_up_to_its_limit() {
     let prices = json!([
         {"name": "Early", "price": 10, "limit": 3, "until": FUTURE},
@@ -63,7 +63,7 @@ async fn a_price_sells_only_in_its_period_and_up_to_its_limit() {
     assert_eq!(paid.body["total"], 20, "a lock keeps its price after the period");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn wrong_rules_are_rejected_with_their_field() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let taxed = |rate: Value| json!({"name": "Floor", "price": 20, "capacity": 5, "taxRate": rate});
@@ -90,7 +90,7 @@ async fn wrong_rules_are_rejected_with_their_field() {
     assert_eq!(created["prices"][0]["from"], "2098-01-01T20:00:00.000Z", "in the venue's time zone");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_code_opens_a_presale_and_a_hidden_category_and_is_never_public() {
     let fans = json!([{"name": "Fans", "price": 12, "code": CODE, "from": PAST}]);
     let ((mut show, id), mut buyer) = (club(json!({"saleStartsAt": FUTURE}), fans.clone()).await, Client::new().await);
@@ -120,9 +120,9 @@ async fn a_code_opens_a_presale_and_a_hidden_category_and_is_never_public() {
     buyer.post("/api/orders", json!({"ticketId": seat, "priceName": "Fans", "code": CODE})).await.is(201);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_event_has_a_code() {
-    let world = World::new(Policy::default());
+    let world = World::new(Policy::default()).await;
     let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({})).await;
     let prices = json!([{"name": "Early", "price": 10, "limit": 3}, {"name": "Fans", "price": 12, "code": "Sesame"}]);
     show.category(floor(prices)).await;
@@ -133,7 +133,7 @@ async fn no_event_has_a_code() {
     assert!(events.contains("Early") && events.contains("order:created") && !events.contains("Sesame"), "{events}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_copied_plan_keeps_the_rules_of_its_prices() {
     let mut first = Show::draft(&Client::new().await, json!({})).await;
     let prices = json!([{"name": "Fans", "price": 12, "code": CODE, "limit": 2, "until": FUTURE}]);
@@ -148,7 +148,7 @@ async fn a_copied_plan_keeps_the_rules_of_its_prices() {
     assert_eq!(copy, original);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_order_mixes_categories_and_prices_or_locks_nothing() {
     let (mut show, floor) = club(json!({}), json!([{"name": "Early", "price": 10, "limit": 1}])).await;
     let stalls = show.category(json!({"name": "Stalls", "price": 50})).await;
@@ -168,12 +168,12 @@ async fn one_order_mixes_categories_and_prices_or_locks_nothing() {
     assert_eq!(show.stock().await, [50, 4, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn wrong_codes_are_limited_by_address_on_every_route() {
     let (show, _) = club(json!({}), json!([{"name": "Fans", "price": 12, "code": "fans"}])).await;
     let rate_limits = RateLimits { guesses: Quota { requests: 3, window_s: 1_000_000 }, ..RateLimits::default() };
     let trusted_proxies = TrustedProxies::parse(&["127.0.0.1".into()]).unwrap();
-    let url = World::shared().with(Settings { rate_limits, trusted_proxies, ..settings() });
+    let url = World::shared().await.with(Settings { rate_limits, trusted_proxies, ..settings() });
     let buyer = Client::signed_up(&url).await;
     let [mut guesser, mut other] = ["198.51.100.7", "198.51.100.8"].map(|it| buyer.with("x-forwarded-for", it));
     let party = |code: &str| json!({"quantity": 1, "priceName": "Fans", "code": code});

@@ -1,20 +1,20 @@
 //! Productions: their dates, changes of all of them, corrected names, ends, and drafts that nobody else sees.
 
 use std::io::Cursor;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_events::wire::time::rfc3339;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, nobody};
+use holdfast_testkit::clock;
+use holdfast_testkit::gates::{Gate, buy};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::old_cluster::at_version;
 use serde_json::{Value, json};
 
 use super::{Show, details, each, rejected, segment};
-use crate::client::{Client, NO_SUCH_ID, nobody};
-use crate::harness::gates::{Gate, buy};
-use crate::harness::old_cluster::at_version;
-use crate::server::World;
 
 /// Returns two published dates of one production, each with five standing tickets, and a draft.
 async fn three_dates() -> [Show; 3] {
-    let mut first = Show::standing(&World::shared().url, 20, 5).await;
+    let mut first = Show::standing(SHARED_URL, 20, 5).await;
     let saved = read(&mut first).await;
     let like = |start: &str| json!({"name": saved["name"], "productionId": saved["productionId"], "startsAt": start});
     let mut second = Show::draft(&first.organiser, like("2099-07-01T19:30")).await;
@@ -33,11 +33,11 @@ async fn dates(show: &mut Show) -> Value {
 }
 
 fn in_hours(hours: i64) -> String {
-    let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as u64;
+    let now_ms = clock::now_ms();
     rfc3339(now_ms.saturating_add_signed(hours * 3_600_000)).as_str().into()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_production_has_the_dates_that_its_organiser_gives_it() {
     let [mut first, second, draft] = three_dates().await;
     let saved = read(&mut first).await;
@@ -62,7 +62,7 @@ async fn a_production_has_the_dates_that_its_organiser_gives_it() {
     assert_eq!(each(&dates(&mut first).await, "id").len(), 4);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_change_applies_to_all_coming_dates_or_to_none() {
     let [mut first, second, _] = three_dates().await;
     let change =
@@ -96,9 +96,9 @@ async fn a_change_applies_to_all_coming_dates_or_to_none() {
     assert!(each(&dates(&mut first).await, "picture").iter().all(|picture| picture.is_null()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_name_is_on_tickets_and_orders_and_a_new_city_is_a_move() {
-    let (mut show, mut buyer) = (Show::standing(&World::shared().url, 20, 5).await, Client::new().await);
+    let (mut show, mut buyer) = (Show::standing(SHARED_URL, 20, 5).await, Client::new().await);
     show.send("PATCH", "", json!({"city": "Leeds", "address": "1 Park Row"})).await.is(200);
     let order = format!("/api/orders/{}", buy(&show, &buyer, 1).await[0]["orderId"].as_str().unwrap());
     let name = format!("Hamlet {}", show.id);
@@ -118,7 +118,7 @@ async fn a_new_name_is_on_tickets_and_orders_and_a_new_city_is_a_move() {
     assert_eq!(other.body["moved"]["name"], name);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_festival_admits_on_its_second_day_and_once_on_each() {
     let (organiser, buyer) = (Client::new().await, Client::new().await);
     for ends in [None, Some(in_hours(40))] {
@@ -139,7 +139,7 @@ async fn a_festival_admits_on_its_second_day_and_once_on_each() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nobody_else_sees_anything_of_a_draft() {
     let mut stream = nobody().follow("/api/tickets/events", None).await;
     let (mut draft, mut stranger) = (Show::draft(&Client::new().await, json!({})).await, Client::new().await);
@@ -184,9 +184,9 @@ async fn nobody_else_sees_anything_of_a_draft() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_category_without_sales_is_deleted_with_its_seats() {
-    let mut show = Show::standing(&World::shared().url, 20, 5).await;
+    let mut show = Show::standing(SHARED_URL, 20, 5).await;
     rejected(&show.send("DELETE", "", Value::Null).await, 409, "show_not_draft", None);
     buy(&show, &Client::new().await, 1).await;
     let standing = format!("/categories/{}", read(&mut show).await["categories"][0]["id"].as_str().unwrap());
@@ -201,7 +201,7 @@ async fn a_category_without_sales_is_deleted_with_its_seats() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn below_version_7_dates_are_grouped_as_the_raise_will_group_them() {
     let (_node, url) = at_version(6).await;
     let mut first = Show::standing(&url, 20, 5).await;

@@ -8,6 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::version::Versions;
+use holdfast_measure::wait::until;
 use holdfast_raft::archive::{
     ArchiveStatus, ArchiveStore, Archiver, Break, Position, Replay, ReplayError, Replayed, SegmentName, Until,
 };
@@ -19,7 +20,7 @@ use holdfast_raft::settings::Settings;
 use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use tokio::task::JoinSet;
 
-use super::harness::{Cluster, Environment, eventually, hash, put, quick};
+use super::harness::{Cluster, Environment, hash, put, quick};
 
 const INTERVAL: Duration = Duration::from_millis(20);
 
@@ -91,7 +92,7 @@ impl Archiving {
 
     /// Makes the backup that the archiver asks for.
     async fn back_up(&self) -> Backup {
-        eventually("a backup is needed", || ready(self.status.needs_backup())).await;
+        until("a backup is needed", || ready(self.status.needs_backup())).await;
         let backup = self.node.backup().await.unwrap();
         let position = Position { index: backup.holding.index, time_ms: backup.holding.now_ms };
         self.store.content().backup = Some(position);
@@ -104,7 +105,7 @@ impl Archiving {
     async fn write(&self, name: &str) -> (u64, u128) {
         put(&self.node, name).await;
         let state = hash(&self.node).await;
-        eventually("it is archived", || ready(self.store.names().iter().any(|name| name.last == state.0))).await;
+        until("it is archived", || ready(self.store.names().iter().any(|name| name.last == state.0))).await;
         state
     }
 }
@@ -119,7 +120,7 @@ async fn founded(settings: Settings, first_user: &str) -> Cluster {
     let mut cluster = Cluster::none(Environment::simulated(), settings);
     let at = cluster.add();
     cluster.start(at, Start::BootstrapAs(7)).await.unwrap();
-    eventually("it has its version", || ready(cluster.node(0).cluster_version() > 1)).await;
+    until("it has its version", || ready(cluster.node(0).cluster_version() > 1)).await;
     put(cluster.node(0), first_user).await;
     cluster
 }
@@ -142,7 +143,7 @@ async fn replayed(backup: &Backup, store: &Store, until: Until) -> (u64, u128) {
     (state.index, state.state_hash)
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_replay_stops_at_any_entry_or_time() {
     let (cluster, store) = (founded(without_ticks(), "first").await, Store::default());
     let archiving = Archiving::start(cluster.node(0), &store);
@@ -156,11 +157,10 @@ async fn a_replay_stops_at_any_entry_or_time() {
         // A replay until a time includes every entry of that millisecond, so the next write needs a later one.
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
-    eventually("it is behind", || ready(archiving.status.failure().is_some() && !archiving.status.lag().is_zero()))
-        .await;
+    until("it is behind", || ready(archiving.status.failure().is_some() && !archiving.status.lag().is_zero())).await;
     store.content().is_unavailable = false;
     let last = archiving.write("last").await;
-    eventually("it has caught up", || ready(archiving.status.lag().is_zero())).await;
+    until("it has caught up", || ready(archiving.status.lag().is_zero())).await;
 
     for (time_ms, state) in states {
         assert_eq!(replayed(&backup, &store, Until::Index(state.0)).await, state);
@@ -171,20 +171,20 @@ async fn a_replay_stops_at_any_entry_or_time() {
     assert_eq!(replay(&backup, &store, Until::Index(last.0 + 1)).await, Err((last.0, Break::Ends)));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn ticks_of_an_idle_cluster_wait_for_the_next_write() {
     let (cluster, store) = (founded(Settings { cleanup_interval_ms: 1, ..quick() }, "first").await, Store::default());
     let archiving = Archiving::start(cluster.node(0), &store);
     let backup = archiving.back_up().await;
     cluster.node(0).applied_beyond(backup.holding.index + 5).await;
-    eventually("nothing counts as behind", || ready(archiving.status.lag().is_zero())).await;
+    until("nothing counts as behind", || ready(archiving.status.lag().is_zero())).await;
     assert_eq!(store.names().len(), 1, "only the beginning of the archive");
     let index = put(cluster.node(0), "second").await.index;
-    eventually("it is archived", || ready(store.names().len() == 2)).await;
+    until("it is archived", || ready(store.names().len() == 2)).await;
     assert!(replayed(&backup, &store, Until::End).await.0 >= index);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_long_backlog_is_cut_into_segments() {
     let (cluster, store) = (founded(without_ticks(), "first").await, Store::default());
     let archiving = Archiving::start(cluster.node(0), &store);
@@ -202,7 +202,7 @@ async fn a_long_backlog_is_cut_into_segments() {
     assert_eq!((whole.verified_index, whole.state.state_hash), last);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn nothing_is_replayed_across_a_missing_or_corrupt_segment() {
     let (cluster, store) = (founded(without_ticks(), "first").await, Store::default());
     let archiving = Archiving::start(cluster.node(0), &store);
@@ -234,7 +234,7 @@ async fn nothing_is_replayed_across_a_missing_or_corrupt_segment() {
     assert_eq!(replayed(&backup, &repaired, Until::End).await, state);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_new_leader_continues_and_a_late_upload_changes_nothing() {
     let (cluster, store) = (Cluster::of_three(Environment::simulated(), without_ticks()).await, Store::default());
     let (old, new) = (cluster.leader().await, cluster.follower().await);
@@ -259,7 +259,7 @@ async fn a_new_leader_continues_and_a_late_upload_changes_nothing() {
     assert_eq!(replayed(&backup, &store, Until::End).await, last);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_backup_closes_the_gap_of_a_purged_log() {
     let settings = Settings { snapshot_entries: 20, log_entries_kept: 5, purge_batch_entries: 1, ..without_ticks() };
     let (cluster, store) = (founded(settings, "first").await, Store::default());
@@ -279,7 +279,7 @@ async fn a_backup_closes_the_gap_of_a_purged_log() {
     assert!(matches!(across, Err((reached, Break::Missing { .. })) if reached == before.0), "{across:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn segments_of_another_history_with_the_same_id_are_not_continued_or_replayed() {
     let (one, other) = (founded(without_ticks(), "one").await, founded(without_ticks(), "other").await);
     let stores = [Store::default(), Store::default()];

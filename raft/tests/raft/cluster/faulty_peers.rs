@@ -1,11 +1,12 @@
 //! Peers that contradict themselves, run twice, get no entries, or respond late.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
+use holdfast_measure::wait::until;
 use holdfast_raft::fault::StorageFault;
 use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, JoinRequest, ManageError, ProblemKind, Start};
@@ -13,9 +14,9 @@ use holdfast_raft::session::Lane;
 use holdfast_raft::settings::Settings;
 
 use super::filtered::{APPEND, Fate, FilteredNetwork, PROPOSE_SHOWN, VOTE};
-use super::harness::{Cluster, Environment, eventually, has, put, quick, sign_up};
+use super::harness::{Cluster, Environment, has, put, quick, sign_up};
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_new_leader_changes_no_membership_before_it_has_committed_an_entry() {
     let network = FilteredNetwork::default();
     let settings = Settings { leader_wait_ms: 2_000, ..quick() };
@@ -23,8 +24,7 @@ async fn a_new_leader_changes_no_membership_before_it_has_committed_an_entry() {
     let learner = cluster.join().await;
     let (next, learner_id) = (cluster.follower().await, cluster.node(learner).status().node_id);
     let index = put(cluster.node(learner), "anna").await.index;
-    eventually("all have the log", || async { cluster.running().all(|(_, it)| it.status().applied_index >= index) })
-        .await;
+    until("all have the log", async || cluster.running().all(|(_, it)| it.status().applied_index >= index)).await;
     // Heartbeats give the next leader its lease, and its first entry reaches nobody. It still receives entries,
     // because it must have the whole log to take over.
     let next = cluster.node(next);
@@ -36,11 +36,11 @@ async fn a_new_leader_changes_no_membership_before_it_has_committed_an_entry() {
     assert_eq!(next.remove(learner_id).await, Err(ManageError::Refused(ChangeRefusal::InProgress)));
     assert_eq!(next.status().members.len(), 4, "no membership was appended");
     network.heal();
-    eventually("it commits", || async { next.status().committed_index > index }).await;
+    until("it commits", async || next.status().committed_index > index).await;
     next.remove(learner_id).await.unwrap();
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_follower_that_denies_its_acknowledgements_does_not_stop_the_leader() {
     const CONFLICT: &[u8] = &[2];
     let network = FilteredNetwork::default();
@@ -55,14 +55,14 @@ async fn a_follower_that_denies_its_acknowledgements_does_not_stop_the_leader() 
         }
         false => Fate::Arrives,
     });
-    eventually("several denials", || async { denials.load(Ordering::Relaxed) > 3 }).await;
+    until("several denials", async || denials.load(Ordering::Relaxed) > 3).await;
     put(leader, "anna").await;
     network.heal();
     assert_eq!(has(follower, Consistency::Linearizable, "anna").await, Ok(true));
     assert!(cluster.running().all(|(_, node)| node.fatal().now_or_never().is_none()));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_forwarded_proposal_outlasts_a_slow_leadership_transfer() {
     let network = FilteredNetwork::default();
     let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
@@ -79,7 +79,7 @@ async fn a_forwarded_proposal_outlasts_a_slow_leadership_transfer() {
     follower.propose(sign_up("anna")).await.expect("its outcome is known");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn repeated_failed_terms_are_reported_with_their_cause_until_one_succeeds() {
     let network = FilteredNetwork::default();
     let mut cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
@@ -90,9 +90,9 @@ async fn repeated_failed_terms_are_reported_with_their_cause_until_one_succeeds(
         problems.filter(|problem| problem.kind == ProblemKind::ElectionsFail).collect::<Vec<_>>()
     };
     let cause = "gave no vote that counts";
-    eventually("a report", || async { failures().iter().any(|problem| problem.message.contains(cause)) }).await;
+    until("a report", async || failures().iter().any(|problem| problem.message.contains(cause))).await;
     network.heal();
-    eventually("the report ends", || async { failures().is_empty() }).await;
+    until("the report ends", async || failures().is_empty()).await;
     put(cluster.node(cluster.leader().await), "anna").await;
 }
 
@@ -109,14 +109,14 @@ async fn copy_of_a_follower(cluster: &mut Cluster) -> (usize, usize) {
 
 async fn assert_started_twice(cluster: &Cluster, rejected: usize, kept: usize) {
     let (rejected, kept) = (cluster.node(rejected), cluster.node(kept));
-    eventually("one of the two stops", || async { rejected.fatal().now_or_never().is_some() }).await;
+    until("one of the two stops", async || rejected.fatal().now_or_never().is_some()).await;
     let (node_id, other, own) = (kept.status().node_id, kept.peer_addr().into(), rejected.peer_addr().into());
     assert_eq!(rejected.fatal().await, StorageFault::StartedTwice { node_id, other, own });
     put(kept, "later").await;
     assert_eq!(has(kept, Consistency::Linearizable, "later").await, Ok(true));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_copy_of_a_running_node_stops() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (original, copy) = copy_of_a_follower(&mut cluster).await;
@@ -125,14 +125,14 @@ async fn the_copy_of_a_running_node_stops() {
     assert_started_twice(&cluster, copy, original).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_original_stops_once_its_copy_has_taken_over() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (original, copy) = copy_of_a_follower(&mut cluster).await;
     cluster.restart(copy).await;
     let moved = cluster.node(copy);
     let is_known = || moved.status().members.iter().any(|(_, record, _)| record.peer_addr == moved.peer_addr());
-    eventually("the copy has announced its address", || async { is_known() }).await;
+    until("the copy has announced its address", async || is_known()).await;
     for name in ["anna", "bert"] {
         put(moved, name).await;
         assert_eq!(has(moved, Consistency::Linearizable, name).await, Ok(true));
@@ -142,7 +142,7 @@ async fn an_original_stops_once_its_copy_has_taken_over() {
 }
 
 /// The copy may be unable to reach the original itself.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_leader_keeps_the_address_of_a_member_that_still_runs() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     for (node_id, record, _) in cluster.node(0).status().members {
@@ -152,4 +152,32 @@ async fn the_leader_keeps_the_address_of_a_member_that_still_runs() {
         let twice = ChangeRefusal::StartedTwice { node_id, running: record.peer_addr, second: "copy:1".into() };
         assert_eq!(cluster.node(0).admit(request).await, Err(twice.into()));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
+    let network = FilteredNetwork::default();
+    let settings = Settings { unfinished_wait_ms: u64::MAX, ..Settings::default() };
+    let mut cluster = Cluster::alone(Environment::Filtered(network.clone(), Vec::new()), settings).await;
+    // Each request outlasts the leader's lease, from the first step of the promotion on.
+    let is_stalled = Arc::new(AtomicBool::new(false));
+    let stalls = is_stalled.clone();
+    network.filter(move |_| {
+        let stalls = stalls.clone();
+        let delay = async move {
+            tokio::time::sleep(Duration::from_millis(150)).await;
+            if stalls.load(Ordering::Relaxed) {
+                tokio::time::sleep(Duration::from_millis(1_500)).await;
+            }
+        };
+        Fate::Waits(delay.boxed())
+    });
+    cluster.join().await;
+    let plan = async || cluster.node(0).plan(None).await;
+    let is_joint = async || cluster.node(0).status().members.iter().filter(|(_, _, votes)| *votes).count() == 2;
+    until("the first step is written", is_joint).await;
+    is_stalled.store(true, Ordering::Relaxed);
+    tokio::time::sleep(Duration::from_secs(5)).await;
+    network.heal();
+    until("the promotion is complete", async || plan().await.is_ok_and(|plan| plan.unfinished.is_none())).await;
 }

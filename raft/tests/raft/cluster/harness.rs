@@ -1,15 +1,14 @@
 //! Test clusters: nodes that can be started, killed, and asked.
 
-use std::future::Future;
 use std::sync::Arc;
-use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::version::Versions;
 use holdfast_measure::ports::free_port;
-use holdfast_raft::clock::{Clock, SystemClock};
+use holdfast_measure::wait::until;
+use holdfast_raft::clock::{Clock, RuntimeClock, SystemClock};
 use holdfast_raft::disk::{FsDisk, SharedDisk, SimDisk};
 use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{
@@ -26,20 +25,6 @@ use tempfile::TempDir;
 use tokio::runtime::Handle;
 
 use super::filtered::FilteredNetwork;
-
-/// Time limit for a condition that must become true. It is long, because a busy machine is slow.
-const TIMEOUT: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(10);
-
-/// Waits until `condition` holds.
-pub async fn eventually<F: Future<Output = bool>>(what: &str, mut condition: impl FnMut() -> F) {
-    let waiting = async {
-        while !condition().await {
-            tokio::time::sleep(LOOK).await;
-        }
-    };
-    assert!(tokio::time::timeout(TIMEOUT, waiting).await.is_ok(), "waited for {TIMEOUT:?}: {what}");
-}
 
 /// The storage and transport of the test's nodes.
 pub enum Environment {
@@ -109,6 +94,7 @@ pub struct Cluster {
     pub settings: Settings,
     nodes: Vec<Option<Node>>,
     addrs: Vec<String>,
+    clock: RuntimeClock,
     /// How far each node's wall clock is ahead of the machine's.
     ahead_ms: Vec<u64>,
     /// The versions that each node's build knows.
@@ -117,7 +103,7 @@ pub struct Cluster {
 
 /// A wall clock that is ahead of the machine's.
 struct ShiftedClock {
-    machine: SystemClock,
+    machine: RuntimeClock,
     ahead_ms: u64,
 }
 
@@ -135,7 +121,8 @@ impl Cluster {
     /// Makes a cluster without nodes.
     pub fn none(environment: Environment, settings: Settings) -> Cluster {
         let (nodes, addrs) = (Vec::new(), Vec::new());
-        Cluster { environment, settings, nodes, addrs, ahead_ms: Vec::new(), versions: Vec::new() }
+        let clock = RuntimeClock::starting_at(SystemClock.wall_ms());
+        Cluster { environment, settings, nodes, addrs, clock, ahead_ms: Vec::new(), versions: Vec::new() }
     }
 
     /// Starts one node that is a separate cluster.
@@ -152,10 +139,10 @@ impl Cluster {
         cluster.join().await;
         cluster.join().await;
         for at in 0..3 {
-            cluster.eventually_voters(at, 3).await;
+            cluster.wait_for_voters(at, 3).await;
         }
         // The leader may still wait until its last change is committed.
-        eventually("no change of the members is under way", || async {
+        until("no change of the members is under way", async || {
             cluster.node(0).plan(None).await.is_ok_and(|plan| plan.refusal.is_none())
         })
         .await;
@@ -177,7 +164,7 @@ impl Cluster {
         Options {
             disk: self.environment.disk(at),
             transport: self.environment.transport(),
-            clock: Arc::new(ShiftedClock { machine: SystemClock, ahead_ms: self.ahead_ms[at] }),
+            clock: Arc::new(ShiftedClock { machine: self.clock, ahead_ms: self.ahead_ms[at] }),
             peer_listen: self.addrs[at].clone(),
             peer_addr: None,
             http_addr: format!("127.0.0.1:{}", 3000 + at),
@@ -258,7 +245,7 @@ impl Cluster {
     /// Returns the number of the node that all but `outsider` follow.
     pub async fn leader_among_others(&self, outsider: usize) -> usize {
         let mut leader = 0;
-        eventually("a leader among the others", || {
+        until("a leader among the others", || {
             let others: Vec<_> = self.running().filter(|(at, _)| *at != outsider).collect();
             let named = others[0].1.status().leader;
             let agreed = others.iter().all(|(_, node)| node.status().leader == named);
@@ -275,8 +262,8 @@ impl Cluster {
         self.running().map(|(at, _)| at).find(|at| *at != leader).expect("there is more than one node")
     }
 
-    pub async fn eventually_voters(&self, at: usize, voters: usize) {
-        eventually(&format!("node {at} knows {voters} voters"), || {
+    pub async fn wait_for_voters(&self, at: usize, voters: usize) {
+        until(&format!("node {at} knows {voters} voters"), || {
             let status = self.node(at).status();
             std::future::ready(status.members.iter().filter(|(_, _, votes)| *votes).count() == voters)
         })
@@ -287,6 +274,9 @@ impl Cluster {
 impl Drop for Cluster {
     /// Closes the open nodes before the process ends, because RocksDB does not survive the end of its own library.
     fn drop(&mut self) {
+        if !matches!(self.environment, Environment::Real(_)) {
+            return;
+        }
         let running: Vec<_> = self.nodes.drain(..).flatten().collect();
         tokio::task::block_in_place(|| {
             Handle::current().block_on(async {

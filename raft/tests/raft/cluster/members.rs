@@ -1,18 +1,19 @@
 use std::collections::BTreeSet;
 
+use holdfast_measure::wait::until;
 use holdfast_raft::membership_plan::{Change, ChangeRefusal};
 use holdfast_raft::node::JoinRequest;
 use holdfast_raft::settings::Settings;
 use holdfast_raft::types::Intent;
 
-use super::harness::{Cluster, Environment, eventually, put, quick};
+use super::harness::{Cluster, Environment, put, quick};
 
 fn request(instance: u128) -> JoinRequest {
     let peer_addr = format!("away-{instance}:1");
     JoinRequest { instance, peer_addr, http_addr: "away:2".into(), intent: Intent::Voter, versions: Default::default() }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn each_directory_gets_one_id_that_no_other_directory_gets() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
@@ -26,21 +27,21 @@ async fn each_directory_gets_one_id_that_no_other_directory_gets() {
     assert!(again.node_id > second.node_id, "an id that was given up is never given again");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_join_from_a_new_address_updates_the_record() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
     let member_id = node.admit(request(7)).await.unwrap();
     let moved = JoinRequest { peer_addr: "elsewhere:1".into(), ..request(7) };
     assert_eq!(node.admit(moved).await, Ok(member_id));
-    eventually("the new address is known", || async {
+    until("the new address is known", async || {
         let members = node.status().members;
         members.iter().any(|(id, record, _)| *id == member_id.node_id && record.peer_addr == "elsewhere:1")
     })
     .await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_follower_passes_a_join_on_and_the_fourth_stays_a_learner() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;
@@ -49,17 +50,17 @@ async fn a_follower_passes_a_join_on_and_the_fourth_stays_a_learner() {
     cluster.node(follower).remove(member_id.node_id).await.unwrap();
     let fourth = cluster.join().await;
     put(cluster.node(fourth), "anna").await;
-    cluster.eventually_voters(fourth, 3).await;
+    cluster.wait_for_voters(fourth, 3).await;
     assert_eq!(cluster.node(fourth).status().members.len(), 4);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn any_member_reports_the_progress_of_the_others() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     let leads = cluster.node(leader).status().node_id;
     for asked in [leader, follower] {
-        eventually("all are live and caught up", || async {
+        until("all are live and caught up", async || {
             let Ok(progress) = cluster.node(asked).progress().await else { return false };
             progress.leader == leads
                 && progress.live.len() == 3
@@ -70,7 +71,7 @@ async fn any_member_reports_the_progress_of_the_others() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn leadership_is_handed_over_on_request() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
@@ -83,7 +84,7 @@ async fn leadership_is_handed_over_on_request() {
     assert_eq!(cluster.node(leader).transfer_leader(99).await, Err(ChangeRefusal::NotAMember { node_id: 99 }.into()));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_member_is_removed_unless_the_quorum_needs_it() {
     let mut cluster = Cluster::of_three(Environment::simulated(), Settings { voters_target: 3, ..quick() }).await;
     let leader = cluster.leader().await;
@@ -92,18 +93,18 @@ async fn a_member_is_removed_unless_the_quorum_needs_it() {
     let (own, gone, left) = (id(leader), id(others[0]), id(others[1]));
     cluster.stop(others[0]).await;
     let node = cluster.node(leader);
-    eventually("it is noticed that a voter is away", || async {
+    until("it is noticed that a voter is away", async || {
         node.remove(left).await == Err(ChangeRefusal::QuorumLost { voters: 2, live: 1, quorum: 2 }.into())
     })
     .await;
     node.remove(gone).await.unwrap();
-    cluster.eventually_voters(leader, 2).await;
+    cluster.wait_for_voters(leader, 2).await;
     let members: BTreeSet<_> = cluster.node(leader).status().members.into_iter().map(|(id, _, _)| id).collect();
     assert_eq!(members, BTreeSet::from([own, left]));
     put(cluster.node(leader), "anna").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_leader_that_is_removed_hands_leadership_over_first() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let leader = cluster.leader().await;
@@ -118,22 +119,22 @@ async fn a_leader_that_is_removed_hands_leadership_over_first() {
     put(other, "anna").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_demoted_voter_stays_a_learner_until_it_is_promoted() {
     let cluster = Cluster::of_three(Environment::simulated(), Settings { voters_target: 3, ..quick() }).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     let (node, id) = (cluster.node(leader), cluster.node(follower).status().node_id);
     node.change(Change::Demote { node_id: id }, None).await.unwrap();
-    cluster.eventually_voters(leader, 2).await;
+    cluster.wait_for_voters(leader, 2).await;
     put(node, "anna").await;
     // Longer than the leader's interval between checks for learners to promote.
     tokio::time::sleep(std::time::Duration::from_millis(3 * quick().housekeeping_interval_ms)).await;
     assert_eq!(node.plan(None).await.unwrap().before.voters.len(), 2);
     node.change(Change::Promote { node_id: id }, None).await.unwrap();
-    cluster.eventually_voters(leader, 3).await;
+    cluster.wait_for_voters(leader, 3).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn changes_made_at_once_wait_for_each_other() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
@@ -143,7 +144,7 @@ async fn changes_made_at_once_wait_for_each_other() {
     assert_eq!(node.plan(None).await.unwrap().before.members.len(), 1);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_change_planned_on_an_outdated_membership_is_rejected() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let leader = cluster.leader().await;
@@ -157,7 +158,7 @@ async fn a_change_planned_on_an_outdated_membership_is_rejected() {
     assert_eq!(node.change(change, Some(basis)).await, Ok(()));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_learner_takes_a_members_place_in_one_step() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let fourth = cluster.join().await;
@@ -166,7 +167,7 @@ async fn a_learner_takes_a_members_place_in_one_step() {
     cluster.stop(follower).await;
     let node = cluster.node(leader);
     let change = Change::Replace { node_id: old, by: new };
-    eventually("the newcomer has caught up", || async { node.change(change.clone(), None).await.is_ok() }).await;
+    until("the newcomer has caught up", async || node.change(change.clone(), None).await.is_ok()).await;
     let after = node.plan(None).await.unwrap().before;
     assert!(after.voters.contains(&new) && !after.members.contains(&old), "{after:?}");
     put(node, "anna").await;

@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use holdfast_measure::wait::until;
 use holdfast_raft::node::{Consistency, Unavailable};
 
-use super::harness::{Cluster, Environment, eventually, has, put, quick, sign_up};
+use super::harness::{Cluster, Environment, has, put, quick, sign_up};
 
 async fn all_ready(cluster: &Cluster) {
-    eventually("all are ready", || async { cluster.running().all(|(_, node)| node.readiness().is_ready()) }).await;
+    until("all are ready", async || cluster.running().all(|(_, node)| node.readiness().is_ready())).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn two_of_three_nodes_that_moved_are_found_by_all() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     put(cluster.node(0), "anna").await;
@@ -28,14 +29,14 @@ async fn two_of_three_nodes_that_moved_are_found_by_all() {
         put(cluster.node(at), &format!("after-{at}")).await;
         assert_eq!(has(cluster.node(at), Consistency::Linearizable, "anna").await, Ok(true));
     }
-    eventually("the membership has the new addresses", || async {
+    until("the membership has the new addresses", async || {
         let members = cluster.node(0).status().members;
         members.iter().filter(|(_, record, _)| record.peer_addr.starts_with("moved-")).count() == 2
     })
     .await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_follower_that_keeps_moving_gets_all_entries() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
@@ -44,35 +45,35 @@ async fn a_follower_that_keeps_moving_gets_all_entries() {
         cluster.move_away(follower);
         cluster.restart(follower).await;
         put(cluster.node(leader), name).await;
-        eventually("the follower has the entry", || async {
+        until("the follower has the entry", async || {
             has(cluster.node(follower), Consistency::Stale, name).await == Ok(true)
         })
         .await;
         let moved = cluster.node(follower).advertised_addr().to_string();
-        eventually("the leader has its address", || async {
+        until("the leader has its address", async || {
             cluster.node(leader).status().members.iter().any(|(_, record, _)| record.peer_addr == moved)
         })
         .await;
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn one_of_two_voters_moves() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     cluster.join().await;
-    cluster.eventually_voters(1, 2).await;
+    cluster.wait_for_voters(1, 2).await;
     put(cluster.node(1), "anna").await;
     cluster.stop(1).await;
     cluster.move_away(1);
     cluster.restart(1).await;
-    eventually("the membership has the new address", || async {
+    until("the membership has the new address", async || {
         cluster.node(0).status().members.iter().any(|(_, record, _)| record.peer_addr.starts_with("moved-"))
     })
     .await;
     put(cluster.node(1), "berta").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn nodes_that_all_moved_meet_once_they_get_the_addresses() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     put(cluster.node(0), "anna").await;
@@ -94,7 +95,7 @@ async fn nodes_that_all_moved_meet_once_they_get_the_addresses() {
     put(cluster.node(1), "berta").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_removed_node_writes_nothing_and_learns_of_its_removal() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
@@ -108,10 +109,10 @@ async fn a_removed_node_writes_nothing_and_learns_of_its_removal() {
     put(leader, "after").await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_idle_node_learns_by_itself_that_it_was_removed() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     cluster.node(leader).remove(cluster.node(follower).status().node_id).await.unwrap();
-    eventually("it knows", || async { cluster.node(follower).is_removed() }).await;
+    until("it knows", async || cluster.node(follower).is_removed()).await;
 }

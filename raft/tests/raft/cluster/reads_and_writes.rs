@@ -3,11 +3,12 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::{Refusal, Reply};
+use holdfast_measure::wait::until;
 use holdfast_raft::node::{Consistency, Unavailable};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::transport::memory::MemoryNetwork;
 
-use super::harness::{Cluster, Environment, eventually, has, hash, put, quick, sign_up};
+use super::harness::{Cluster, Environment, has, hash, put, quick, sign_up};
 
 async fn a_lone_node_writes_and_reads(environment: Environment) {
     let cluster = Cluster::alone(environment, quick()).await;
@@ -33,7 +34,7 @@ async fn a_lone_node_on_rocksdb() {
     a_lone_node_writes_and_reads(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lone_node_on_a_simulated_disk() {
     a_lone_node_writes_and_reads(Environment::simulated()).await;
 }
@@ -49,7 +50,7 @@ async fn three_nodes_agree(environment: Environment) {
         }
         assert_eq!(has(node, Consistency::AtLeast(forwarded.index), "ben").await, Ok(true));
     }
-    eventually("equal states", || async {
+    until("equal states", async || {
         let mut hashes = BTreeSet::new();
         for (_, node) in cluster.running() {
             hashes.insert(hash(node).await);
@@ -64,12 +65,12 @@ async fn three_nodes_on_rocksdb_and_http() {
     three_nodes_agree(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn three_nodes_in_memory() {
     three_nodes_agree(Environment::simulated()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_read_at_a_follower_sees_every_acknowledged_write() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
@@ -80,7 +81,7 @@ async fn a_read_at_a_follower_sees_every_acknowledged_write() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn proposals_at_all_nodes_share_entries_and_get_their_own_answers() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let before = cluster.node(0).status().last_log_index;
@@ -102,7 +103,7 @@ async fn proposals_at_all_nodes_share_entries_and_get_their_own_answers() {
     assert!(entries < 300, "{entries} entries for 600 proposals");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn commands_proposed_together_are_one_entry_in_their_order() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let together = vec![sign_up("anna"), sign_up("anna"), sign_up("ben")];
@@ -114,7 +115,7 @@ async fn commands_proposed_together_are_one_entry_in_their_order() {
     assert_eq!(cluster.node(0).propose_many(Vec::new()).await, Ok(Vec::new()));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn commands_too_large_for_an_entry_are_rejected() {
     let settings = Settings { entry_bytes_max: 10_000, ..quick() };
     let cluster = Cluster::alone(Environment::simulated(), settings).await;
@@ -123,7 +124,7 @@ async fn commands_too_large_for_an_entry_are_rejected() {
     assert_eq!(has(cluster.node(0), Consistency::Linearizable, "anna").await, Ok(false));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn waiting_for_an_index_ends_when_it_is_applied() {
     let cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0);
@@ -134,7 +135,7 @@ async fn waiting_for_an_index_ends_when_it_is_applied() {
     assert!(reached > index && reached <= response.index);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn without_a_quorum_nothing_is_promised() {
     let settings = Settings { leader_wait_ms: 300, proposal_timeout_ms: 2_000, read_timeout_ms: 2_000, ..quick() };
     let mut cluster =
@@ -153,7 +154,7 @@ async fn without_a_quorum_nothing_is_promised() {
 }
 
 /// To hear of a leader is not enough, because no write succeeds through this node.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_cannot_ask_its_leader_is_not_ready() {
     let network = MemoryNetwork::default();
     let mut cluster = Cluster::of_three(Environment::Simulated(network.clone(), Vec::new()), quick()).await;
@@ -164,28 +165,28 @@ async fn a_node_that_cannot_ask_its_leader_is_not_ready() {
     others.iter().for_each(|addr| network.cut(addr));
     cluster.restart(follower).await;
     let node = cluster.node(follower);
-    eventually("it hears the leader", || async { node.readiness().leader && node.readiness().caught_up }).await;
+    until("it hears the leader", async || node.readiness().leader && node.readiness().caught_up).await;
     // It checks several times a second.
     tokio::time::sleep(Duration::from_secs(2)).await;
     let has = node.readiness();
     assert!(!has.commits && !has.is_ready(), "{has:?}");
     others.iter().for_each(|addr| network.heal(addr));
-    eventually("it is ready", || async { node.readiness().is_ready() }).await;
+    until("it is ready", async || node.readiness().is_ready()).await;
 }
 
 /// One wrong clock moves no lease, not even if its node leads.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_leader_an_hour_ahead_stamps_the_others_time() {
     const HOUR_MS: u64 = 3_600_000;
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let wrong = cluster.join_ahead(HOUR_MS).await;
     cluster.join().await;
     for at in 0..3 {
-        cluster.eventually_voters(at, 3).await;
+        cluster.wait_for_voters(at, 3).await;
     }
     let before = put(cluster.node(0), "anna").await;
     let to = cluster.node(wrong).status().node_id;
-    eventually("the node with the wrong clock leads", || async {
+    until("the node with the wrong clock leads", async || {
         cluster.node(0).transfer_leader(to).await.is_ok() && cluster.node(wrong).status().leader == Some(to)
     })
     .await;
@@ -194,14 +195,14 @@ async fn a_leader_an_hour_ahead_stamps_the_others_time() {
     assert!(after.time_ms < before.time_ms + HOUR_MS / 2, "{} ms ahead", after.time_ms - before.time_ms);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn ledger_time_advances_without_requests() {
     let settings = Settings { cleanup_interval_ms: 100, tick_interval_ms: 20, ..quick() };
     let cluster = Cluster::alone(Environment::simulated(), settings).await;
     let node = cluster.node(0);
     let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
     let time_ms = node.propose(tick).await.unwrap().time_ms;
-    eventually("a later ledger time", || async {
+    until("a later ledger time", async || {
         let now_ms = node.read(Consistency::Stale, |state| Ok(state.meta().now_ms)).await.unwrap();
         now_ms >= time_ms + Duration::from_millis(200).as_millis() as u64
     })

@@ -2,6 +2,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use holdfast_ledger::version::Versions;
+use holdfast_measure::wait::until;
 use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::format::{LogIdRecord, VoteRecord};
 use holdfast_raft::identity::{Identity, MemberId};
@@ -11,7 +12,7 @@ use holdfast_raft::session::{DurableExtent, Hello, Lane, OpenError, Session, Ses
 use holdfast_raft::types::{LogId, Vote};
 use holdfast_raft::version::Build;
 
-use super::harness::{Cluster, Environment, eventually, put, quick, sign_up};
+use super::harness::{Cluster, Environment, put, quick, sign_up};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -44,7 +45,7 @@ async fn refusal(cluster: &Cluster, hello: Hello) -> Option<SessionRefusal> {
 
 async fn strangers_are_refused(environment: Environment) {
     let cluster = Cluster::alone(environment, quick()).await;
-    eventually("the node is its cluster", || async { cluster.node(0).status().ready }).await;
+    until("the node is its cluster", async || cluster.node(0).status().ready).await;
     let known = hello(&cluster);
     assert_eq!(refusal(&cluster, known.clone()).await, None, "a member whom this node does not know yet");
     let strange = Hello { cluster_id: known.cluster_id + 1, ..known.clone() };
@@ -58,10 +59,10 @@ async fn strangers_are_refused(environment: Environment) {
     assert_eq!(refusal(&cluster, impostor).await, Some(other_instance));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn only_a_lone_founder_stops_serving_when_another_cluster_looks_for_a_member() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
-    eventually("the node is its cluster", || async { cluster.node(0).status().ready }).await;
+    until("the node is its cluster", async || cluster.node(0).status().ready).await;
     let seeking = Hello { cluster_id: 3, expected_instance: 5, ..hello(&cluster) };
     assert!(refusal(&cluster, Hello { node_id: seeking.expected_node_id, ..seeking.clone() }).await.is_some());
     assert_eq!(cluster.node(0).problems(), [], "a restored node has only looked for itself");
@@ -79,7 +80,7 @@ async fn strangers_are_rejected_over_http() {
     strangers_are_refused(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn strangers_are_rejected_in_memory() {
     strangers_are_refused(Environment::simulated()).await;
 }
@@ -91,7 +92,7 @@ async fn an_old_node_learns_the_clusters_version(environment: Environment) {
     let founder = cluster.add();
     cluster.versions[founder] = next();
     cluster.start(founder, Start::Bootstrap).await.unwrap();
-    eventually("the cluster begins at what its founder knows", || async {
+    until("the cluster begins at what its founder knows", async || {
         let status = cluster.node(founder).status();
         status.ready && status.version == next().max
     })
@@ -110,14 +111,14 @@ async fn an_old_node_learns_the_clusters_version_over_http() {
     an_old_node_learns_the_clusters_version(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_old_node_learns_the_clusters_version_in_memory() {
     an_old_node_learns_the_clusters_version(Environment::simulated()).await;
 }
 
 /// The reverse case: a raised node greets one that does not know the version. A stranger is only rejected. If a member
 /// reports the version, the node can do nothing in its cluster any more, and stops.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_old_node_stops_when_a_newer_member_greets_it() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let raised = Hello { build: Build::of(next()), version: next().max, ..hello(&cluster) };
@@ -142,7 +143,7 @@ async fn an_old_node_stops_when_a_newer_member_greets_it() {
 /// A node joins with the newer build and restarts with the previous one before it has learned who the members are. It
 /// cannot tell that a member greets it. Without a rule for this, it would run for ever and reject the only node that
 /// can inform it.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
     let mut cluster = Cluster::none(Environment::simulated(), quick());
     let newcomer = cluster.add();
@@ -173,11 +174,11 @@ async fn an_old_newcomer_without_members_stops_at_a_newer_greeting() {
     assert_eq!(fault, Ok(StorageFault::Version { what: "the cluster".into(), found: next().max, known }));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_stops_when_its_leader_contradicts_its_committed_log() {
     let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let index = put(cluster.node(0), "anna").await.index;
-    eventually("it has the entry", || async { cluster.node(0).status().applied_index >= index }).await;
+    until("it has the entry", async || cluster.node(0).status().applied_index >= index).await;
     let own = cluster.node(0).status();
     let (leader, record, _) = own.members.iter().find(|(id, _, _)| *id != own.node_id).expect("a peer");
     // A leader of a later term, with an entry of its own where this node has an earlier one committed.
@@ -199,7 +200,7 @@ fn next() -> Versions {
 }
 
 /// A follower whose disk was replaced comes back under its old id. Neither its leader nor any other node talks to it.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn another_directory_under_a_known_id_takes_no_part() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     put(cluster.node(0), "anna").await;
@@ -219,7 +220,7 @@ async fn another_directory_under_a_known_id_takes_no_part() {
 }
 
 /// A follower comes back with an older state of its own disk: the same directory, but less than it had acknowledged.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_directory_that_went_back_stops_when_a_peer_remembers_more() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;
@@ -237,7 +238,7 @@ async fn a_directory_that_went_back_stops_when_a_peer_remembers_more() {
 }
 
 /// A follower comes back with nothing but its identity. It could vote a second time.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_directory_with_nothing_but_its_identity_does_not_start() {
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
     let follower = cluster.follower().await;

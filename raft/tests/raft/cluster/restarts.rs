@@ -1,9 +1,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use holdfast_measure::wait::until;
 use holdfast_raft::node::{Consistency, Start, StartError, Unavailable};
 
-use super::harness::{Cluster, Environment, eventually, has, hash, put, quick, sign_up, signed_up};
+use super::harness::{Cluster, Environment, has, hash, put, quick, sign_up, signed_up};
 
 async fn a_stopped_node_continues(environment: Environment) {
     let mut cluster = Cluster::alone(environment, quick()).await;
@@ -15,7 +16,7 @@ async fn a_stopped_node_continues(environment: Environment) {
     cluster.stop(0).await;
     cluster.restart(0).await;
     let node = cluster.node(0);
-    eventually("the node leads again", || async { node.status().leader.is_some() }).await;
+    until("the node leads again", async || node.status().leader.is_some()).await;
     for n in 0..20 {
         assert_eq!(has(node, Consistency::Linearizable, &format!("user-{n}")).await, Ok(true), "user-{n}");
     }
@@ -31,12 +32,12 @@ async fn a_stopped_node_continues_on_rocksdb() {
     a_stopped_node_continues(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_stopped_node_continues_on_a_simulated_disk() {
     a_stopped_node_continues(Environment::simulated()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_directory_without_a_cluster_does_not_start_by_itself() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let at = cluster.add();
@@ -44,7 +45,7 @@ async fn a_directory_without_a_cluster_does_not_start_by_itself() {
     assert!(matches!(holdfast_raft::node::Node::start(options).await, Err(StartError::NoCluster)));
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_was_shut_down_rejects_requests() {
     let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
     let node = cluster.node(0).clone();
@@ -85,7 +86,7 @@ async fn acknowledged_writes_survive_a_change_of_leader(environment: Environment
         .collect();
     for round in 0..2 {
         let enough = (round + 1) * 20;
-        eventually("some writes", || async { acknowledged_sum.load(Ordering::Relaxed) >= enough }).await;
+        until("some writes", async || acknowledged_sum.load(Ordering::Relaxed) >= enough).await;
         let leader = cluster.leader().await;
         let before = cluster.node(leader).status().term;
         cluster.stop(leader).await;
@@ -111,7 +112,7 @@ async fn acknowledged_writes_survive_a_change_of_leader_on_rocksdb() {
     acknowledged_writes_survive_a_change_of_leader(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn acknowledged_writes_survive_a_change_of_leader_in_memory() {
     acknowledged_writes_survive_a_change_of_leader(Environment::simulated()).await;
 }

@@ -1,12 +1,13 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use holdfast_measure::wait::until;
 use holdfast_raft::node::{Consistency, ProblemKind};
 use holdfast_raft::session::PeerFailure;
 use holdfast_raft::settings::Settings;
 
 use super::filtered::{Fate, FilteredNetwork, SNAPSHOT_CHUNK, SNAPSHOT_RESUME};
-use super::harness::{Cluster, Environment, eventually, has, hash, put, quick, sign_up};
+use super::harness::{Cluster, Environment, has, hash, put, quick, sign_up};
 
 /// Checks that a follower that was unavailable while the log was purged gets a snapshot and continues from it.
 async fn a_node_far_behind_gets_a_snapshot(environment: Environment) {
@@ -25,8 +26,7 @@ async fn a_node_far_behind_gets_a_snapshot(environment: Environment) {
         assert_eq!(has(cluster.node(follower), Consistency::Linearizable, &name).await, Ok(true), "{name}");
     }
     put(cluster.node(follower), "later").await;
-    eventually("equal states", || async { hash(cluster.node(leader)).await == hash(cluster.node(follower)).await })
-        .await;
+    until("equal states", async || hash(cluster.node(leader)).await == hash(cluster.node(follower)).await).await;
     cluster.stop(follower).await;
     cluster.restart(follower).await;
     assert_eq!(has(cluster.node(follower), Consistency::Linearizable, "later").await, Ok(true));
@@ -37,13 +37,13 @@ async fn a_node_far_behind_gets_a_snapshot_of_rocksdb_over_http() {
     a_node_far_behind_gets_a_snapshot(Environment::real()).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_far_behind_gets_a_snapshot_in_memory() {
     a_node_far_behind_gets_a_snapshot(Environment::simulated()).await;
 }
 
 /// A node joins when the log no longer has its beginning.
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_joins_late_begins_with_a_snapshot_and_votes() {
     let settings = Settings { snapshot_entries: 20, log_entries_kept: 0, purge_batch_entries: 1, ..quick() };
     let mut cluster = Cluster::alone(Environment::simulated(), settings).await;
@@ -51,9 +51,9 @@ async fn a_node_that_joins_late_begins_with_a_snapshot_and_votes() {
         put(cluster.node(0), &format!("user-{n}")).await;
     }
     let late = cluster.join().await;
-    cluster.eventually_voters(late, 2).await;
+    cluster.wait_for_voters(late, 2).await;
     assert_eq!(has(cluster.node(late), Consistency::Linearizable, "user-0").await, Ok(true));
-    eventually("equal states", || async { hash(cluster.node(0)).await == hash(cluster.node(late)).await }).await;
+    until("equal states", async || hash(cluster.node(0)).await == hash(cluster.node(late)).await).await;
 }
 
 /// Starts a lone node that has purged the beginning of its log, with a snapshot of several chunks.
@@ -65,11 +65,11 @@ async fn purged(network: &FilteredNetwork) -> Cluster {
         let users = (0..60).map(|n| sign_up(&format!("user-{batch}-{n}"))).collect();
         cluster.node(0).propose_many(users).await.unwrap();
     }
-    eventually("the log is purged", || async { cluster.node(0).stats().purged_index >= 6 }).await;
+    until("the log is purged", async || cluster.node(0).stats().purged_index >= 6).await;
     cluster
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_snapshot_arrives_over_a_link_that_breaks_after_every_chunk() {
     let network = FilteredNetwork::default();
     let mut cluster = purged(&network).await;
@@ -89,12 +89,12 @@ async fn a_snapshot_arrives_over_a_link_that_breaks_after_every_chunk() {
         _ => Fate::Arrives,
     });
     let late = cluster.join().await;
-    cluster.eventually_voters(late, 2).await;
+    cluster.wait_for_voters(late, 2).await;
     assert_eq!(has(cluster.node(late), Consistency::Linearizable, "user-0-0").await, Ok(true));
     assert!(chunks.load(Ordering::Relaxed) > 2, "no single attempt has carried it: {chunks:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_failing_snapshot_is_a_problem_until_it_arrives_also_at_a_build_that_cannot_resume() {
     let network = FilteredNetwork::default();
     let mut cluster = purged(&network).await;
@@ -107,11 +107,11 @@ async fn a_failing_snapshot_is_a_problem_until_it_arrives_also_at_a_build_that_c
     };
     older_build(|| Fate::Responds(Err(PeerFailure::Other("no space left".into()))));
     let late = cluster.join().await;
-    eventually("the leader has a problem", || async { !cluster.node(0).problems().is_empty() }).await;
+    until("the leader has a problem", async || !cluster.node(0).problems().is_empty()).await;
     let problem = cluster.node(0).problems().remove(0);
     assert_eq!((problem.node_id, problem.kind), (cluster.node(late).status().node_id, ProblemKind::SnapshotFails));
     assert!(problem.message.ends_with("no space left"), "{problem:?}");
     older_build(|| Fate::Arrives);
-    cluster.eventually_voters(late, 2).await;
+    cluster.wait_for_voters(late, 2).await;
     assert_eq!(cluster.node(late).health().await.problems, []);
 }

@@ -151,7 +151,7 @@ async fn a_failed_sync_stops_everything() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sync_that_does_not_return_is_a_stall_until_it_does() {
     let disk = SimDisk::new(1);
     let settings = StorageSettings { stall_ms: 20, ..drive::small() };

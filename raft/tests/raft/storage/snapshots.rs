@@ -150,7 +150,7 @@ async fn a_log_replaced_by_a_snapshot_survives_power_loss() {
 
 /// The log is purged up to the snapshot that was built. A snapshot that was received and is not installed yet holds
 /// more than the state.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_snapshot_built_while_another_is_received_has_its_own_position() {
     let mut leader = lived(&SimDisk::new(1), &script::write(3, 60)).await;
     let (at, files) = drive::snapshot(&mut leader).await.expect("made");

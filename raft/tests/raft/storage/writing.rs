@@ -94,7 +94,7 @@ async fn purging_before_the_first_entry_keeps_the_chain() {
 
 /// openraft applies entries that it has submitted. The state's database must not contain entries that the log has not
 /// synced.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn nothing_is_flushed_ahead_of_the_log() {
     let (synced, synced_end) = watch_channel(0);
     let disk = SimDisk::new(1);
@@ -122,7 +122,7 @@ async fn nothing_is_flushed_ahead_of_the_log() {
     assert_eq!(snapshot.meta.last_log_id, Some(drive::id(1, 7)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn apply_waits_when_too_much_is_not_flushed() {
     let (synced, synced_end) = watch_channel(0);
     let disk = SimDisk::new(1);

@@ -17,7 +17,7 @@ fn link(purpose: &str) -> Value {
 }
 
 /// Compares every email with the one in the repository. `UPDATE_GOLDENFILES=1` writes them again.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_email_reads_as_agreed() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
@@ -60,7 +60,7 @@ async fn every_email_reads_as_agreed() {
     for (name, event) in events {
         routes.set(link_path.clone(), 200, link(if name == "reset" { "reset" } else { "verify" }));
         running.publish(&event).await;
-        until(name, || mail(name).is_some()).await;
+        until(name, async || mail(name).is_some()).await;
         let written = std::fs::read_to_string(mail(name).expect("it is there")).expect("a mail");
         let kept = golden.join(format!("{name}.eml"));
         if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
@@ -77,7 +77,7 @@ async fn every_email_reads_as_agreed() {
 }
 
 /// A seller who moves an event corrects each of its tickets.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_moved_event_is_one_email_for_each_order() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let post = SentEmails::default();
@@ -86,16 +86,16 @@ async fn a_moved_event_is_one_email_for_each_order() {
         running.publish(&corrected(version)).await;
     }
     let ticket_path = format!("GET /api/tickets/{}", ticket());
-    until("all are read", || routes.asked().iter().filter(|asked| **asked == ticket_path).count() >= 3).await;
+    until("all are read", async || routes.asked().iter().filter(|asked| **asked == ticket_path).count() >= 3).await;
     running.publish(&expired()).await;
-    until("the mail after them", || post.names().iter().any(|name| name.starts_with("expired."))).await;
+    until("the mail after them", async || post.names().iter().any(|name| name.starts_with("expired."))).await;
     running.end().await;
     let corrections = post.names().iter().filter(|name| name.starts_with("corrected.")).count();
     assert_eq!(corrections, 1, "{:?}", post.names());
 }
 
 /// The seller has won the dispute, and gives the money back all the same.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_after_a_dispute_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -104,13 +104,13 @@ async fn a_refund_after_a_dispute_is_mailed_once() {
         let more = More::Payment { refunded_minor: 1999, refund: None, dispute: Some(dispute), fault: None };
         running.publish(&Event { version, more, ..refunded() }).await;
     }
-    until("the mail", || !post.names().is_empty()).await;
+    until("the mail", async || !post.names().is_empty()).await;
     running.end().await;
     assert_eq!(post.names(), [format!("refunded.{}.7", id(4))]);
 }
 
 /// The ledger records an earlier refund of a part again after the refund of the rest has failed.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_refund_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -120,7 +120,7 @@ async fn a_failed_refund_is_mailed_once() {
     let more = More::Payment { refunded_minor: 500, refund, dispute: None, fault: None };
     running.publish(&Event { version: 7, more, ..refund_failed() }).await;
     running.publish(&expired()).await;
-    until("both mails", || post.names().len() >= 2).await;
+    until("both mails", async || post.names().len() >= 2).await;
     running.end().await;
     let mut names = post.names();
     names.sort();
@@ -128,7 +128,7 @@ async fn a_failed_refund_is_mailed_once() {
 }
 
 /// A payment whose dispute was lost may change again, for example by an older refund that fails.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_dispute_is_mailed_once() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -136,16 +136,16 @@ async fn a_lost_dispute_is_mailed_once() {
     running.publish(&charged_back(6)).await;
     running.publish(&charged_back(7)).await;
     let order_path = format!("GET /api/services/orders/{}", order());
-    until("both are read", || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
+    until("both are read", async || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
     running.publish(&expired()).await;
-    until("the mail after them", || post.names().len() >= 2).await;
+    until("the mail after them", async || post.names().len() >= 2).await;
     running.end().await;
     let returned = post.names().iter().filter(|name| name.starts_with("charged-back.")).count();
     assert_eq!(returned, 1, "{:?}", post.names());
 }
 
 /// Each seller of an order learns of their own tickets only.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sellers_of_one_order_get_separate_emails() {
     let routes = Routes::with_buyer("Floor");
     let (other_ticket, other_seller) = (TicketId(id(12)), UserId(id(19)));
@@ -162,7 +162,7 @@ async fn sellers_of_one_order_get_separate_emails() {
     let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&confirmed()).await;
-    until("all three mails", || post.names().len() >= 3).await;
+    until("all three mails", async || post.names().len() >= 3).await;
     running.end().await;
     let emails = post.0.lock().unwrap().clone();
     let sale = |user: UserId| {
@@ -175,14 +175,14 @@ async fn sellers_of_one_order_get_separate_emails() {
 }
 
 /// A ticket's title is text, in the HTML part and in the headers.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_title_is_no_markup_and_no_header() {
     let title = "<script>alert(1)</script>\r\nBcc: all@example.org\r\n\r\n<img>";
     let routes = Routes::with_buyer(title);
     let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&price_changed(title, 1, 1)).await;
-    until("the mail", || post.names().len() == 1).await;
+    until("the mail", async || post.names().len() == 1).await;
     let email = post.0.lock().unwrap()[0].clone();
     let text = String::from_utf8(email.bytes().to_vec()).expect("ASCII").replace("=\r\n", "");
     let (headers, body) = text.split_once("\r\n\r\n").expect("headers and body");
@@ -198,7 +198,7 @@ async fn a_title_is_no_markup_and_no_header() {
 }
 
 /// The buyer knows that they have asked, and a granted refund has its own email.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_refusal_of_a_refund_is_mailed() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -206,7 +206,7 @@ async fn only_the_refusal_of_a_refund_is_mailed() {
     running.publish(&refund_asked(3, None)).await;
     running.publish(&refund_asked(4, Some(RefundAnswer::Granted))).await;
     running.publish(&refund_refused(5)).await;
-    until("the mail", || !post.names().is_empty()).await;
+    until("the mail", async || !post.names().is_empty()).await;
     running.end().await;
     assert_eq!(post.names(), [format!("refund-refused.{}.5", order())]);
     let email = post.0.lock().unwrap()[0].clone();
@@ -214,7 +214,7 @@ async fn only_the_refusal_of_a_refund_is_mailed() {
     assert!(text.contains(REFUSAL), "{text}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn changes_that_keep_the_price_are_not_mailed() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -227,7 +227,7 @@ async fn changes_that_keep_the_price_are_not_mailed() {
 }
 
 /// The service may start long after the nodes, and the mail server may have been down for hours.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn emails_about_locks_and_offers_that_are_over_are_not_sent() {
     let routes = Routes::with_buyer("Floor");
     let order_path = format!("GET /api/services/orders/{}", order());
@@ -242,7 +242,7 @@ async fn emails_about_locks_and_offers_that_are_over_are_not_sent() {
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&over).await;
     running.publish(&locked()).await;
-    until("the order is read", || routes.asked().contains(&order_path)).await;
+    until("the order is read", async || routes.asked().contains(&order_path)).await;
     running.publish(&confirmed()).await;
     running.has_handled_all().await;
     running.end().await;
@@ -250,7 +250,7 @@ async fn emails_about_locks_and_offers_that_are_over_are_not_sent() {
 }
 
 /// The broker delivers events twice and in the wrong order.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn events_that_are_delivered_twice_are_mailed_once() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -264,7 +264,7 @@ async fn events_that_are_delivered_twice_are_mailed_once() {
         }
     }
     running.publish(&refunded()).await;
-    until("all mails", || post.names().len() >= 3).await;
+    until("all mails", async || post.names().len() >= 3).await;
     // Everything that was published is acknowledged before the end.
     running.end().await;
     let mut names = post.names();
@@ -273,7 +273,7 @@ async fn events_that_are_delivered_twice_are_mailed_once() {
     assert_eq!(names, expected);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn emails_from_before_a_restart_are_not_repeated() {
     let routes = Routes::with_buyer("Floor");
     let dir = tempfile::tempdir().expect("a directory");
@@ -281,7 +281,7 @@ async fn emails_from_before_a_restart_are_not_repeated() {
     let first = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(first.clone()), sent(), false).await;
     running.publish(&locked()).await;
-    until("the first mail", || first.names().len() == 1).await;
+    until("the first mail", async || first.names().len() == 1).await;
     running.end().await;
     // A broker that has forgotten what was acknowledged delivers everything again.
     let second = SentEmails::default();
@@ -293,7 +293,7 @@ async fn emails_from_before_a_restart_are_not_repeated() {
     assert_eq!(second.names(), [format!("expired.{}.1", order())]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn banned_and_erased_users_get_no_email() {
     for contact in [
         json!({ "email": "a@example.org", "verified": true, "banned": true, "erased": false }),
@@ -306,13 +306,14 @@ async fn banned_and_erased_users_get_no_email() {
         let post = SentEmails::default();
         let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
         running.publish(&locked()).await;
-        until("the address is asked for", || routes.asked().contains(&contact_path)).await;
+        until("the address is asked for", async || routes.asked().contains(&contact_path)).await;
         let good = json!({ "email": "a@example.org", "verified": true, "banned": false, "erased": false });
         running.publish(&refunded()).await;
-        until("the second time", || routes.asked().iter().filter(|asked| **asked == contact_path).count() == 2).await;
+        until("the second time", async || routes.asked().iter().filter(|asked| **asked == contact_path).count() == 2)
+            .await;
         routes.set(contact_path, 200, good);
         running.publish(&expired()).await;
-        until("a mail", || !post.names().is_empty()).await;
+        until("a mail", async || !post.names().is_empty()).await;
         assert_eq!(post.names(), [format!("expired.{}.1", order())]);
         running.end().await;
     }
@@ -331,7 +332,7 @@ impl EmailTransport for Choosy {
 }
 
 /// A large email provider may reject its recipients for hours.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn emails_that_wait_hold_up_no_others() {
     let routes = Routes::with_buyer("Floor");
     let post = SentEmails::default();
@@ -342,13 +343,13 @@ async fn emails_that_wait_hold_up_no_others() {
         running.publish(&Event { version, time_ms: TIME_MS - 4 * 3_600_000, ..expired() }).await;
     }
     running.publish(&confirmed()).await;
-    until("the other mail", || !post.names().is_empty()).await;
+    until("the other mail", async || !post.names().is_empty()).await;
     running.end().await;
     assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
 }
 
 /// No email is lost while the cluster is unavailable.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_email_waits_for_a_cluster_that_is_away() {
     let routes = Routes::with_buyer("Floor");
     let order_path = format!("GET /api/services/orders/{}", order());
@@ -357,9 +358,9 @@ async fn an_email_waits_for_a_cluster_that_is_away() {
     let post = SentEmails::default();
     let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
     running.publish(&expired()).await;
-    until("it is asked twice", || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
+    until("it is asked twice", async || routes.asked().iter().filter(|asked| **asked == order_path).count() >= 2).await;
     assert!(post.names().is_empty());
     routes.set(order_path, 200, response);
-    until("the mail", || post.names().len() == 1).await;
+    until("the mail", async || post.names().len() == 1).await;
     running.end().await;
 }

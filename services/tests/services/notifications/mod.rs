@@ -33,6 +33,7 @@ use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::key::ServiceKey;
 use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
 use holdfast_services::notifications::{Email, Notifications, RetrySettings, SentLog, Settings};
+use holdfast_testkit::until;
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -245,21 +246,11 @@ impl SentEmails {
 impl Running {
     async fn has_handled_all(&self) {
         let is_done = |durable: &&str| self.broker.unacknowledged(&ledger_stream(0), durable) == 0;
-        until("all events are handled", || {
+        until("all events are handled", async || {
             ["notifications", "notifications-locks", "notifications-notices"].iter().all(is_done)
         })
         .await;
     }
-}
-
-/// Waits until `holds`.
-async fn until(what: &str, holds: impl Fn() -> bool) {
-    let waited = tokio::time::timeout(TIMEOUT, async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    });
-    waited.await.unwrap_or_else(|_| panic!("in vain: {what}"));
 }
 
 fn event(event_type: EventType, entity: Id, version: u64, body: EventBody) -> Event {

@@ -44,7 +44,7 @@ fn sentences(post: &SentEmails, prefix: &str) -> Vec<String> {
     post.texts(prefix).iter().map(|text| text.replace("\r\n", " ")).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancellation_names_the_refund_to_a_payer_and_none_to_a_holder() {
     let routes = Routes::with_buyer("Quartet");
     let (post, mut running) = started(&routes).await;
@@ -61,7 +61,7 @@ async fn a_cancellation_names_the_refund_to_a_payer_and_none_to_a_holder() {
     assert!(to_holder.contains("the person who paid") && !to_holder.contains("/orders/"), "{to_holder}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_cancellation_of_loose_tickets_cancels_the_entry_of_their_confirmation() {
     let routes = Routes::with_buyer("Quartet");
     hold(&routes);
@@ -83,7 +83,7 @@ async fn the_cancellation_of_loose_tickets_cancels_the_entry_of_their_confirmati
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_newest_email_is_true_after_a_move_back_and_after_a_cancellation() {
     let routes = Routes::with_buyer("Quartet");
     hold(&routes);
@@ -106,7 +106,7 @@ async fn the_newest_email_is_true_after_a_move_back_and_after_a_cancellation() {
     assert_eq!(post.names()[3..], [format!("show-cancelled.{}.0", id(1_034))]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reminder_goes_only_to_somebody_who_still_holds_a_ticket() {
     let routes = Routes::with_buyer("Quartet");
     let (post, mut running) = started(&routes).await;
@@ -122,7 +122,7 @@ async fn a_reminder_goes_only_to_somebody_who_still_holds_a_ticket() {
     assert!(text.contains("starts on Tue 8 Apr 2031") && text.contains("Open your tickets once"), "{text}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn messages_use_up_no_allowance_of_other_emails() {
     let routes = Routes::with_buyer("Quartet");
     routes.change(format!("GET /api/services/users/{}/contact", buyer()), json!({ "verified": false }));
@@ -145,7 +145,7 @@ impl EmailTransport for StuckOnNotices {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_confirmation_does_not_wait_behind_notices() {
     let (routes, post) = (Routes::with_buyer("Quartet"), SentEmails::default());
     let stuck = Arc::new(StuckOnNotices(post.clone()));
@@ -155,5 +155,5 @@ async fn a_confirmation_does_not_wait_behind_notices() {
         running.publish(&notice(job, JobKind::Message, payer())).await;
     }
     running.publish(&confirmed()).await;
-    until("the confirmation is sent", || post.names().iter().any(|name| name.starts_with("confirmed."))).await;
+    until("the confirmation is sent", async || post.names().iter().any(|name| name.starts_with("confirmed."))).await;
 }

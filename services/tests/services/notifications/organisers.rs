@@ -9,7 +9,7 @@ fn requested(event_type: EventType) -> Event {
     event(event_type, buyer().0, 1, body)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_goes_to_the_entered_address_while_its_request_is_open() {
     let routes = Routes::with_buyer("Floor");
     assert_eq!(sent(&routes, &[requested(EventType::UserStaffInvited)]).await.names(), Vec::<String>::new());
@@ -27,7 +27,7 @@ async fn a_link_goes_to_the_entered_address_while_its_request_is_open() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn replies_go_to_the_organiser_once_their_address_is_confirmed() {
     let (routes, show) = (Routes::with_buyer("Floor"), id(30));
     routes.change_ticket(json!({ "showId": show }));
@@ -60,7 +60,7 @@ impl EmailTransport for Rejecting {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_test_email_is_tried_once_and_reported() {
     let (routes, report) = (Routes::with_buyer("Floor"), format!("POST /api/services/test-emails/{}", id(20)));
     routes.set(report.clone(), 200, json!({}));

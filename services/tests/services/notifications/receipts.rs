@@ -16,7 +16,7 @@ fn document(kind: &str, label: &str, issued_ms: u64) -> Value {
     })
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_email_about_money_carries_its_own_document() {
     let routes = Routes::with_buyer("Gala");
     let documents = json!([

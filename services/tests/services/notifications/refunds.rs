@@ -28,7 +28,7 @@ fn routes_with(members: Value) -> Routes {
     routes
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_is_told_once_with_its_tickets_and_amount() {
     use RefundReason::{Amount, Cancellation, Request};
     let routes = routes_with(json!({ "refunds": [{ "version": 2, "amountMinor": 1_250, "orderVersion": 5 }] }));
@@ -54,7 +54,7 @@ async fn a_refund_is_told_once_with_its_tickets_and_amount() {
     running.end().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_that_a_restore_has_undone_is_not_told_to_the_buyer() {
     for (order, refund, emails) in [("complete", "done", 0), ("refunded", "requested", 0), ("refunded", "done", 1)] {
         let listed = json!({ "version": 1, "status": refund, "amountMinor": 500 });
@@ -70,7 +70,7 @@ async fn a_refund_that_a_restore_has_undone_is_not_told_to_the_buyer() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_is_told_of_a_request_that_waits_for_them() {
     let routes = routes_with(json!({ "refundRequest": { "reason": "We are ill", "openTicketIds": [ticket()] } }));
     let (sent, mut running) = started(&routes).await;
@@ -85,7 +85,7 @@ async fn a_seller_is_told_of_a_request_that_waits_for_them() {
     running.end().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn money_that_takes_another_way_is_told_once() {
     use holdfast_ledger::entities::RefundChannel::{Manual, Provider};
     let listed =
@@ -111,7 +111,7 @@ async fn money_that_takes_another_way_is_told_once() {
     running.end().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn emails_about_refunds_of_free_tickets_are_limited_and_those_about_money_are_not() {
     for (price, expected) in [(0, 5), (20, 7)] {
         let line = json!({ "id": ticket(), "title": "Floor", "price": price });
@@ -128,7 +128,7 @@ async fn emails_about_refunds_of_free_tickets_are_limited_and_those_about_money_
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_from_the_box_office_is_never_said_to_involve_a_card() {
     use RefundReason::{Cancellation, Operator};
     use holdfast_ledger::entities::RefundChannel::BoxOffice;

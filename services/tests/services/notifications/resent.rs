@@ -15,7 +15,7 @@ fn routes_of_guest() -> Routes {
     routes
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
     let routes = routes_of_guest();
     only(&sent(&routes, &[requested(1)]).await, "tickets-resent", &["/auth/guest?token", "%2Forders"]);
@@ -25,7 +25,7 @@ async fn a_guest_gets_their_codes_and_a_link_five_times_a_day() {
     assert_eq!(sent(&routes, &Vec::from_iter((1..8).map(requested))).await.names().len(), 5);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_sellers_free_tickets_do_not_use_up_the_allowance_of_another() {
     let routes = routes_of_guest();
     let line = json!({ "id": ticket(), "title": "Floor", "price": 0 });

@@ -125,7 +125,7 @@ fn message_id(event: &Event, template: &str) -> String {
 async fn a_451_is_tried_again_until_the_email_is_taken() {
     let (server, mut running) = started(&[Says::Later, Says::Later]).await;
     running.publish(&locked()).await;
-    until("the mail is taken", || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
+    until("the mail is taken", async || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
     let id = message_id(&locked(), "locked");
     assert_eq!(server.tries(), [(id.clone(), false), (id.clone(), false), (id, true)]);
     running.end().await;
@@ -135,10 +135,10 @@ async fn a_451_is_tried_again_until_the_email_is_taken() {
 async fn a_550_is_not_tried_again() {
     let (server, mut running) = started(&[Says::Never]).await;
     running.publish(&locked()).await;
-    until("the refusal", || server.tries().len() == 1).await;
+    until("the refusal", async || server.tries().len() == 1).await;
     running.publish(&locked()).await;
     running.publish(&expired()).await;
-    until("the next mail", || server.tries().len() >= 2).await;
+    until("the next mail", async || server.tries().len() >= 2).await;
     assert_eq!(server.tries(), [("refused".to_string(), false), (message_id(&expired(), "expired"), true)]);
     running.end().await;
 }
@@ -153,7 +153,7 @@ async fn a_misconfigured_server_loses_no_email() {
         let smtp = Arc::new(Smtp::new(&(url.replace("//", &format!("//{login}")) + options)).expect("a URL"));
         let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
         running.publish(&confirmed()).await;
-        until("an operator can see it", || smtp.is_blocked()).await;
+        until("an operator can see it", async || smtp.is_blocked()).await;
         let broker = running.broker.clone();
         running.end().await;
         assert_eq!(broker.unacknowledged(&ledger_stream(0), "notifications"), 1, "{login}{options}");
@@ -176,12 +176,12 @@ async fn an_email_to_an_address_that_the_server_cannot_take_is_given_up() {
     let is_refused = |line: &str| {
         line.starts_with("holdfast_mails_total{") && line.contains("outcome=\"refused\"") && !line.ends_with(" 0")
     };
-    until("it is given up", || counters.handle().render().lines().any(is_refused)).await;
+    until("it is given up", async || counters.handle().render().lines().any(is_refused)).await;
 
     routes.set(contact, 200, reader("buyer@example.org"));
     running.publish(&locked()).await;
     running.publish(&expired()).await;
-    until("the next mail", || !server.tries().is_empty()).await;
+    until("the next mail", async || !server.tries().is_empty()).await;
     assert_eq!(server.tries(), [(message_id(&expired(), "expired"), true)]);
     running.end().await;
 }
@@ -192,7 +192,7 @@ async fn an_email_to_an_address_that_the_server_cannot_take_is_given_up() {
 async fn an_email_without_a_response_comes_again_under_its_name() {
     let (server, mut running) = started(&[Says::Nothing]).await;
     running.publish(&locked()).await;
-    until("the mail is taken", || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
+    until("the mail is taken", async || server.tries().last().is_some_and(|(_, taken)| *taken)).await;
     let id = message_id(&locked(), "locked");
     assert_eq!(server.tries(), [(id.clone(), false), (id, true)]);
     running.end().await;
@@ -224,7 +224,7 @@ async fn a_server_that_does_not_greet_is_reported_during_the_first_attempt() {
     let smtp = Arc::new(Smtp::with_timeout(&url, TIMEOUT + Duration::from_secs(10)).expect("a URL"));
     let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
     running.publish(&locked()).await;
-    until("an operator can see it", || smtp.is_blocked()).await;
+    until("an operator can see it", async || smtp.is_blocked()).await;
 }
 
 /// A conversation may take minutes. The service stops first, and the event is redelivered.

@@ -75,7 +75,7 @@ fn only(post: &SentEmails) -> Email {
     post.0.lock().unwrap()[0].clone()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_confirmation_has_each_code_the_pdf_and_the_calendar_file() {
     let routes = two_seats(&[ticket(), second_ticket()]);
     let email = only(&sent_for(&routes, &confirmed()).await);
@@ -102,7 +102,7 @@ async fn the_confirmation_has_each_code_the_pdf_and_the_calendar_file() {
     assert!(only(&sent_for(&routes, &confirmed()).await) == email, "an email that is sent again is the same");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_confirmation_links_to_the_picture_of_its_show() {
     let (routes, path) = (two_seats(&[ticket(), second_ticket()]), format!("/api/shows/{}", id(20)));
     routes.set(format!("GET {path}"), 200, json!({ "status": "published", "picture": null }));
@@ -120,7 +120,7 @@ async fn the_confirmation_links_to_the_picture_of_its_show() {
     assert!(only(&sent_for(&routes, &confirmed()).await) == without, "the tickets do not wait for the picture");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_code_that_is_void_by_then_is_not_sent() {
     let email = only(&sent_for(&two_seats(&[second_ticket()]), &confirmed()).await);
     let pictures: Vec<_> = parts(&email, "image/png").into_iter().map(|(_, png)| png).collect();
@@ -169,14 +169,14 @@ async fn a_service_that_stops_leaves_waiting_emails_to_the_next() {
     assert_eq!(post.names(), [format!("locked.{}.0", order())]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_party_from_a_waiting_list_is_told_once_that_it_is_their_turn() {
     let routes = Routes::with_buyer("Floor");
     routes.change(order_path(), json!({ "fromWaitingList": true }));
     assert_eq!(sent_for(&routes, &locked()).await.names(), [format!("turn.{}.0", order())]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_with_a_daily_summary_gets_no_email_for_a_later_sale() {
     let routes = Routes::with_buyer("Floor");
     let user = format!("GET /api/services/users/{}", seller());

@@ -49,7 +49,7 @@ pub(super) fn only(emails: &SentEmails, template: &str, parts: &[&str]) {
     parts.iter().for_each(|part| assert!(texts[0].contains(part), "no {part:?} in {}", texts[0]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_link_goes_to_the_named_address_while_the_transfer_is_open() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let invitation =
@@ -64,7 +64,7 @@ async fn the_link_goes_to_the_named_address_while_the_transfer_is_open() {
     only(&sent(&routes, &[offered(30)]).await, "transfer-", &parts);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_who_accepts_gets_the_ticket_and_a_link_back_and_hears_if_it_is_voided() {
     let routes = Routes::with_buyer("Dodgers @ Giants");
     let link = "https://tickets.example.org/auth/guest?token=g";
@@ -84,7 +84,7 @@ async fn a_guest_who_accepts_gets_the_ticket_and_a_link_back_and_hears_if_it_is_
     assert!(!emails.texts("transfer-accepted")[0].contains("application/pdf"), "the sender gets no code");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_offer_that_ends_by_itself_is_reported_only_while_the_code_is_valid() {
     let cancelled = |number, reason| transfer(EventType::TransferCancelled, number, TransferStatus::Cancelled(reason));
     let ended = |number, reason| resale(EventType::ResaleEnded, number, ResaleStatus::Ended(reason));
@@ -102,7 +102,7 @@ async fn an_offer_that_ends_by_itself_is_reported_only_while_the_code_is_valid()
     only(&emails, "resale-", &["payment failed", "your code works again"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reseller_is_told_the_refund_that_they_are_owed() {
     let sold = |number, refund_minor| resale(EventType::ResaleSold, number, ResaleStatus::Sold { refund_minor });
     let events = [resale(EventType::ResaleListed, 30, ResaleStatus::Listed), sold(30, 1200), sold(31, 0)];
@@ -111,7 +111,7 @@ async fn a_reseller_is_told_the_refund_that_they_are_owed() {
     only(&emails, "resale-sold", &["We are refunding $12.00"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reseller_is_told_why_the_shop_has_ended_their_listing() {
     let (routes, show) = (Routes::with_buyer("Dodgers @ Giants"), id(40));
     let ended = [resale(EventType::ResaleEnded, 30, ResaleStatus::Ended(OfferEnd::Revoked))];

@@ -11,6 +11,7 @@ use holdfast_events::broker::Stored;
 use holdfast_services::notifications::SentLog;
 use holdfast_services::notifications::webhooks::sign;
 use holdfast_services::system_clock;
+use holdfast_testkit::network;
 use metrics_exporter_prometheus::PrometheusBuilder;
 
 use super::*;
@@ -50,7 +51,7 @@ impl Receiver {
     async fn start(script: &[u16]) -> (Receiver, String) {
         let receiver = Receiver { script: Arc::new(script.to_vec()), asked: Arc::default(), got: Arc::default() };
         let router = Router::new().fallback(receive).with_state(receiver.clone());
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let listener = network::listener().await;
         let url = format!("http://{}/hook", listener.local_addr().expect("an address"));
         tokio::spawn(serve(listener, router));
         (receiver, url)
@@ -108,13 +109,13 @@ fn now(mut event: Event) -> Event {
     event
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn endpoints_get_their_events_signed() {
     let (receiver, url) = Receiver::start(&[]).await;
     let (_, mut running) = started(&url, &["order:created"], true).await;
     running.publish(&now(expired())).await;
     running.publish(&now(locked())).await;
-    until("the event", || !receiver.got().is_empty()).await;
+    until("the event", async || !receiver.got().is_empty()).await;
     running.end().await;
     let got = receiver.got();
     assert_eq!(got.len(), 1, "order:cancelled was not asked for");
@@ -129,23 +130,23 @@ async fn endpoints_get_their_events_signed() {
     assert_eq!(body["data"]["id"], json!(order().to_string()));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn rejected_events_come_again_under_their_id_and_delay_no_others() {
     let (receiver, url) = Receiver::start(&[500]).await;
     let (_, mut running) = started(&url, &[], true).await;
     running.publish(&now(locked())).await;
-    until("the first try", || !receiver.got().is_empty()).await;
+    until("the first try", async || !receiver.got().is_empty()).await;
     let mut other = now(refunded());
     other.seq = 2;
     running.publish(&other).await;
-    until("both are taken", || receiver.got().len() >= 3).await;
+    until("both are taken", async || receiver.got().len() >= 3).await;
     running.end().await;
     let ids: Vec<String> = receiver.got().iter().map(Got::id).collect();
     assert_eq!(ids, ["c1:0:1", "c1:0:2", "c1:0:1"]);
 }
 
 /// One wrong response, as during a deployment, loses neither the webhook nor an event.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_410_disables_the_webhook_and_its_events_wait() {
     const LIST: &str = "GET /api/services/webhooks";
     let (receiver, url) = Receiver::start(&[410]).await;
@@ -153,17 +154,17 @@ async fn a_410_disables_the_webhook_and_its_events_wait() {
     let disable = format!("POST /api/services/webhooks/{}/disable", id(8));
     routes.set(disable.clone(), 200, json!({}));
     running.publish(&now(locked())).await;
-    until("it is disabled", || routes.asked().contains(&disable)).await;
+    until("it is disabled", async || routes.asked().contains(&disable)).await;
     routes.set(LIST, 200, listed(&url, &[], json!({ "disabled": true })));
     running.publish(&Event { seq: 2, ..now(refunded()) }).await;
     let lists = || routes.asked().iter().filter(|asked| *asked == LIST).count();
     let before = lists();
-    until("the list is read", || lists() > before + 1).await;
+    until("the list is read", async || lists() > before + 1).await;
     tokio::time::sleep(Duration::from_secs(3)).await;
     assert_eq!(receiver.got().len(), 1, "nothing is posted after a 410, before the list is read and later");
 
     routes.set(LIST, 200, listed(&url, &[], json!({ "disabled": false })));
-    until("both events are taken", || receiver.got().len() >= 3).await;
+    until("both events are taken", async || receiver.got().len() >= 3).await;
     running.end().await;
     let mut ids: Vec<String> = receiver.got().iter().skip(1).map(Got::id).collect();
     ids.sort();
@@ -171,7 +172,7 @@ async fn a_410_disables_the_webhook_and_its_events_wait() {
 }
 
 /// The broker spreads the events over both instances of the service, and only one of them gets the 410.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
     let (receiver, url) = Receiver::start(&[410]).await;
     let (routes, mut running) = started(&url, &[], true).await;
@@ -180,10 +181,11 @@ async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
     let (post, sent) = (Arc::new(SentEmails::default()), SentLog::memory(100));
     let other = Running::beside(running.broker.clone(), &routes, post, sent, true);
     // Both instances have read the list and wait for events.
-    until("both have begun", || routes.asked().iter().filter(|asked| asked.ends_with("/webhooks")).count() >= 2).await;
+    until("both have begun", async || routes.asked().iter().filter(|asked| asked.ends_with("/webhooks")).count() >= 2)
+        .await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     running.publish(&now(locked())).await;
-    until("it is disabled", || routes.asked().contains(&disable)).await;
+    until("it is disabled", async || routes.asked().contains(&disable)).await;
     routes.set("GET /api/services/webhooks", 200, listed(&url, &[], json!({ "disabled": true })));
     tokio::time::sleep(Duration::from_millis(200)).await;
     for seq in 2..=20 {
@@ -197,30 +199,30 @@ async fn a_410_to_one_copy_stops_the_posts_of_all_copies() {
 }
 
 /// The list never shows the webhook disabled, because an operator was faster.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_webhook_that_is_enabled_again_at_once_gets_its_event() {
     let (receiver, url) = Receiver::start(&[410]).await;
     let (routes, mut running) = started(&url, &[], true).await;
     routes.set(format!("POST /api/services/webhooks/{}/disable", id(8)), 200, json!({}));
     running.publish(&now(locked())).await;
-    until("the event is taken", || receiver.got().len() >= 2).await;
+    until("the event is taken", async || receiver.got().len() >= 2).await;
     running.end().await;
     assert_eq!(receiver.got().iter().map(Got::id).collect::<Vec<_>>(), ["c1:0:1"; 2]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn posts_have_a_signature_by_each_secret_that_counts() {
     const NEW: &str = "whsec_c2VjcmV0";
     let (receiver, url) = Receiver::start(&[]).await;
     let (routes, mut running) = started(&url, &[], true).await;
     running.publish(&now(locked())).await;
-    until("the first post", || receiver.got().len() == 1).await;
+    until("the first post", async || receiver.got().len() == 1).await;
     routes.set("GET /api/services/webhooks", 200, listed(&url, &[], json!({ "secrets": [NEW, SECRET] })));
     let mut seq = 1;
     while receiver.got().last().is_some_and(|got| got.signatures().len() < 2) {
         seq += 1;
         running.publish(&Event { seq, ..now(refunded()) }).await;
-        until("the next post", || receiver.got().len() as u64 >= seq).await;
+        until("the next post", async || receiver.got().len() as u64 >= seq).await;
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
     running.end().await;
@@ -229,17 +231,17 @@ async fn posts_have_a_signature_by_each_secret_that_counts() {
     assert_eq!(got.signatures(), [NEW, SECRET].map(|secret| sign(secret, &got.id(), timestamp, &got.body).0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn redirects_are_not_followed() {
     let (receiver, url) = Receiver::start(&[302]).await;
     let (_, mut running) = started(&url, &[], true).await;
     running.publish(&now(locked())).await;
-    until("the second try", || receiver.got().len() >= 2).await;
+    until("the second try", async || receiver.got().len() >= 2).await;
     running.end().await;
     assert_eq!(receiver.got().len(), 2, "the second is the same request again, not one to elsewhere");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_address_of_our_own_network_is_never_connected_to() {
     let counters = PrometheusBuilder::new().build_recorder();
     let _recording = metrics::set_default_local_recorder(&counters);
@@ -254,20 +256,20 @@ async fn an_address_of_our_own_network_is_never_connected_to() {
         };
         let before = count();
         running.publish(&now(locked())).await;
-        until("it is put off", || count() > before).await;
+        until("it is put off", async || count() > before).await;
         running.end().await;
         assert!(receiver.got().is_empty(), "{host}");
     }
 }
 
 /// Operators read it in the list of webhooks.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_reason_for_a_rejected_address_is_its_last_answer() {
     const ANSWERS: &str = "WEBHOOK_ANSWERS";
     let (receiver, url) = Receiver::start(&[]).await;
     let (_, mut running) = started(&url, &[], false).await;
     running.publish(&now(locked())).await;
-    until("the answer is stored", || !running.broker.messages(ANSWERS).is_empty()).await;
+    until("the answer is stored", async || !running.broker.messages(ANSWERS).is_empty()).await;
     let stored = running.broker.messages(ANSWERS);
     let responses: Value = serde_json::from_slice(&stored[0].message.body).expect("JSON");
     let response = &responses[id(8).to_string()];
@@ -277,12 +279,12 @@ async fn the_reason_for_a_rejected_address_is_its_last_answer() {
 }
 
 /// A webhook that was disabled for a week gets the events of that week.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn old_events_are_posted_as_well() {
     let (receiver, url) = Receiver::start(&[503]).await;
     let (_, mut running) = started(&url, &[], true).await;
     running.publish(&locked()).await;
-    until("it is taken", || receiver.got().len() >= 2).await;
+    until("it is taken", async || receiver.got().len() >= 2).await;
     running.end().await;
     assert_eq!(receiver.got().iter().map(Got::id).collect::<Vec<_>>(), ["c1:0:1"; 2]);
 }
@@ -298,7 +300,7 @@ async fn started_for_organiser(url: &str, allow_private: bool, is_trusted: bool)
     Running::configured(broker, &routes, post, SentLog::memory(100), allow_private, configure)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organiser_gets_nothing_about_other_sellers() {
     use holdfast_ledger::entities::{RefundLine, RefundReason, RefundStatus};
 
@@ -336,7 +338,7 @@ async fn an_organiser_gets_nothing_about_other_sellers() {
         running.publish(&now(Event { seq, ..event })).await;
     }
     let durable = format!("webhook-{}", id(8));
-    let is_done = || receiver.got().len() >= 4 && running.broker.unacknowledged(&ledger_stream(0), &durable) == 0;
+    let is_done = async || receiver.got().len() >= 4 && running.broker.unacknowledged(&ledger_stream(0), &durable) == 0;
     until("all are handled", is_done).await;
     running.end().await;
     let bodies: Vec<String> = receiver.got().iter().map(|got| String::from_utf8_lossy(&got.body).into()).collect();
@@ -349,7 +351,7 @@ async fn an_organiser_gets_nothing_about_other_sellers() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organisers_private_address_is_never_connected_to() {
     let (receiver, url) = Receiver::start(&[]).await;
     for (allow_private, is_trusted) in [(false, true), (true, false)] {
@@ -357,7 +359,8 @@ async fn an_organisers_private_address_is_never_connected_to() {
         running.publish(&now(confirmed())).await;
         let is_recorded =
             |stored: &Stored| String::from_utf8_lossy(&stored.message.body).contains("not a public address");
-        until("the attempt is recorded", || running.broker.messages("WEBHOOK_ANSWERS").iter().any(is_recorded)).await;
+        until("the attempt is recorded", async || running.broker.messages("WEBHOOK_ANSWERS").iter().any(is_recorded))
+            .await;
         running.end().await;
     }
     assert!(receiver.got().is_empty());

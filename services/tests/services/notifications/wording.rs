@@ -4,7 +4,7 @@ use base64::Engine as _;
 
 use super::*;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn changes_that_follow_each_other_closely_are_one_email() {
     let routes = Routes::with_buyer("Floor");
     let (post, mut running) = started(&routes).await;
@@ -23,7 +23,7 @@ async fn changes_that_follow_each_other_closely_are_one_email() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_newest_email_is_true_after_a_move_back() {
     let routes = Routes::with_buyer("Quartet");
     let (post, mut running) = started(&routes).await;
@@ -36,7 +36,7 @@ async fn the_newest_email_is_true_after_a_move_back() {
     assert_eq!(is_the_8th, [true, false, true]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_order_that_expires_after_a_restore_may_have_been_paid() {
     let (post, mut running) = started(&Routes::with_buyer("Floor")).await;
     running.publish(&Event { lineage: 1, ..expired() }).await;
@@ -45,7 +45,7 @@ async fn an_order_that_expires_after_a_restore_may_have_been_paid() {
     assert!(text.contains("or your money back") && !text.contains("paid nothing"), "{text}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn emails_about_a_free_order_mention_no_payment() {
     let routes = Routes::with_buyer("Floor");
     let line = json!({ "id": ticket(), "title": "Floor", "price": 0 });
@@ -61,7 +61,7 @@ async fn emails_about_a_free_order_mention_no_payment() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_unconfirmed_address_gets_few_reminders_and_every_email_about_money() {
     let routes = Routes::with_buyer("Floor");
     let (post, mut running) = started(&routes).await;
@@ -80,7 +80,7 @@ async fn an_unconfirmed_address_gets_few_reminders_and_every_email_about_money()
     assert_eq!(post.texts("locked.").len(), 6);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_encoded_word_in_a_title_is_shown_as_typed() {
     let title = "Große Show =?utf-8?q?=0A=E2=80=AE?= für alle, die früh kommen";
     let (post, mut running) = started(&Routes::with_buyer(title)).await;
@@ -97,7 +97,7 @@ async fn an_encoded_word_in_a_title_is_shown_as_typed() {
     assert_eq!(subject.split(' ').map(decoded).collect::<String>(), format!("Your tickets: {title}, Sun 25 Jul 2027"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_gets_the_link_that_opens_their_order() {
     let routes = Routes::with_buyer("Floor");
     let (post, mut running) = started(&routes).await;

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_services::client::{Api, RequestError, Signed};
+use holdfast_testkit::clock;
 use serde_json::Value;
 
 use super::world::{World, key, usual};
@@ -19,13 +20,13 @@ fn status(result: &Result<Vec<Value>, RequestError>) -> (u16, &str) {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_a_registered_key_of_the_right_service_opens_the_routes() {
     let world = World::new(usual()).await;
     assert_eq!(status(&open(&world.signed(Service::Payments)).await), (200, ""));
     // A key that nobody has registered, and the registered key under another name.
     let other = holdfast_services::key::ServiceKey::from_seed(Service::Payments, &[9; 32]);
-    let clock = holdfast_services::system_clock();
+    let clock = clock::wall();
     let unknown = Signed::new(std::sync::Arc::new(world.api()), other, "holdfast", clock.clone());
     assert_eq!(status(&open(&unknown).await), (401, "not_signed_in"));
     assert_eq!(status(&open(&world.signed(Service::Notifications)).await), (401, "not_signed_in"));
@@ -34,7 +35,7 @@ async fn only_a_registered_key_of_the_right_service_opens_the_routes() {
 
     let notifications = holdfast_services::key::ServiceKey::from_seed(Service::Notifications, &[8; 32]);
     world.as_system(notifications.register()).await;
-    let clock = holdfast_services::system_clock();
+    let clock = clock::wall();
     let notifications = Signed::new(std::sync::Arc::new(world.api()), notifications, "holdfast", clock);
     assert_eq!(status(&open(&notifications).await), (403, "wrong_service"));
 
@@ -42,12 +43,12 @@ async fn only_a_registered_key_of_the_right_service_opens_the_routes() {
     assert_eq!(status(&open(&world.signed(Service::Payments)).await), (401, "not_signed_in"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_signed_in_person_is_no_service_and_a_service_no_person() {
     let world = World::new(usual()).await;
     let mut person = world.person().await;
     person.send("GET", "/api/services/payments", None).await.is(401);
-    let token = key(Service::Payments).token("holdfast", holdfast_services::system_clock()() / 1_000);
+    let token = key(Service::Payments).token("holdfast", clock::now_s());
     let request = http::Request::get("/api/orders").header("authorization", format!("Bearer {token}"));
     let response = world.api().call(request.body(Bytes::new()).unwrap()).await.unwrap();
     assert_eq!(response.status(), 401);

@@ -12,13 +12,14 @@ use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
+use holdfast_testkit::until;
 use serde_json::{Value, json};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::stripe::serve;
 use super::world::{World, usual};
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe() {
     let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
     let (_, _, earlier) = world.paid_with("pm_1").await;
@@ -30,7 +31,7 @@ async fn below_version_6_the_sandbox_takes_no_payment_after_a_charge_at_stripe()
     assert!(saga.has_wrong_provider() && sandbox.charges().is_empty());
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {
     let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
     let saga = world.saga(sandbox.clone());
@@ -42,7 +43,7 @@ async fn the_sandbox_takes_no_payment_from_the_moment_the_cluster_has_stripe() {
     assert!(saga.has_wrong_provider() && sandbox.charges().len() == 1);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn the_last_instance_to_start_records_the_providers_rate_unless_it_is_excluded() {
     let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
     let url = serve(sandbox_server::routes(sandbox.clone())).await;
@@ -59,7 +60,7 @@ async fn the_last_instance_to_start_records_the_providers_rate_unless_it_is_excl
     assert!(excluded.has_wrong_provider());
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     let world = World::new(usual()).await;
     let outbox = NodeOutbox::new(world.node.clone());
@@ -77,10 +78,6 @@ async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     let login = json!({ "email": account["email"], "password": "passw0rd" });
     operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
     operator.send("PUT", "/api/operator/deployment", Some(json!({ "relaysEvents": false }))).await.is(200);
-    let acknowledged = async {
-        while outbox.stats().await.expect("figures").acked < stats.last {
-            sleep(Duration::from_millis(10)).await;
-        }
-    };
-    timeout(Duration::from_secs(60), acknowledged).await.expect("without a broker it acknowledges");
+    until("it acknowledges without a broker", async || outbox.stats().await.expect("figures").acked >= stats.last)
+        .await;
 }

@@ -4,7 +4,6 @@ mod credentials;
 mod deployment;
 mod money_back;
 mod ordering;
-mod pages;
 mod partial_refunds;
 mod provider;
 mod restores;

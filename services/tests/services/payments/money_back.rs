@@ -18,7 +18,7 @@ use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::captures::FailedCaptures;
 use holdfast_services::payments::provider::{Dispute, PaymentProvider, ProviderError, Refund};
 use holdfast_services::payments::sandbox::Sandbox;
-use holdfast_services::system_clock;
+use holdfast_testkit::clock;
 use serde_json::{Value, json};
 
 use super::provider::Scripted;
@@ -27,7 +27,7 @@ use super::world::{World, key, usual};
 /// The last version at which the refund of a whole order has no id.
 const WHOLE_ORDERS: Version = Feature::RefundRecords.since() - 1;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_capture_is_tried_again_under_a_new_key() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
@@ -44,7 +44,7 @@ async fn a_failed_capture_is_tried_again_under_a_new_key() {
     assert_eq!((world.payment(&payment).await["tries"].as_u64(), bank.charges()[0].captures), (Some(1), 1));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_authorisation_that_ended_before_the_capture_cancels_the_order() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -55,10 +55,9 @@ async fn an_authorisation_that_ended_before_the_capture_cancels_the_order() {
     world.as_system(Command::RetryCapture { payment: payment.parse().unwrap() }).await;
     buyer.settled(&payment, "voided").await;
     assert_eq!(buyer.order_status(&order).await, "cancelled");
-    buyer.open(&format!("/orders/{order}")).await.has("The payment has lapsed").has("Nothing was charged");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_refund_is_reported_and_repeated_under_a_new_key() {
     let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
@@ -89,7 +88,7 @@ async fn a_failed_refund_is_reported_and_repeated_under_a_new_key() {
     assert_eq!(later, ["refund-1", "refund-2"], "what is refused for good is asked for once: {steps:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn our_own_faults_are_recorded_once_and_payments_resume() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Scripted::default());
@@ -109,7 +108,7 @@ async fn our_own_faults_are_recorded_once_and_payments_resume() {
     assert_eq!(world.payment(&payment).await["fault"], Value::Null);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn money_given_back_at_the_bank_reaches_the_order() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
@@ -128,11 +127,11 @@ async fn money_given_back_at_the_bank_reaches_the_order() {
         world.payment_until(&payment, |payment| payment["refundedMinor"] == given_back).await;
         assert_eq!(buyer.order_status(&order).await, status);
     }
-    assert_eq!(buyer.send("GET", &format!("/api/orders/{order}/tickets"), None).await.status.as_u16(), 409);
+    assert_eq!(buyer.send("GET", &format!("/api/orders/{order}/tickets"), None).await.status, 409);
 }
 
 /// The provider does not refund the rest of a charge that was disputed in part.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_part_stays_refunded_when_the_rest_is_refused() {
     let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
@@ -148,10 +147,9 @@ async fn a_part_stays_refunded_when_the_rest_is_refused() {
 }
 
 /// No webhook comes, and this provider has no events: the service was down for more than a day.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn open_disputes_are_looked_at_when_the_service_starts() {
     let world = World::new(usual()).await;
-    world.reaches(Feature::LostDisputeEndsOrder.since()).await;
     let bank = Arc::new(Sandbox::default());
     let saga = world.start(bank.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
@@ -188,11 +186,11 @@ impl Api for First {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn in_a_cluster_at_version_1_a_failed_refund_stays_open() {
     let world = World::at_version(usual(), WHOLE_ORDERS).await;
     let provider = Arc::new(Scripted::default());
-    let api = Signed::new(Arc::new(First(world.api())), key(Service::Payments), "holdfast", system_clock());
+    let api = Signed::new(Arc::new(First(world.api())), key(Service::Payments), "holdfast", clock::wall());
     let saga = world.saga_by(api, provider.clone());
     let (_, order, payment) = world.paid_with("tok_visa").await;
     let id = payment.parse().unwrap();

@@ -13,7 +13,7 @@ use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::row::{PaymentRow, Revision};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::{PaymentProgress, Saga, Settings, sandbox_server};
-use holdfast_services::system_clock;
+use holdfast_testkit::clock;
 use tower::ServiceExt;
 
 use super::world::{World, key, usual};
@@ -38,7 +38,7 @@ impl Api for Recorder {
 
 fn recorded_saga(world: &World, settings: Settings) -> (Saga, Arc<Recorder>) {
     let recorder = Arc::new(Recorder { api: world.api(), payments: Mutex::default() });
-    let api = Signed::new(recorder.clone(), key(Service::Payments), "holdfast", system_clock());
+    let api = Signed::new(recorder.clone(), key(Service::Payments), "holdfast", clock::wall());
     (Saga::new(api, Arc::new(Sandbox::default()), settings), recorder)
 }
 
@@ -55,7 +55,7 @@ async fn captured(world: &World, payment: PaymentId) -> Revision {
     serde_json::from_value::<PaymentRow>(row).unwrap().revision()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_payment_does_not_overtake_those_that_wait_for_a_slot() {
     let world = World::new(usual()).await;
     let payments = requested(&world, 4).await;
@@ -80,7 +80,7 @@ async fn a_new_payment_does_not_overtake_those_that_wait_for_a_slot() {
     assert_eq!(started, payments);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_events_of_its_own_steps_cost_the_service_no_request() {
     let world = World::new(usual()).await;
     let payments = requested(&world, 3).await;

@@ -83,7 +83,7 @@ impl Paid {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_response_and_a_forgotten_key_pay_once() {
     let mut paid = Paid::new().await;
     paid.refund("5").await;
@@ -99,7 +99,7 @@ async fn a_lost_response_and_a_forgotten_key_pay_once() {
 }
 
 /// Release f9c267a refunds all that is left of a charge whenever `next` is `refund`.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
     let mut paid = Paid::new().await;
     let (api, path) =
@@ -116,7 +116,7 @@ async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
     assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_that_a_restore_lost_is_not_paid_again() {
     let paid = Paid::new().await;
     paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
@@ -127,7 +127,7 @@ async fn a_refund_that_a_restore_lost_is_not_paid_again() {
     assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
     for version in [Feature::LineRefunds.since(), Feature::RefundRecords.since()] {
         dashboard_shrinks_ours(Paid::at(version).await).await;
@@ -147,7 +147,7 @@ async fn dashboard_shrinks_ours(mut paid: Paid) {
     assert_eq!(paid.buyer.order_status(&paid.order).await, "refunded");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_that_was_pending_during_a_lost_dispute_counts_once_that_is_won() {
     let paid = Paid::new().await;
     let payment = paid.payment.parse().unwrap();
@@ -161,7 +161,7 @@ async fn a_refund_that_was_pending_during_a_lost_dispute_counts_once_that_is_won
     assert_eq!(paid.recorded().await, json!([[["failed", 1_700]], 300]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_provider_names_the_refunds_that_an_old_service_has_reported_as_a_sum() {
     let paid = Paid::new().await;
     let payment = paid.payment.parse().unwrap();
@@ -175,7 +175,7 @@ async fn the_provider_names_the_refunds_that_an_old_service_has_reported_as_a_su
     assert_eq!(row["refunds"], Value::Null, "an old service finds only those that it may pay");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_rejected_refund_fails_and_blocks_no_other() {
     let paid = Paid::new().await;
     paid.refund("5").await;
@@ -190,7 +190,7 @@ async fn a_rejected_refund_fails_and_blocks_no_other() {
     assert_eq!(paid.recorded().await, json!([[["failed", 500], ["done", 300]], 300]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
     let paid = Paid::new().await;
     let api = paid.world.signed(Service::Payments);

@@ -17,7 +17,7 @@ use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::provider::{Charge, ChargeStatus, Dispute, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
-use holdfast_services::system_clock;
+use holdfast_testkit::clock;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
@@ -42,7 +42,7 @@ fn lost_id() -> Id {
     Id::mint(0, 1_000_000, 0)
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn below_version_6_a_lost_charge_is_refunded_before_its_order_is_charged_again() {
     let world = World::at_version(usual(), Feature::Deployment.since() - 1).await;
     let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
@@ -56,7 +56,7 @@ async fn below_version_6_a_lost_charge_is_refunded_before_its_order_is_charged_a
     assert_eq!(sandbox.known(&without_order).unwrap().standing, ChargeStatus::Captured, "an operator decides");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_payment_in_the_backup_continues_with_its_charge() {
     for version in [Feature::Deployment.since() - 1, Feature::Deployment.since()] {
         let world = World::at_version(usual(), version).await;
@@ -69,7 +69,7 @@ async fn a_payment_in_the_backup_continues_with_its_charge() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
     let world = World::new(usual()).await;
     let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
@@ -81,7 +81,7 @@ async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
     assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Voided);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_disputed_charge_that_its_void_finds_captured_is_listed_for_operators() {
     let world = World::new(usual()).await;
     let (sandbox, (_, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
@@ -113,7 +113,7 @@ impl Api for Busy {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_reconciliation_ends_although_a_busy_node_rejects_some_reads_every_time() {
     let world = World::new(usual()).await;
     let (sandbox, (mut buyer, order)) = (Arc::new(Sandbox::default()), world.order().await);
@@ -123,14 +123,14 @@ async fn a_reconciliation_ends_although_a_busy_node_rejects_some_reads_every_tim
     world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     let payment = buyer.pay(&order, "tok_visa").await;
     let api = Arc::new(Busy(world.api(), Semaphore::new(1)));
-    let saga = world.saga_by(Signed::new(api, key(Service::Payments), "holdfast", system_clock()), sandbox);
+    let saga = world.saga_by(Signed::new(api, key(Service::Payments), "holdfast", clock::wall()), sandbox);
     tokio::spawn(async move { saga.run(std::future::pending()).await });
     buyer.settled(&payment, "captured").await;
     let lost: Vec<Value> = world.signed(Service::Payments).get("/api/services/lost-charges").await.unwrap();
     assert_eq!(lost.len(), 3);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_authorisation_records_the_charge_that_the_ledger_has_lost() {
     let world = World::new(usual()).await;
     let (_, _, payment) = world.paid_with("tok_visa").await;

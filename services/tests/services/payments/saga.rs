@@ -8,10 +8,11 @@ use holdfast_ledger::entities::Policy;
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::{ChargeLine, Sandbox};
+use holdfast_testkit::world::short_locks;
 use tokio::sync::oneshot;
 
 use super::provider::Forgetful;
-use super::world::{World, hasty, usual};
+use super::world::{World, usual};
 
 /// Returns the only charge of an order.
 fn charge(provider: &Sandbox, order: &str) -> ChargeLine {
@@ -21,7 +22,7 @@ fn charge(provider: &Sandbox, order: &str) -> ChargeLine {
     charges.remove(0)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_paid_order_is_complete_and_charged_once() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -33,7 +34,7 @@ async fn a_paid_order_is_complete_and_charged_once() {
     assert_eq!((charge.standing, charge.captures, charge.amount_minor), (ChargeStatus::Captured, 1, 2000));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_last_decline_frees_the_ticket_and_holds_no_money() {
     let world = World::new(Policy { payment_attempts_max: 1, ..usual() }).await;
     let provider = Arc::new(Sandbox::default());
@@ -45,9 +46,9 @@ async fn the_last_decline_frees_the_ticket_and_holds_no_money() {
     assert_eq!(charge(&provider, &order).standing, ChargeStatus::Declined);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_slow_response_at_the_bank_inside_the_grace_gets_the_ticket() {
-    let world = World::new(hasty(20_000)).await;
+    let world = World::new(short_locks(usual(), 20_000)).await;
     let provider = Arc::new(Sandbox::default());
     world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_3ds_3000").await;
@@ -56,7 +57,7 @@ async fn a_slow_response_at_the_bank_inside_the_grace_gets_the_ticket() {
     assert_eq!(charge(&provider, &order).captures, 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_is_declined_after_failing_at_the_bank() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -68,7 +69,7 @@ async fn a_buyer_is_declined_after_failing_at_the_bank() {
 }
 
 /// An employee cancels the charge in the provider's dashboard, or it expires.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_charge_that_ends_at_the_bank_leaves_the_ticket_for_another_card() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -82,9 +83,9 @@ async fn a_charge_that_ends_at_the_bank_leaves_the_ticket_for_another_card() {
     assert_eq!(buyer.order_status(&order).await, "created");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_is_charged_nothing_without_a_response_at_the_bank() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Arc::new(Sandbox::default());
     world.start(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_3dsNever").await;
@@ -94,7 +95,7 @@ async fn a_buyer_is_charged_nothing_without_a_response_at_the_bank() {
     assert_eq!((charge.standing, charge.captures), (ChargeStatus::Voided, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operators_refund_gives_the_money_back() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -108,9 +109,9 @@ async fn an_operators_refund_gives_the_money_back() {
 }
 
 /// A restored ledger may remember less of a charge than the provider.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refund_unknown_to_the_ledger_ends_the_payment() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Arc::new(Sandbox::default());
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let intent_id = format!("pi_sandbox_{order}_1");
@@ -123,9 +124,9 @@ async fn a_refund_unknown_to_the_ledger_ends_the_payment() {
     assert_eq!((charge(&provider, &order).standing, charge(&provider, &order).captures), (ChargeStatus::Refunded, 1));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn answers_that_are_lost_and_keys_that_are_forgotten_charge_once() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Arc::new(Sandbox::default());
     world.start(Arc::new(Forgetful::new(provider.clone())));
     let (mut paying, order, payment) = world.paid_with("tok_visa").await;
@@ -143,7 +144,7 @@ async fn answers_that_are_lost_and_keys_that_are_forgotten_charge_once() {
     assert_eq!(charge(&provider, &order).standing, ChargeStatus::Voided);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn two_services_at_once_charge_once() {
     let world = World::new(Policy { locks_per_user_max: 50, ..usual() }).await;
     let provider = Arc::new(Sandbox::default());
@@ -157,9 +158,9 @@ async fn two_services_at_once_charge_once() {
 }
 
 /// The second service polls the payment after its order has ended, while the first one still waits for the provider.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_late_answer_after_a_void_holds_no_money() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Arc::new(Sandbox::default());
     let first = world.saga(provider.clone());
     let (mut buyer, order, payment) = world.paid_with("tok_slow_8000").await;
@@ -175,7 +176,7 @@ async fn a_late_answer_after_a_void_holds_no_money() {
     assert_eq!((charge.standing, charge.captures), (ChargeStatus::Voided, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_payment_that_is_pointed_at_twice_is_carried_through_once() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -189,7 +190,7 @@ async fn a_payment_that_is_pointed_at_twice_is_carried_through_once() {
     assert_eq!(charge(&provider, &order).captures, 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stopped_service_finishes_its_step_and_begins_none() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());

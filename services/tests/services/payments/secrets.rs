@@ -3,7 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use holdfast_ledger::version::Versions;
+use holdfast_raft::disk::FsDisk;
+use holdfast_raft::node::Options;
 use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_testkit::node;
 use serde_json::json;
 
 use super::world::{World, usual};
@@ -24,7 +28,10 @@ fn files_with(dir: &Path, needle: &[u8], found: &mut Vec<String>) {
 
 #[tokio::test]
 async fn a_card_number_is_rejected_and_stands_nowhere() {
-    let world = World::new(usual()).await;
+    // The search needs real files, and their threads need the real clock.
+    let directory = tempfile::tempdir().unwrap();
+    let disk = Arc::new(FsDisk::open(directory.path().join("data")).unwrap());
+    let world = World::with_options(usual(), Options { disk, ..node::options(Versions::SHIPPED.max) }).await;
     world.start(Arc::new(Sandbox::default()));
     let (mut buyer, order) = world.order().await;
     for written in [CARD.to_string(), format!("tok_{CARD}"), "4000 0566 5566 5556".into()] {
@@ -39,8 +46,8 @@ async fn a_card_number_is_rejected_and_stands_nowhere() {
     world.node.shutdown().await;
     let (mut orders, mut cards) = (Vec::new(), Vec::new());
     let id: holdfast_ledger::id::OrderId = order.parse().unwrap();
-    files_with(world.directory.path(), id.as_bytes(), &mut orders);
-    files_with(world.directory.path(), CARD.as_bytes(), &mut cards);
+    files_with(directory.path(), id.as_bytes(), &mut orders);
+    files_with(directory.path(), CARD.as_bytes(), &mut cards);
     assert!(!orders.is_empty(), "the search finds what is there");
     assert_eq!(cards, Vec::<String>::new());
 }

@@ -9,7 +9,7 @@ use holdfast_ledger::command::Service;
 use holdfast_services::client::{Api, Signed, Unreachable};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::{Saga, Settings};
-use holdfast_services::system_clock;
+use holdfast_testkit::clock;
 use tokio::sync::Notify;
 
 use super::world::key;
@@ -32,10 +32,10 @@ impl Api for SilentCluster {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stop_does_not_wait_for_the_list_of_open_payments() {
     let cluster = Arc::new(SilentCluster::default());
-    let api = Signed::new(cluster.clone(), key(Service::Payments), "holdfast", system_clock());
+    let api = Signed::new(cluster.clone(), key(Service::Payments), "holdfast", clock::wall());
     let saga = Saga::new(api, Arc::new(Sandbox::default()), Settings::default());
     tokio::time::timeout(GRACE, saga.run(cluster.swept.notified())).await.expect("it stops");
 }

@@ -14,7 +14,6 @@ use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::version::Feature;
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{Charge, Dispute, PaymentProvider};
@@ -22,22 +21,23 @@ use holdfast_services::payments::reconcile::{Kind, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
-use holdfast_services::system_clock;
+use holdfast_testkit::world::short_locks;
+use holdfast_testkit::{clock, network};
 use serde_json::json;
 
-use super::world::{World, hasty, key, usual};
+use super::world::{World, key, usual};
 
 /// Serves routes on their own port until the test ends.
 pub async fn serve(routes: axum::Router) -> String {
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let listener = network::listener().await;
     let url = format!("http://{}", listener.local_addr().unwrap());
     tokio::spawn(holdfast_api::server::serve(listener, routes, std::future::pending()));
     url
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn payments_over_http_leave_two_equal_books() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Arc::new(Sandbox::default());
     let url = serve(sandbox_server::routes(provider.clone())).await;
     // The locks are short, so no request waits for its turn.
@@ -90,9 +90,9 @@ async fn payments_over_http_leave_two_equal_books() {
 
 /// The ledger was restored to a time at which the payment had no charge yet, and its order expired before the service
 /// polled it.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn money_of_a_payment_that_was_given_up_is_named() {
-    let world = World::new(hasty(300)).await;
+    let world = World::new(short_locks(usual(), 300)).await;
     let provider = Sandbox::default();
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let charge = Charge {
@@ -115,7 +115,7 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
     assert_eq!(kinds, [Kind::StillHeld]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_response_at_the_bank_ends_the_payment() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
@@ -153,7 +153,7 @@ fn of_an_old_account(routes: axum::Router) -> axum::Router {
     }))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn buyers_of_an_old_account_are_sent_to_their_bank() {
     let world = World::new(usual()).await;
     let url = serve(of_an_old_account(sandbox_server::routes(Arc::new(Sandbox::default())))).await;
@@ -194,7 +194,7 @@ async fn pays_and_refunds_once(disturbed: fn(axum::Router) -> axum::Router) {
     assert_eq!((charges.len(), charges[0].captures, charges[0].refunded_minor), (1, 1, 2_000));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn half_answers_move_no_money_twice() {
     pays_and_refunds_once(cutting).await;
 }
@@ -212,13 +212,13 @@ fn knowing_all_keys(routes: axum::Router) -> axum::Router {
     }))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn keys_with_other_parameters_stop_no_payment() {
     pays_and_refunds_once(knowing_all_keys).await;
 }
 
 /// The service was down when the money went back, and its webhook was lost.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn refunds_are_found_among_the_accounts_events() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
@@ -236,10 +236,9 @@ async fn refunds_are_found_among_the_accounts_events() {
 }
 
 /// A buyer of several tickets disputes one of them.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_dispute_about_a_part_leaves_the_order_complete() {
     let world = World::new(usual()).await;
-    world.reaches(Feature::LostDisputeEndsOrder.since()).await;
     let bank = Arc::new(Sandbox::default());
     let url = serve(sandbox_server::routes(bank.clone())).await;
     let stripe = Arc::new(Stripe::new(&url, "sk_test_1").unwrap().at_most(0));
@@ -268,11 +267,11 @@ async fn a_lost_dispute_about_a_part_leaves_the_order_complete() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_provider_that_is_away_declines_nobody() {
     let world = World::new(usual()).await;
     // Nothing listens there: the port was free a moment ago.
-    let gone = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
+    let gone = network::listener().await.local_addr().unwrap();
     let away = world.saga(Arc::new(Stripe::new(&format!("http://{gone}"), "sk_test_1").unwrap()));
     let (mut buyer, order, payment) = world.paid_with("tok_visa").await;
     let taken = away.drive(payment.parse().unwrap()).await;
@@ -288,13 +287,13 @@ async fn a_provider_that_is_away_declines_nobody() {
     buyer.settled(&payment, "captured").await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_is_gone_is_passed_over() {
     let world = World::new(usual()).await;
-    let gone = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
+    let gone = network::listener().await.local_addr().unwrap();
     let urls = [format!("http://{gone}"), serve(world.router.clone()).await];
     let api = Arc::new(OverHttp::new(&urls, Timeouts::default()).unwrap());
-    let api = Signed::new(api, key(Service::Payments), "holdfast", system_clock());
+    let api = Signed::new(api, key(Service::Payments), "holdfast", clock::wall());
     let open: Vec<serde_json::Value> = api.get("/api/services/payments?state=open").await.unwrap();
     assert!(open.is_empty());
 }

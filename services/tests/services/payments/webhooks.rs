@@ -1,7 +1,6 @@
 //! Webhooks are hints: they are verified and deduplicated, and their content is never trusted.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Router;
 use holdfast_ledger::command::Service;
@@ -10,7 +9,7 @@ use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::webhook::{TOLERANCE_S, Webhooks, sign};
-use holdfast_services::system_clock;
+use holdfast_testkit::{clock, until};
 use serde_json::{Value, json};
 
 use super::world::{World, usual};
@@ -35,7 +34,7 @@ impl Endpoint {
 }
 
 fn now_s() -> u64 {
-    system_clock()() / 1_000
+    clock::now_s()
 }
 
 fn event(id: &str, event_type: &str, payment: &str) -> String {
@@ -43,13 +42,13 @@ fn event(id: &str, event_type: &str, payment: &str) -> String {
         .to_string()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_repeated_webhook_has_no_effect() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
     // Nobody sweeps: only webhooks point at the payment.
     let saga = world.saga(provider.clone());
-    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
+    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, clock::wall()).routes()));
     let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
     // The webhooks are out of order: the end of the charge comes before its beginning.
     let told = endpoint.tell("evt_3", "payment_intent.succeeded", &payment).await;
@@ -64,21 +63,17 @@ async fn a_repeated_webhook_has_no_effect() {
     assert_eq!((provider.charges()[0].standing, provider.charges()[0].captures), (ChargeStatus::Captured, 1));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
     let saga = world.saga(provider.clone());
-    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
+    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, clock::wall()).routes()));
     let (mut buyer, order, payment) = world.paid_with("tok_3dsNever").await;
     assert_eq!(endpoint.tell("evt_1", "payment_intent.succeeded", &payment).await, (200, "taken".into()));
     // The webhook is acknowledged before the charge is fetched.
-    let is_asked = async {
-        while provider.charges().first().is_none_or(|charge| charge.standing != ChargeStatus::Waits) {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(60), is_asked).await.expect("the bank asks the buyer");
+    let waits = async || provider.charges().first().is_some_and(|charge| charge.standing == ChargeStatus::Waits);
+    until("the issuer asks the buyer", waits).await;
     assert_eq!(buyer.order_status(&order).await, "awaiting:payment");
     let (unknown, none) = ("0000000000000fff00000000", "");
     let told = endpoint.tell("evt_2", "payment_intent.succeeded", unknown).await;
@@ -87,7 +82,7 @@ async fn a_webhook_that_says_more_than_is_true_changes_nothing() {
 }
 
 /// Nobody retries the capture here, so only the webhook reveals that the provider has released the authorisation.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
     let world = World::new(usual()).await;
     let bank = Arc::new(Sandbox::default());
@@ -100,7 +95,7 @@ async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
     };
     let (account, watching) = watch.start();
     tokio::spawn(watching);
-    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, Some(account), SECRET, system_clock()).routes()));
+    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, Some(account), SECRET, clock::wall()).routes()));
     let (mut buyer, order, payment) = world.paid_with("tok_captureFails").await;
     buyer.settled(&payment, "capture_failed").await;
     let intent_id = bank.charges()[0].intent_id.clone();
@@ -111,12 +106,12 @@ async fn an_authorisation_that_ends_after_a_failed_capture_cancels_the_order() {
     assert_eq!(buyer.order_status(&order).await, "cancelled");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_webhook_with_a_bad_or_old_signature_is_rejected() {
     let world = World::new(usual()).await;
     let provider = Arc::new(Sandbox::default());
     let saga = world.saga(provider.clone());
-    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, system_clock()).routes()));
+    let endpoint = Endpoint(InProcess::new(Webhooks::new(saga, None, SECRET, clock::wall()).routes()));
     let (_, _, payment) = world.paid_with("tok_visa").await;
     let body = event("evt_1", "payment_intent.succeeded", &payment);
     let old = sign(SECRET, body.as_bytes(), now_s() - TOLERANCE_S - 5);

@@ -1,9 +1,10 @@
 //! The pages of an account: signing up, in and out, and emailed links.
 
-use crate::browser::Browser;
-use crate::client::{PASSWORD, new_email};
+use holdfast_testkit::client::{PASSWORD, new_email};
 
-#[tokio::test]
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
 async fn an_account_is_changed_and_erased_by_forms() {
     let (browser, email) = Browser::signed_up().await;
     browser.get("/account").await.is(200).has(&email).has("This device").has("Address not confirmed");
@@ -22,7 +23,7 @@ async fn an_account_is_changed_and_erased_by_forms() {
     browser.submit("/auth/signin", "/auth/signin", &again).await.is(400).has("Invalid credentials");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn mailed_links_that_are_not_good_say_so() {
     let browser = Browser::new();
     let asked = browser.submit("/auth/forgot", "/auth/forgot", &[("email", "nobody@test.com")]).await.is(200);
@@ -35,7 +36,7 @@ async fn mailed_links_that_are_not_good_say_so() {
     rejected.has("This link is no longer valid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_second_sign_up_leads_to_the_sign_in() {
     let (_, email) = Browser::signed_up().await;
     let fields = [("email", email.as_str()), ("password", PASSWORD)];
@@ -43,7 +44,7 @@ async fn a_second_sign_up_leads_to_the_sign_in() {
     rejected.has("There is an account with this address already").has("href=\"/auth/signin?next=%2Fsell\">Sign in</a>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sign_in_leads_to_this_site_only_and_out_again() {
     let (browser, email) = Browser::signed_up().await;
     browser.get("/").await.is(200).has("Sign out").has_not(">Sign up<");
@@ -60,7 +61,7 @@ async fn sign_in_leads_to_this_site_only_and_out_again() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_password_has_at_least_eight_characters() {
     let fields = [("email", &*new_email()), ("password", "seven 7")];
     Browser::new().submit("/auth/signup", "/auth/signup", &fields).await.is(400).has("id=\"password-error\">Use 8 to");
@@ -69,7 +70,7 @@ async fn a_new_password_has_at_least_eight_characters() {
     browser.submit("/account", "/account/password", &changed).await.is(400).has("id=\"new-password-error\">Use 8 to");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_is_told_what_outlives_the_account() {
     let (seller, _) = Browser::signed_up().await;
     seller.get("/account").await.is(200).has_not("You are a seller");
@@ -78,7 +79,7 @@ async fn a_seller_is_told_what_outlives_the_account() {
     seller.get("/account").await.is(200).has("You are a seller").has("no longer admit their holders");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_api_key_needs_the_password() {
     let (browser, _) = Browser::signed_up().await;
     for password in ["", "not the password"] {

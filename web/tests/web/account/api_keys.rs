@@ -1,17 +1,17 @@
 //! API keys on the account page.
 
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network::SHARED_URL;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
-use crate::server::World;
 
 const KEYS: &str = "/api/users/me/keys";
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn keys_are_created_and_revoked_on_the_account_page() {
     let (browser, email) = Browser::signed_up().await;
-    let mut user = Client::anonymous(&World::shared().url);
+    let mut user = Client::anonymous(SHARED_URL);
     user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     user.until(KEYS, |response| response.status == 200).await;
     let nothing =

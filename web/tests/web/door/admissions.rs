@@ -1,10 +1,11 @@
 //! A check on the page admits only if the seller makes it.
 
-use crate::browser::Browser;
-use crate::client::Client;
-use crate::harness::sold::Sold;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::sold::Sold;
 
-#[tokio::test]
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
 async fn a_check_by_the_seller_counts_and_others_do_not() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [("title", "Front row"), ("price", "20"), ("currency", "USD")];

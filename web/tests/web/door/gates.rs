@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::gates::{Gate, buy, person, show_at, tonight};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::{START, all_pages, each};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
-use crate::harness::gates::{Gate, buy, person, show_at, tonight};
-use crate::harness::shows::{START, all_pages, each};
-use crate::server::World;
 
 const GREEN: &str = "gate-result full good";
 
 /// Returns one seller's browser, and their client of the API.
 async fn seller() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(&World::shared().url));
+    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
     client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     (browser, client)
 }
@@ -23,7 +23,7 @@ fn code(ticket: &Value) -> &str {
     ticket["code"].as_str().unwrap()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn staff_type_a_code_undo_it_and_let_in_a_guest_by_name() {
     let show = show_at(&Client::new().await, &tonight(), 0).await;
     let ticket = buy(&show, &person("anna.schmidt").await, 2).await.remove(0);
@@ -42,7 +42,7 @@ async fn staff_type_a_code_undo_it_and_let_in_a_guest_by_name() {
     staff.answer(found, &scan, &[("ticketId", &id), ("orderId", &order), ("issue", "0")]).await.is(200).has(GREEN);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_seller_adds_and_revokes_a_gate() {
     let (browser, client) = seller().await;
     let show = show_at(&client, START, 0).await;
@@ -63,7 +63,7 @@ async fn the_seller_adds_and_revokes_a_gate() {
     staff.get(&link).await.is(403).has("This link was revoked");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_lists_and_the_file_have_every_guest_beyond_one_response() {
     const ORDERS: usize = 101;
     let (browser, client) = seller().await;
@@ -91,7 +91,7 @@ async fn the_lists_and_the_file_have_every_guest_beyond_one_response() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_with_two_shows_tonight_names_one_before_a_scan_admits() {
     const VERDICT_GREEN: &str = "class=\"verdict good\"";
     let ((browser, client), buyer) = (seller().await, Client::new().await);

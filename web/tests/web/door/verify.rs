@@ -1,7 +1,8 @@
 //! The check at the door: green only for a ticket that this check admits.
 
+use holdfast_testkit::client::Client;
+
 use crate::browser::Browser;
-use crate::client::Client;
 
 const GREEN: &str = "class=\"verdict good\"";
 
@@ -15,7 +16,7 @@ async fn sold(seller: &Browser, fields: &[(&str, &str)]) -> String {
     buyer.get(&format!("/api/orders/{order}/tickets")).await.is(200).body[0]["token"].as_str().unwrap().to_string()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_for_another_day_is_used_only_after_a_second_step() {
     let (seller, _) = Browser::signed_up().await;
     let token = sold(&seller, &[("startsAt", "2031-06-01T19:30"), ("venue", "Globe, London")]).await;
@@ -27,7 +28,7 @@ async fn a_ticket_for_another_day_is_used_only_after_a_second_step() {
     seller.submit("/verify", "/verify", &scan).await.is(200).has("Already used").has_not(GREEN);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_of_another_seller_is_never_green() {
     let ((seller, _), (other, _)) = (Browser::signed_up().await, Browser::signed_up().await);
     let token = sold(&seller, &[]).await;

@@ -10,18 +10,18 @@ use holdfast_events::memory::Memory;
 use holdfast_relay::outbox::NodeOutbox;
 use holdfast_relay::overview::Overview;
 use holdfast_relay::publisher::{self, Relay};
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::{World, settings};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::server::{World, settings};
 
 /// Returns a message with this subject. The rest of it does not matter.
 fn letter(subject: &str) -> Message {
     Message { subject: subject.into(), headers: vec![(Cow::Borrowed("ce-id"), "1".into())], body: "{}".into() }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn consumers_and_a_missing_broker_are_shown() {
     const EVENTS: &str = "/api/operator/events";
     const PAGE: &str = "/operator/outbox";
@@ -34,10 +34,10 @@ async fn consumers_and_a_missing_broker_are_shown() {
     let memory = Memory::new(1, 1_000_000);
     let broker: SharedBroker = Arc::new(memory.clone());
     let relay =
-        Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), publisher::Settings::default());
+        Relay::new(NodeOutbox::new(World::shared().await.node.clone()), broker.clone(), publisher::Settings::default());
     let events = Some(Arc::new(Overview::new(broker.clone(), relay.watch())));
     let _relaying = tokio::spawn(async move { relay.run().await });
-    let url = World::shared().with(Settings { events, ..settings() });
+    let url = World::shared().await.with(Settings { events, ..settings() });
     let (mut operator, browser) = (operator.at(&url), browser.at_another(&url));
     let relays =
         |response: &Value| response["relay"]["phase"] == "relaying" && response["stream"]["last"].as_u64() > Some(0);

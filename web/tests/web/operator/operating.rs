@@ -4,12 +4,12 @@ use std::io::Cursor;
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::shows::{Show, each, rejected};
+use holdfast_testkit::world::World;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD, new_email};
-use crate::harness::shows::{Show, each, rejected};
-use crate::server::World;
 
 /// Returns an operator of this cluster, as a client of the API and in a browser.
 async fn operator_of(world: &World) -> (Client, Browser) {
@@ -32,9 +32,9 @@ fn contrast(one: &str, other: &str) -> f64 {
     (luminance(one) / luminance(other)).max(luminance(other) / luminance(one))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn any_colour_of_the_shop_is_legible_in_both_modes() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (mut operator, _) = operator_of(&world).await;
     for colour in ["#ffff00", "#000", "FFFFFF", "#808080", "#0000ff", " #8A1C3C "] {
         let accent =
@@ -58,9 +58,9 @@ async fn any_colour_of_the_shop_is_legible_in_both_modes() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_shop_gets_a_name_a_colour_and_a_logo_on_every_page() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let ((_, operator), visitor) = (operator_of(&world).await, Browser::at(&world.url));
     let (page, save) = ("/operator/branding", "/operator/branding/save");
     let mut png = Cursor::new(Vec::new());
@@ -80,9 +80,9 @@ async fn the_shop_gets_a_name_a_colour_and_a_logo_on_every_page() {
     operator.get("/operator/audit").await.is(200).has("set_branding");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_overview_has_the_sales_of_today_and_one_search_finds_a_guest_and_a_show() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (mut api, operator) = operator_of(&world).await;
     let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({"name": "Lovelace Lecture"})).await;
     show.category(json!({"name": "Standing", "price": 20, "capacity": 9})).await;
@@ -119,7 +119,7 @@ async fn the_overview_has_the_sales_of_today_and_one_search_finds_a_guest_and_a_
     operator.get("/operator/search?q=babbage").await.is(200).has("Nothing found");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_a_locked_order_has_a_hold_and_events_are_shows() {
     let (operator, buyer) = (Browser::operator().await, Client::new().await);
     let mut show = Show::draft(&Client::new().await, json!({})).await;

@@ -12,11 +12,11 @@ use holdfast_ledger::command::Command;
 use holdfast_relay::outbox::NodeOutbox;
 use holdfast_relay::overview::Overview;
 use holdfast_relay::publisher::{self, Relay};
+use holdfast_testkit::client::{Client, new_email};
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, new_email};
-use crate::server::{World, settings};
 
 /// Returns a broker with a receiver's last response, and with an event that the receiver did not accept.
 async fn broker_with(webhook: &str) -> (SharedBroker, Arc<dyn Connection>) {
@@ -52,14 +52,14 @@ async fn broker_with(webhook: &str) -> (SharedBroker, Arc<dyn Connection>) {
     (broker, connection)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_disabled_webhook_shows_its_reason_and_is_enabled_on_the_page() {
     let mut operator = Client::operator().await;
     let url = format!("https://example.com/{}", new_email());
     let made = operator.post("/api/operator/webhooks", json!({ "url": url })).await.is(201);
     let (id, path) = (made.id(), format!("/api/operator/webhooks/{}", made.id()));
     let webhook = id.parse().expect("an id");
-    World::shared().as_system(Command::DisableWebhook { webhook, reason: "It answered 410".into() }).await;
+    World::shared().await.as_system(Command::DisableWebhook { webhook, reason: "It answered 410".into() }).await;
     let browser = Browser::operator().await;
     browser.get("/operator/webhooks").await.is(200).has("Disabled").has("It answered 410");
     browser.submit("/operator/webhooks", &format!("/operator/webhooks/{id}/enable"), &[]).await.is(303);
@@ -73,7 +73,7 @@ async fn a_disabled_webhook_shows_its_reason_and_is_enabled_on_the_page() {
     operator.post(&format!("{path}/enable"), json!({})).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_last_answer_is_shown_and_missed_events_are_sent_again() {
     let mut operator = Client::operator().await;
     let url = format!("https://example.com/{}", new_email());
@@ -92,9 +92,9 @@ async fn the_last_answer_is_shown_and_missed_events_are_sent_again() {
     };
     connection.pull(&ledger_stream(0), follower).await.expect("a consumer");
     let relay =
-        Relay::new(NodeOutbox::new(World::shared().node.clone()), broker.clone(), publisher::Settings::default());
+        Relay::new(NodeOutbox::new(World::shared().await.node.clone()), broker.clone(), publisher::Settings::default());
     let events = Some(Arc::new(Overview::new(broker, relay.watch())));
-    let url = World::shared().with(Settings { events, ..settings() });
+    let url = World::shared().await.with(Settings { events, ..settings() });
     let mut there = operator.at(&url);
     let shown = async |client: &mut Client| {
         let listed = client.get("/api/operator/webhooks").await.is(200).body;

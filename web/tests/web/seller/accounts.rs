@@ -1,16 +1,16 @@
 //! Receipts as pages and PDFs, the accountant's file, Sales after a move and a resale, and organisers' webhooks.
 
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::refunds::capture;
+use holdfast_testkit::shows::Show;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
-use crate::harness::refunds::capture;
-use crate::harness::shows::Show;
-use crate::server::World;
 
 /// One account, in a browser and as a program.
 async fn person() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(&World::shared().url));
+    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
     client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     (browser, client)
 }
@@ -29,7 +29,7 @@ async fn taxed_show(organiser: &mut Client, name: &str) -> (Show, [String; 2]) {
     (show, [floor, dinner])
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_receipt_with_two_rates_is_on_the_order_as_a_page_and_as_a_pdf() {
     let ((staff, mut organiser), (browser, mut buyer)) = (person().await, person().await);
     let (show, [floor, dinner]) = taxed_show(&mut organiser, "Two Rates").await;
@@ -50,7 +50,7 @@ async fn a_receipt_with_two_rates_is_on_the_order_as_a_page_and_as_a_pdf() {
     Browser::signed_up().await.0.get(&format!("{page}/receipts.pdf")).await.is(403);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
     let ((browser, mut organiser), mut reseller, mut buyer) =
         (person().await, Client::new().await, Client::new().await);
@@ -110,7 +110,7 @@ async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
     browser.get("/sell/accounts?from=soon").await.is(400).has("is no clear date");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_organiser_adds_and_removes_a_webhook() {
     const PAGE: &str = "/sell/webhooks";
     let (browser, mut organiser) = person().await;

@@ -1,14 +1,15 @@
 //! The box office's pages without JavaScript, and what they change for buyers and at the door.
 
 use holdfast_ledger::entities::Policy;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::gates::{Gate, person, tonight};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::refunds::capture;
+use holdfast_testkit::shows::{Show, each, segment};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use crate::browser::{Browser, Page, filled};
-use crate::client::{Client, PASSWORD};
-use crate::harness::gates::{Gate, person, tonight};
-use crate::harness::refunds::capture;
-use crate::harness::shows::{Show, each, segment};
-use crate::server::World;
 
 /// A show of tonight with four seats at 40 dollars, or 10 for a child, and standing tickets at 15.
 struct Theatre {
@@ -21,7 +22,7 @@ struct Theatre {
 
 impl Theatre {
     async fn open() -> Theatre {
-        let ((organiser, email), mut client) = (Browser::signed_up().await, Client::anonymous(&World::shared().url));
+        let ((organiser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
         client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
         let mut show = Show::draft(&client, json!({"startsAt": tonight(), "asksName": true})).await;
         let prices =
@@ -62,7 +63,7 @@ impl Theatre {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_counter_issues_once_prints_admits_and_totals() {
     let mut theatre = Theatre::open().await;
     let (issue, child) = (theatre.page("/box-office/issue"), format!("count:{}:Child", theatre.stalls));
@@ -90,7 +91,7 @@ async fn the_counter_issues_once_prints_admits_and_totals() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
     let mut theatre = Theatre::open().await;
     theatre.show.organiser.delete(&format!("/api/tickets/{}", theatre.seats[0])).await.is(200);
@@ -105,7 +106,7 @@ async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
     theatre.follow(issued).await.has("Issued: 2 tickets · $50.00 · Card terminal");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_counter_shows_the_aisles_of_a_row() {
     let mut theatre = Theatre::open().await;
     theatre.get("/box-office?section=Stalls").await.has_not("Aisle");
@@ -115,7 +116,7 @@ async fn the_counter_shows_the_aisles_of_a_row() {
     assert_eq!(counter.html.matches("Aisle").count(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_organiser_refunds_a_buyer_who_has_telephoned_and_the_seat_is_on_sale_again() {
     let mut theatre = Theatre::open().await;
     let (mut buyer, order) = theatre.sell_online(0).await;
@@ -140,7 +141,7 @@ async fn the_organiser_refunds_a_buyer_who_has_telephoned_and_the_seat_is_on_sal
     assert_eq!(theatre.show.stock().await, [13, 0, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_request_shows_on_my_listings_names_its_buyer_and_frees_its_seat() {
     let mut theatre = Theatre::open().await;
     for (seat, relist, notice, stock) in
@@ -159,7 +160,7 @@ async fn a_request_shows_on_my_listings_names_its_buyer_and_frees_its_seat() {
     theatre.organiser.get("/sell").await.has("Refund requests</a>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancellation_lists_the_cash_until_it_is_marked_as_repaid() {
     let mut theatre = Theatre::open().await;
     let order = theatre.issue(json!({"quantity": 2, "categoryId": theatre.floor, "method": "cash"})).await;
@@ -174,9 +175,9 @@ async fn a_cancellation_lists_the_cash_until_it_is_marked_as_repaid() {
     theatre.get("/changes").await.has_not("See whom you have to repay");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_declined_card_leaves_the_name_in_the_form() {
-    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
+    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() }).await;
     let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({"asksName": true})).await;
     show.category(json!({"name": "Floor", "price": 15, "capacity": 9})).await;
     show.publish().await;
@@ -186,11 +187,11 @@ async fn a_declined_card_leaves_the_name_in_the_form() {
     guest.submit(&order, &format!("{order}/pay"), &typed).await.is(402).has("value=\"Ada Lovelace\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_checkout_asks_for_a_name_and_the_door_says_each_fact_once() {
     let mut theatre = Theatre::open().await;
     let (buyer, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(&World::shared().url);
+    let mut client = Client::anonymous(SHARED_URL);
     client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     let here = format!("/orders/{}", client.order(&theatre.seats[0]).await);
     let pay = async |name: &str, token: &str| {

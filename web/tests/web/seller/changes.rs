@@ -1,7 +1,8 @@
 //! Many tickets of one event, which their seller changes together.
 
+use holdfast_testkit::client::Client;
+
 use crate::browser::{Browser, Page};
-use crate::client::Client;
 
 /// Creates a seller with tickets of one event in the sections A, B and B, for 20, 30 and 40 dollars. Returns the page
 /// on which they change together, too.
@@ -39,7 +40,7 @@ async fn press(seller: &Browser, page: Page, here: &str, button: (&str, &str), p
     seller.answer(page, &format!("{here}/change"), &typed).await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn all_prices_of_an_event_change_after_one_look() {
     let (seller, here) = a_seller("Priced").await;
     seller.get("/sell").await.is(200).has("0 of 3 sold").has("from $20.00").has(&format!("href=\"{here}\""));
@@ -69,7 +70,7 @@ async fn all_prices_of_an_event_change_after_one_look() {
     assert_eq!(seller.get(&confirm).await.is(303).location, here);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_section_changes_by_a_percentage() {
     let (seller, here) = a_seller("Sectioned").await;
     let open = seller.get(&here).await.is(200);
@@ -81,7 +82,7 @@ async fn a_section_changes_by_a_percentage() {
     done.has("All 2 tickets are changed").has("These 3 tickets cost $20.00 to $44.00 today");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_ticket_has_its_own_result() {
     let (seller, here) = a_seller("Resulting").await;
     let open = seller.get(&here).await.is(200);
@@ -104,7 +105,7 @@ async fn each_ticket_has_its_own_result() {
     stranger.get(&here).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn ticks_survive_a_new_sign_in() {
     let (seller, here) = a_seller("Kept").await;
     let open = seller.get(&here).await.is(200);

@@ -1,13 +1,13 @@
 //! A shop in which only approved accounts sell, and the operator's checklist.
 
 use holdfast_api::Settings;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::people::Person;
+use holdfast_testkit::shows::{self, Show, rejected};
+use holdfast_testkit::world::{World, settings};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::harness::people::Person;
-use crate::harness::shows::{self, Show, rejected};
-use crate::server::{World, settings};
 
 const SELLERS: &str = "/operator/sellers";
 
@@ -17,9 +17,9 @@ async fn on_sale(url: &str) -> [Value; 2] {
     [visitor.get("/api/shows").await.is(200).body, visitor.get("/api/tickets").await.is(200).body]
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let url = world.url.as_str();
     let (mut theatre, mut stranger) = (Person::at(url).await, Person::at(url).await);
     // The stranger has prepared all that they could while the shop was open.
@@ -104,9 +104,9 @@ async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
     operator.get("/operator/audit").await.is(200).has("Changed who may sell").has(&format!(">{}</a>", theatre.email));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_checklist_shows_the_state_of_each_line() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let operator = Browser::signed_in_at(&world.url, &Person::operator(&world).await.email).await;
     let mut first = operator.get("/operator").await.is(200).has_not(">Ready<");
     for state in

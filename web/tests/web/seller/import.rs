@@ -1,9 +1,9 @@
 //! The import pages, and the route for seating plans that one of them uses.
 
+use holdfast_testkit::client::{Client, PASSWORD};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
 
 const HALL: &str =
     "section,rows,seats,category,price\nStalls,A-B,1-3 | 4-6,Front,40\nCircle,1,1-4 from the centre,Back,25\n";
@@ -41,7 +41,7 @@ async fn organiser() -> (Browser, Client) {
     (browser, client)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_plan_is_checked_added_and_repeated() {
     let mut organiser = Client::new().await;
     let show = draft(&mut organiser, 1).await;
@@ -62,7 +62,7 @@ async fn a_plan_is_checked_added_and_repeated() {
     Client::new().await.post(&path, body).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_plan_with_a_fault_names_the_line_and_changes_nothing() {
     let mut organiser = Client::new().await;
     let show = draft(&mut organiser, 1).await;
@@ -92,7 +92,7 @@ async fn a_plan_with_a_fault_names_the_line_and_changes_nothing() {
     assert!(categories(&mut organiser, &show).await.is_empty());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_plan_is_copied_to_a_further_date_with_its_categories() {
     let (browser, mut organiser) = organiser().await;
     let (first, second) = (draft(&mut organiser, 1).await, draft(&mut organiser, 2).await);
@@ -117,7 +117,7 @@ async fn a_plan_is_copied_to_a_further_date_with_its_categories() {
     browser.get(&format!("/sell/shows/{theirs}/plan")).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_plan_page_asks_about_ambiguous_numbering() {
     let (browser, mut organiser) = organiser().await;
     let show = draft(&mut organiser, 1).await;
@@ -132,7 +132,7 @@ async fn the_plan_page_asks_about_ambiguous_numbering() {
     assert_eq!(seats(&mut organiser, &show).await, "1 | 3 | 5");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_file_over_a_limit_is_rejected_with_that_limit() {
     let (seller, _) = Browser::signed_up().await;
     let wide = format!("title,price{}\nSeat,5\n", ",c".repeat(50_000));
@@ -141,7 +141,7 @@ async fn a_file_over_a_limit_is_rejected_with_that_limit() {
     seller.upload("/sell/import", many.as_bytes()).await.is(400).has("more than 10000 seats or tickets");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn more_tickets_than_one_bulk_request_takes_are_imported_once() {
     let (seller, _) = Browser::signed_up().await;
     let file = b"title;price;row;seat;sale ends\nBulk;5;1;1-600;2020-01-01T00:00Z\nBulk;5;2;1-401;2020-01-01T00:00Z\n";
@@ -152,7 +152,7 @@ async fn more_tickets_than_one_bulk_request_takes_are_imported_once() {
     seller.upload("/sell/import", file).await.is(200).has("New: 0. Known and unchanged: 1001.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_missing_time_zone_is_the_first_question() {
     let (seller, _) = Browser::signed_up().await;
     let asked = seller.upload("/sell/import", b"title,price,starts\nGala,5,2031-07-25 19:30\n").await.is(200);

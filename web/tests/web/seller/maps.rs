@@ -5,14 +5,15 @@ use std::sync::Arc;
 
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::Start;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::old_cluster::start;
+use holdfast_testkit::shows::{Show, each, rejected, segment};
 use image::{ImageFormat, Rgb, RgbImage};
 use serde_json::{Value, json};
 
 use crate::browser::{Browser, Page, filled};
-use crate::client::{Client, PASSWORD};
-use crate::harness::old_cluster::start;
-use crate::harness::shows::{Show, each, rejected, segment};
-use crate::server::World;
 
 const HEADER: &str = "section,rows,seats,category,price\n";
 const BEST_FIRST: &str = "Stalls,C-D,3-4,Premium,50\nStalls,A-B,1-6,Standard,30\nStalls,C-D,1-2 | 5-6,Standard,30\n";
@@ -69,9 +70,9 @@ fn flyer(width: u32, height: u32) -> Vec<u8> {
     file.into_inner()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_order_of_lines_sets_only_the_rank_and_the_preview_draws_the_buyers_map() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     let plan = format!("/sell/shows/{}/plan", show.id);
     let preview = browser.upload(&plan, format!("{HEADER}{BEST_FIRST}").as_bytes()).await.is(200);
     assert_eq!(drawn(&preview), IN_ORDER);
@@ -84,7 +85,7 @@ async fn the_order_of_lines_sets_only_the_rank_and_the_preview_draws_the_buyers_
     assert_eq!(best_pair(&show).await, "C 3 4");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pairs_sit_in_the_middle_of_the_row_and_not_in_wheelchair_spaces() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     import(&mut show, &format!("{HEADER}Stalls,W,1-4,Wheelchair,15\nStalls,A-B,1-10 | 11-20,Stalls,40\n")).await;
@@ -96,13 +97,10 @@ async fn pairs_sit_in_the_middle_of_the_row_and_not_in_wheelchair_spaces() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_show_of_version_6_is_drawn_in_order_and_takes_positions_after_the_upgrade() {
     let disk = Arc::new(SimDisk::new(1));
     let (old, url) = start(disk.clone(), 6, Start::Bootstrap).await;
-    while old.cluster_version() < 6 {
-        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-    }
     let (browser, mut show) = draft(&url).await;
     import(&mut show, &format!("{HEADER}{BEST_FIRST}")).await;
     assert_eq!(map_of(&browser, &show).await, IN_ORDER);
@@ -121,9 +119,9 @@ async fn a_show_of_version_6_is_drawn_in_order_and_takes_positions_after_the_upg
     node.shutdown().await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn positions_are_downloaded_corrected_and_forgotten() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     import(&mut show, &format!("{HEADER}Stalls,A-B,1-3,Stalls,40\n")).await;
     let (map, plan) = (format!("/sell/shows/{}/map", show.id), format!("/sell/shows/{}/plan", show.id));
     let file = browser.get(&format!("{map}/positions.csv")).await.is(200).has("Stalls,B,3,Stalls,2,1.06\n").html;
@@ -144,9 +142,9 @@ async fn positions_are_downloaded_corrected_and_forgotten() {
     assert_eq!(map_of(&browser, &show).await, "A: 1 2 3; B: 1 2 3");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_further_date_gets_the_positions_the_kept_seats_and_the_picture() {
-    let (browser, mut first) = draft(&World::shared().url).await;
+    let (browser, mut first) = draft(SHARED_URL).await;
     let file = |x: u32| format!("row,seat,category,price,x,y,blocked\nA,1,I,9,0,0,\nA,2,I,9,1,0,yes\nA,3,I,9,{x},0,\n");
     import(&mut first, &file(2)).await;
     let map = format!("/sell/shows/{}/map", first.id);
@@ -173,9 +171,9 @@ async fn a_further_date_gets_the_positions_the_kept_seats_and_the_picture() {
     assert_eq!(seats(&mut second).await[2]["position"]["x"], 500);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_large_venue_is_a_list_beside_its_picture_and_is_drawn_only_with_coordinates() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     let (here, manage) = (format!("/shows/{}", show.id), format!("/sell/shows/{}", show.id));
     let (plan, map) = (format!("{manage}/plan"), format!("{manage}/map"));
     let file = format!("{HEADER}North,1-21,1-25,Upper,30\nSouth,1-20,1-25,Lower,50\n");
@@ -193,13 +191,13 @@ async fn a_large_venue_is_a_list_beside_its_picture_and_is_drawn_only_with_coord
     import(&mut show, &positions).await;
     assert_eq!(browser.get(&here).await.is(200).html.matches("<polygon").count(), 2);
     show.publish().await;
-    let served = reqwest::get(format!("{}{picture}", browser.url)).await.unwrap();
+    let served = network::get(format!("{}{picture}", browser.url)).await;
     assert_eq!(served.headers()["cache-control"], "public, max-age=31536000, immutable");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_arena_lists_its_sections_by_name_and_turns_each_towards_the_field() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     let mut file = "section,row,seat,category,price,x,y\n".to_string();
     for (side, stand) in ["North", "East", "South", "West"].into_iter().enumerate() {
         for at in 0..18_i32 {
@@ -220,16 +218,16 @@ async fn an_arena_lists_its_sections_by_name_and_turns_each_towards_the_field() 
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_section_is_listed_at_the_price_of_an_ordinary_seat() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     let lines = "Stalls,A,1-2,Stalls,40\nStalls,W,1-2,Wheelchair,15\nSide,W,1-2,Wheelchair,15\n";
     import(&mut show, &format!("{HEADER}{lines}")).await;
     let page = browser.get(&format!("/shows/{}", show.id)).await.is(200);
     page.has("Stalls</b> <span>$40.00</span> <span>4 free").has("Side</b> <span>$15.00</span>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn ticked_seats_survive_a_change_of_section() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     import(&mut show, &format!("{HEADER}Stalls,A,1-2,Stalls,40\nSide,W,1-2,Wheelchair,15\n")).await;
@@ -247,16 +245,16 @@ async fn ticked_seats_survive_a_change_of_section() {
     browser.get(&order.is(303).location).await.is(200).has("Stalls, row A, seat 1").has("Side, row W, seat 1");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_whole_section_is_kept_back() {
-    let (browser, mut show) = draft(&World::shared().url).await;
+    let (browser, mut show) = draft(SHARED_URL).await;
     import(&mut show, &format!("{HEADER}Stalls,A-B,1-3,Stalls,40\nCircle,A,1-2,Circle,20\n")).await;
     let (kept, fields) = (format!("/sell/shows/{}/kept", show.id), [("do", "keep"), ("section", "Stalls")]);
     browser.submit(&kept, &format!("{kept}/change"), &fields).await.is(200).has("Seats kept back: 6.");
     assert_eq!(each(&show.send("GET", "", Value::Null).await.body["categories"], "free"), [0, 2]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_rejected_plan_names_its_unread_columns_and_too_many_sections_change_nothing() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let category = show.category(json!({"name": "Boxes", "price": 20})).await;
@@ -271,13 +269,13 @@ async fn a_rejected_plan_names_its_unread_columns_and_too_many_sections_change_n
     assert_eq!(show.send("GET", "/seats", Value::Null).await.is(200).body, json!([]));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_portrait_flyer_keeps_its_top() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let path = show.path("/picture");
     show.organiser.send_raw("PUT", &path, Some(("image/png", flyer(160, 225)))).await.is(200);
     show.publish().await;
-    let file = reqwest::get(format!("{}{path}/large", World::shared().url)).await.unwrap().bytes().await.unwrap();
+    let file = network::get(format!("{}{path}/large", SHARED_URL)).await.bytes().await.unwrap();
     let picture = image::load_from_memory(&file).unwrap().to_rgb8();
     let [red, green, _] = picture.get_pixel(200, 8).0;
     assert!(picture.dimensions() == (400, 225) && red > 200 && green < 60, "{:?}: {red} {green}", picture.dimensions());

@@ -2,11 +2,11 @@
 
 use std::io::Cursor;
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::each;
 use serde_json::json;
 
 use crate::browser::{Browser, filled};
-use crate::client::Client;
-use crate::harness::shows::each;
 
 const NEW: &str = "/sell/shows/new";
 
@@ -28,7 +28,7 @@ async fn draft(name: &str) -> (Browser, String) {
     (organiser, manage.replace("?done=created", ""))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_show_is_created_stocked_published_and_moved() {
     let (organiser, manage) = draft("Hamlet").await;
     let (public, add) = (manage.trim_start_matches("/sell"), format!("{manage}/categories/new"));
@@ -71,7 +71,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wrong_value_is_named_next_to_its_field() {
     let (organiser, manage) = draft("Macbeth").await;
     for (field, value, named) in [
@@ -90,7 +90,7 @@ async fn a_wrong_value_is_named_next_to_its_field() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_picture_replaces_the_poster() {
     let (organiser, manage) = draft("Lear").await;
     let (public, upload) = (manage.trim_start_matches("/sell"), format!("{manage}/picture"));
@@ -125,7 +125,7 @@ async fn three_nights(name: &str) -> (Browser, String) {
     (organiser, created.replace("?done=created", ""))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_form_puts_a_theatre_on_sale_for_three_nights() {
     let (organiser, _) = Browser::signed_up().await;
     let mut png = Cursor::new(Vec::new());
@@ -165,7 +165,7 @@ async fn one_form_puts_a_theatre_on_sale_for_three_nights() {
     organiser.get(&fourth).await.is(200).has("0 of 150 sold").has("0 of 2,000 sold").has("class=\"own-picture\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wrong_line_of_tickets_is_named_and_nothing_is_created() {
     let (organiser, _) = Browser::signed_up().await;
     for (field, value, named) in [
@@ -183,7 +183,7 @@ async fn a_wrong_line_of_tickets_is_named_and_nothing_is_created() {
     organiser.get("/sell").await.is(200).has("You sell nothing yet");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_page_of_a_show_has_its_money_and_changes_all_prices() {
     let (organiser, manage) = three_nights("Pericles").await;
     organiser.submit(&manage, &format!("{manage}/publish"), &[("organiserName", "Old Vic")]).await.is(303);
@@ -208,7 +208,7 @@ async fn the_page_of_a_show_has_its_money_and_changes_all_prices() {
     organiser.get(&done).await.is(200).has("£63.80").has("£12.50").has("<dt>Earned</dt><dd>£116.00</dd>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn seats_are_kept_back_and_put_on_sale_again() {
     let (organiser, manage) = three_nights("Coriolanus").await;
     let (kept, change) = (format!("{manage}/kept"), format!("{manage}/kept/change"));

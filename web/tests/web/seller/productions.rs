@@ -1,12 +1,13 @@
 //! The pages of a production: its first form, further dates, changes of all dates, and deletions.
 
 use holdfast_events::wire::time::rfc3339;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::{Show, each};
+use holdfast_testkit::world::World;
+use holdfast_testkit::{clock, network};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::harness::shows::{Show, each};
-use crate::server::World;
 
 const NEW: &str = "/sell/shows/new";
 const ALL: (&str, &str) = ("allDates", "yes");
@@ -53,9 +54,9 @@ async fn publish_all(organiser: &Browser, manage: &str) {
         .is(303);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_card_has_the_dates_of_one_production_with_the_prices_of_the_first_form() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let ((organiser, _), visitor) = (Browser::signed_up_at(&world.url).await, Browser::at(&world.url));
     for (field, value) in [("taxRate", "a lot"), ("seatPrice0Named0", "half"), ("endsAt", "2031-02-07T19:00")] {
         let typed = [vec![(field, value)], play("Earnest")].concat();
@@ -95,7 +96,7 @@ async fn one_card_has_the_dates_of_one_production_with_the_prices_of_the_first_f
     visitor.get(&public).await.is(200).has("Was Fri 7 Feb 2031, 19:30").has("Ends 22:00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn buyers_reach_every_date_of_a_long_run() {
     let (organiser, visitor) = (Client::new().await, Browser::new());
     let (mut production, mut run) = (Value::Null, Vec::new());
@@ -114,10 +115,10 @@ async fn buyers_reach_every_date_of_a_long_run() {
     visitor.get(&all.after("rel=\"next\" href=\"")).await.is(200).has(&run[51]).has_not("Later dates");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_first_form_suggests_a_currency_and_a_zone() {
     let (organiser, _) = Browser::signed_up().await;
-    let form = organiser.http.get(format!("{}{NEW}", organiser.url)).header("accept-language", "en-GB,en;q=0.9");
+    let form = network::HTTP.get(format!("{}{NEW}", organiser.url)).header("accept-language", "en-GB,en;q=0.9");
     let form = organiser.send(form).await.is(200).has("value=\"GBP\" selected").has("or else London time");
     let typed = [("name", "Salome"), ("venue", "Corn Exchange"), ("city", "Newbury"), ("startsAt", "2031-02-07T19:30")];
     organiser.submit(NEW, NEW, &typed).await.is(400).has("id=\"timeZone-error\"");
@@ -127,7 +128,7 @@ async fn the_first_form_suggests_a_currency_and_a_zone() {
     organiser.get(NEW).await.is(200).has("value=\"GBP\" selected").has("or else London time");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn added_dates_get_everything_and_the_zone_of_their_city() {
     let (organiser, _) = Browser::signed_up().await;
     let manage = create(&organiser, &play("Volpone")).await;
@@ -155,7 +156,7 @@ async fn added_dates_get_everything_and_the_zone_of_their_city() {
     assert_eq!(added["categories"][0]["prices"][0]["name"], "Reduced");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn drafts_and_categories_are_deleted_and_two_drafts_of_one_start_are_not_published_together() {
     let (organiser, _) = Browser::signed_up().await;
     let manage = create(&organiser, &play("Tartuffe")).await;
@@ -195,15 +196,15 @@ async fn drafts_and_categories_are_deleted_and_two_drafts_of_one_start_are_not_p
     organiser.get("/sell").await.is(200).has("You sell nothing yet");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_ticket_of_a_festival_is_current_on_its_second_day() {
-    let now_ms = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_millis() as u64;
+    let now_ms = clock::now_ms();
     let times = json!({"startsAt": rfc3339(now_ms - 30 * 3_600_000), "saleEndsAt": rfc3339(now_ms + 30 * 3_600_000)});
     let mut show = Show::draft(&Client::new().await, times).await;
     show.category(json!({"name": "Field", "price": 0, "capacity": 5})).await;
     show.publish().await;
     let (buyer, _) = Browser::signed_up().await;
-    let order = buyer.http.post(format!("{}{}", buyer.url, show.path("/orders"))).json(&json!({"quantity": 1}));
+    let order = network::HTTP.post(format!("{}{}", buyer.url, show.path("/orders"))).json(&json!({"quantity": 1}));
     buyer.send(order).await.is(201);
     for page in ["/my/tickets", "/orders"] {
         buyer.get(page).await.is(200).has("Concert").has_not("Past");

@@ -2,14 +2,14 @@
 
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Dispute;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::server::World;
 
 /// The buyer has won a chargeback, so nobody reads that the order is paid.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     let (mut seller, mut buyer, mut operator) = (Client::new().await, Client::new().await, Client::operator().await);
     let ticket = seller.ticket("20").await;
@@ -21,7 +21,7 @@ async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     let payment = paid["paymentId"].as_str().expect("the order's payment");
     buyer.until(&format!("/api/payments/{payment}"), |response| response.body["status"] == "captured").await;
     let lost = Command::RecordDispute { payment: payment.parse().unwrap(), status: Dispute::Lost };
-    World::shared().as_system(lost).await;
+    World::shared().await.as_system(lost).await;
 
     let back = json!(["refunded", true, 20]);
     let told = |order: &Value| json!([order["status"], order["chargedBack"], order["refunded"]]);
@@ -44,7 +44,7 @@ async fn a_lost_dispute_is_a_refund_of_the_order_and_of_the_sale() {
     seller.post(&format!("/api/tickets/{ticket}/relist"), json!({})).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_refunded_seat_is_sold_again_from_its_page() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [("title", "Refunded seat"), ("price", "20"), ("currency", "USD")];
@@ -54,7 +54,7 @@ async fn a_refunded_seat_is_sold_again_from_its_page() {
     let mut buyer = Client::new().await;
     let order = buyer.order(id).await;
     buyer.pay(&order, "tok_visa").await.is(201);
-    World::shared().refund(&order).await;
+    World::shared().await.refund(&order).await;
     let back = buyer.until(&format!("/api/tickets/{id}"), |response| response.body["status"] == "withdrawn").await;
     assert_eq!(back.body["refunded"], true);
 
@@ -66,7 +66,7 @@ async fn a_refunded_seat_is_sold_again_from_its_page() {
     Client::new().await.order(id).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_listing_goes_on_sale_again_with_one_press() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [("title", "Back again"), ("price", "20"), ("currency", "USD")];
@@ -77,7 +77,7 @@ async fn a_listing_goes_on_sale_again_with_one_press() {
     seller.get(&done).await.is(200).has("The ticket is on sale again.").has("Available");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_form_of_a_held_ticket_corrects_everything_but_the_price() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [("title", "Held"), ("price", "20"), ("currency", "USD")];

@@ -1,10 +1,11 @@
 //! A seller's earnings: the totals, and the file.
 
-use crate::browser::Browser;
-use crate::client::Client;
-use crate::server::World;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 
-#[tokio::test]
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
 async fn totals_and_file_omit_refunds() {
     let (seller, _) = Browser::signed_up().await;
     let mut buyer = Client::new().await;
@@ -25,7 +26,7 @@ async fn totals_and_file_omit_refunds() {
         bought.push((ticket, order));
     }
     let (ticket, order) = &bought[1];
-    World::shared().refund(order).await;
+    World::shared().await.refund(order).await;
     buyer.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
     let sales = seller.get("/sell/sales").await.is(200).has("<dt>Earned</dt><dd>$20.00</dd>");
@@ -39,16 +40,19 @@ async fn totals_and_file_omit_refunds() {
 }
 
 /// Earlier releases added up only the first 5,000 sales.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn totals_and_file_have_all_of_5_100_sales() {
     use holdfast_ledger::entities::Policy;
     use serde_json::{Value, json};
 
     let policy = Policy { tickets_per_order_max: 100, locks_per_user_max: 100, ..Policy::default() };
-    let world = World::new(policy);
+    let world = World::new(policy).await;
     let (page, email) = Browser::signed_up_at(&world.url).await;
     let (mut seller, mut buyer) = (Client::anonymous(&world.url), Client::signed_up(&world.url).await);
-    seller.post("/api/users/signin", json!({ "email": email, "password": crate::client::PASSWORD })).await.is(200);
+    seller
+        .post("/api/users/signin", json!({ "email": email, "password": holdfast_testkit::client::PASSWORD }))
+        .await
+        .is(200);
     for _ in 0..51 {
         let made = seller.post("/api/tickets/bulk", json!(vec![json!({ "title": "x", "price": 2 }); 100])).await;
         let wanted: Vec<Value> =

@@ -1,9 +1,10 @@
 //! The pages of a seller.
 
-use crate::browser::{Browser, filled};
-use crate::client::Client;
+use holdfast_testkit::client::Client;
 
-#[tokio::test]
+use crate::browser::{Browser, filled};
+
+#[tokio::test(start_paused = true)]
 async fn a_seller_creates_edits_and_withdraws_by_forms() {
     let (seller, _) = Browser::signed_up().await;
     seller.get("/sell").await.is(200).has("You sell nothing yet");
@@ -31,7 +32,7 @@ async fn a_seller_creates_edits_and_withdraws_by_forms() {
     stranger.get(&edit).await.is(403).has("belongs to somebody else");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn prices_are_read_as_people_write_them() {
     let (seller, _) = Browser::signed_up().await;
     for (typed, shown) in [("45,50", "€45.50"), ("1.250,00 €", "€1,250.00"), ("1'200.50", "€1,200.50")] {
@@ -44,7 +45,7 @@ async fn prices_are_read_as_people_write_them() {
     rejected.has("id=\"price-error\"").has("1250").has("1.25").has("value=\"1.250\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn edits_of_an_old_version_are_rejected() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "once"), ("price", "5"), ("currency", "USD")];
@@ -64,7 +65,7 @@ async fn edits_of_an_old_version_are_rejected() {
     seller.post(&edit, &fields).await.is(303);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_last_detail_of_a_ticket_can_be_cleared() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "Front row"), ("price", "5"), ("currency", "USD"), ("venue", "City Hall")];
@@ -77,7 +78,7 @@ async fn the_last_detail_of_a_ticket_can_be_cleared() {
     seller.get(here).await.is(200).has("Front row").has_not("City Hall");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_next_price_that_is_none_is_said_beside_its_field() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "Priced"), ("price", "5"), ("currency", "USD")];
@@ -88,7 +89,7 @@ async fn a_next_price_that_is_none_is_said_beside_its_field() {
     rejected.has("id=\"next-price-error\"").has("value=\"cheap\"").has("<details class=\"more\" open>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_import_shows_errors_by_line_before_anything_is_created() {
     let (seller, _) = Browser::signed_up().await;
     let csv = "title,price,currency\nGood,5,USD\nBad,-1,USD\n,3,USD\nAlso good,7.50,EUR\n";
@@ -105,7 +106,7 @@ async fn an_import_shows_errors_by_line_before_anything_is_created() {
     rejected.has("no column “price”").has("name,cost");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_button_of_an_import_names_its_effect() {
     let (seller, _) = Browser::signed_up().await;
     let first = seller.upload("/sell/import", b"external_id,title,price\na1,Row 1,500\n").await.is(200);
@@ -118,7 +119,7 @@ async fn the_button_of_an_import_names_its_effect() {
     both.has("Put 1 on sale").has("Also change the 1 that you sell already");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_empty_file_for_an_import_can_be_filled_in() {
     let (seller, _) = Browser::signed_up().await;
     seller.get("/sell/import").await.is(200).has("href=\"/sell/import/template.csv\"");
@@ -129,7 +130,7 @@ async fn the_empty_file_for_an_import_can_be_filled_in() {
     preview.has("1 of 1 lines can go on sale").has("Front row").has("$62.00").has("Put 1 on sale");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_for_a_known_event_names_it_alike() {
     let event = [
         ("title", "Front row"),
@@ -155,7 +156,7 @@ async fn a_ticket_for_a_known_event_names_it_alike() {
     Browser::new().get(here).await.is(200).has("2 tickets are left");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_range_of_seats_is_one_ticket_for_each() {
     let (seller, _) = Browser::signed_up().await;
     let seats = |seats| {

@@ -43,7 +43,7 @@ impl Sold {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_move_is_made_as_previewed_and_replaces_the_calendar_entry() {
     let sold = sold("Moved Hamlet").await;
     let first = sold.calendar_entry("DTSTART:20910410T183000Z").await;
@@ -62,7 +62,7 @@ async fn a_move_is_made_as_previewed_and_replaces_the_calendar_entry() {
     assert!(first.0 == moved.0 && first.0 == back.0 && first.1 < moved.1 && moved.1 < back.1, "{first:?} {back:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancellation_needs_its_box_ticked_and_shows_to_buyers() {
     let Sold { organiser, buyer, manage, order } = sold("Cancelled Hamlet").await;
     let (path, public) = (format!("{manage}/cancel"), manage.trim_start_matches("/sell"));
@@ -78,7 +78,7 @@ async fn a_cancellation_needs_its_box_ticked_and_shows_to_buyers() {
     buyer.get(&order).await.is(200).has("is cancelled");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_message_is_sent_once_and_stays_text() {
     let Sold { organiser, manage, .. } = sold("Talkative Hamlet").await;
     let path = format!("{manage}/message");

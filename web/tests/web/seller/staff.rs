@@ -1,15 +1,15 @@
 //! The pages of an organiser's profile and staff, and the seller's name at the checkout.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::people::Person;
+use holdfast_testkit::shows::{self, Show};
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::harness::people::Person;
-use crate::harness::shows::{self, Show};
-use crate::server::World;
 
 async fn person() -> (Person, Browser) {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let person = Person::at(url).await;
     let browser = Browser::signed_in_at(url, &person.email).await;
     (person, browser)
@@ -23,7 +23,7 @@ async fn draft(organiser: &Person) -> (Show, String) {
     (show, manage)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_show_is_published_only_with_a_seller_whom_the_checkout_names() {
     let (ann, organiser) = person().await;
     let (show, manage) = draft(&ann).await;
@@ -49,7 +49,7 @@ async fn a_show_is_published_only_with_a_seller_whom_the_checkout_names() {
     checkout.has("href=\"https://corn.example/terms\"").has_not("box@corn.example");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn staff_join_by_a_link_and_get_the_pages_of_their_role() {
     let ((mut ann, organiser), (bob, member)) = (person().await, person().await);
     let (mut show, manage) = draft(&ann).await;
@@ -96,7 +96,7 @@ async fn staff_join_by_a_link_and_get_the_pages_of_their_role() {
     member.get("/sell").await.is(200).has_not("By a manager").has_not("You work for");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_loose_listing_says_who_sells_it_and_only_an_unusual_price_is_questioned() {
     let (name, mut first) = (format!("{} listed", shows::details()["name"].as_str().unwrap()), Client::new().await);
     let listing =

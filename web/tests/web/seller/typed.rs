@@ -1,9 +1,10 @@
 //! Prices, times and files as people type and save them.
 
-use crate::browser::Browser;
-use crate::client::nobody;
+use holdfast_testkit::client::nobody;
 
-#[tokio::test]
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
 async fn the_form_says_the_price_before_it_counts() {
     let (seller, _) = Browser::signed_up().await;
     let fields = [("title", "Front row"), ("price", "45,50"), ("currency", "EUR")];
@@ -27,7 +28,7 @@ async fn the_form_says_the_price_before_it_counts() {
     rejected.has("id=\"price-error\">“1.250” can be 1,250.00 or 1.25.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_is_said_while_it_is_typed() {
     let said = Browser::new().get("/sell/price?price=1.250%2C00&currency=EUR").await.is(200);
     said.has("\"said\":\"EUR 1250.00\"").has("one thousand two hundred fifty euros");
@@ -39,7 +40,7 @@ async fn a_price_is_said_while_it_is_typed() {
         .has("can be 1,250.00 or 1.25");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_times_of_a_form_are_those_of_the_venue() {
     let (seller, _) = Browser::signed_up().await;
     let at = |zone, venue| {
@@ -56,7 +57,7 @@ async fn the_times_of_a_form_are_those_of_the_venue() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_file_is_read_as_people_save_it() {
     let (seller, _) = Browser::signed_up().await;
     let csv = "Karten 2031;;;\r\n\r\nNummer;Titel;Preis in €;Platz\r\na1;Bj\u{f6}rk;46,19;7\r\na2;Bj\u{f6}rk;1.250,00;8\r\na2;Oper;5,00;9\r\n";

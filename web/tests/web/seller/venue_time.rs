@@ -1,9 +1,9 @@
 //! Times in a venue's time zone: typed, stored, shown, and corrected.
 
+use holdfast_testkit::client::{Client, PASSWORD, new_email, nobody};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD, new_email, nobody};
 
 /// 25 July 2031, 19:10 in Los Angeles.
 const GAME: &str = "2031-07-26T02:10:00.000Z";
@@ -16,7 +16,7 @@ fn game(more: Value) -> Value {
     body
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_keeps_the_zone_of_its_venue() {
     let mut seller = Client::new().await;
     for (more, zone) in [
@@ -42,7 +42,7 @@ async fn a_ticket_keeps_the_zone_of_its_venue() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_edit_leaves_the_zone_unless_it_names_one() {
     let mut seller = Client::new().await;
     let at = json!({"startsAt": GAME, "timeZone": "America/Los_Angeles", "venue": "Stadium", "sellsAfterStart": true});
@@ -57,7 +57,7 @@ async fn an_edit_leaves_the_zone_unless_it_names_one() {
     assert!(edit(json!({"timeZone": null})).await.get("timeZone").is_none());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_time_is_shown_as_it_was_typed() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [
@@ -79,7 +79,7 @@ async fn a_time_is_shown_as_it_was_typed() {
     seller.get("/?q=typed+home").await.is(200).has(SHOWN);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_bought_ticket_has_the_hour_of_its_venue() {
     let at = json!({"startsAt": GAME, "timeZone": "America/Los_Angeles"});
     let ticket = Client::new().await.post("/api/tickets", game(at)).await.is(201).id();
@@ -102,7 +102,7 @@ async fn a_bought_ticket_has_the_hour_of_its_venue() {
     browser.submit("/verify", "/verify", &[("token", token)]).await.is(200).has(SHOWN);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_import_stores_and_changes_zones() {
     let mut seller = Client::new().await;
     let row = |more: Value| {
@@ -121,7 +121,7 @@ async fn an_import_stores_and_changes_zones() {
     assert_eq!((&ticket["timeZone"], &ticket["sellsAfterStart"]), (&json!("America/Denver"), &json!(true)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_uploaded_file_keeps_its_offsets() {
     let (seller, _) = Browser::signed_up().await;
     let file = b"title,price,starts\nOffset seat,20,2031-07-25T19:10:00-07:00\n";

@@ -4,13 +4,14 @@ use futures_util::future::join;
 use holdfast_api::{CardForm, Settings};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
 use crate::browser::{Browser, a_ticket, filled};
-use crate::client::{Client, PASSWORD, new_email};
-use crate::server::{World, settings};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_whole_purchase_needs_no_javascript() {
     let ticket = a_ticket("Cubs at Dodgers").await;
     let here = format!("/tickets/{ticket}");
@@ -31,7 +32,7 @@ async fn a_whole_purchase_needs_no_javascript() {
     browser.get(&here).await.is(200).has("This ticket is yours");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_decline_is_told_with_its_reason() {
     let ticket = a_ticket("declined").await;
     let (browser, _) = Browser::signed_up().await;
@@ -40,11 +41,12 @@ async fn a_decline_is_told_with_its_reason() {
     let card = [("token", "tok_chargeDeclinedInsufficientFunds")];
     browser.submit(&order, &format!("{order}/pay"), &card).await.is(402).has("declined").has("not enough money");
     browser.get(&order).await.is(200).has("declined").has("not enough money").has_not("Test cards");
+    browser.get(&order).await.has("Nothing was charged").has(&format!("href=\"{here}\"")).has_not("id=\"pay\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_form_without_a_response_takes_another_card() {
-    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
+    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() }).await;
     let ticket = Client::signed_up(&world.url).await.ticket("20").await;
     let here = format!("/tickets/{ticket}");
     let browser = Browser::at(&world.url);
@@ -58,7 +60,7 @@ async fn a_form_without_a_response_takes_another_card() {
     browser.get(&order).await.is(200).has("The ticket is yours");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_raw_card_number_comes_back_as_an_error_and_is_not_shown() {
     let ticket = a_ticket("card").await;
     let (browser, _) = Browser::signed_up().await;
@@ -69,7 +71,7 @@ async fn a_raw_card_number_comes_back_as_an_error_and_is_not_shown() {
     rejected.has("never a card number").has_not("4242424242424242");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_same_form_sent_twice_is_one_order() {
     let ticket = a_ticket("twice").await;
     let (browser, _) = Browser::signed_up().await;
@@ -82,7 +84,7 @@ async fn the_same_form_sent_twice_is_one_order() {
     assert_eq!(first, second);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_changed_price_is_asked_about_with_old_and_new() {
     let mut seller = Client::new().await;
     let ticket = seller.ticket("20.00").await;
@@ -99,7 +101,7 @@ async fn a_changed_price_is_asked_about_with_old_and_new() {
     browser.get(&order).await.is(200).has("$25.50");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_held_ticket_says_so_and_a_lost_race_is_told() {
     let ticket = a_ticket("raced").await;
     let here = format!("/tickets/{ticket}");
@@ -111,7 +113,7 @@ async fn a_held_ticket_says_so_and_a_lost_race_is_told() {
     lost.has("Another buyer was a moment faster").has("Held by another buyer until").has("Join the line");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_released_ticket_is_offered_on_the_page() {
     let (mut holder, ticket) = (Client::new().await, a_ticket("lined").await);
     let order = holder.order(&ticket).await;
@@ -129,7 +131,7 @@ async fn a_released_ticket_is_offered_on_the_page() {
     held.has_not("Join the line");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_is_watched_and_no_longer() {
     let ticket = a_ticket("watched").await;
     let here = format!("/tickets/{ticket}");
@@ -140,7 +142,7 @@ async fn a_price_is_watched_and_no_longer() {
     browser.get(&here).await.is(200).has("Tell me when its price changes");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_bought_ticket_is_shown_printed_and_checked() {
     let ticket = a_ticket("Signed seat").await;
     let (browser, _) = Browser::signed_up().await;
@@ -159,9 +161,9 @@ async fn a_bought_ticket_is_shown_printed_and_checked() {
     anybody.submit("/verify", "/verify", &[("token", "nonsense")]).await.is(200).has("This ticket is not valid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_expired_order_says_so_before_any_card_is_shown() {
-    let world = World::hasty();
+    let world = World::shared().await;
     let ticket = Client::signed_up(&world.url).await.ticket("20").await;
     let here = format!("/tickets/{ticket}");
     let browser = Browser::at(&world.url);
@@ -169,11 +171,7 @@ async fn an_expired_order_says_so_before_any_card_is_shown() {
     browser.submit("/auth/signup", "/auth/signup", &fields).await.is(303);
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     let form = browser.get(&order).await.form(&format!("{order}/pay"));
-    let deadline = tokio::time::Instant::now() + std::time::Duration::from_secs(30);
-    while !browser.get(&order).await.html.contains("Order expired") {
-        assert!(tokio::time::Instant::now() < deadline, "the order never runs out");
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
+    clock::advance(clock::LOCK).await;
     browser.get(&order).await.is(200).has("Order expired").has_not("Test cards");
     // The form that was open all the time charges nobody.
     let mut fields: Vec<(&str, &str)> = form.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
@@ -181,7 +179,7 @@ async fn an_expired_order_says_so_before_any_card_is_shown() {
     browser.post(&format!("{order}/pay"), &fields).await.is(400).has("Order expired").has_not("Test cards");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_price_that_no_card_can_pay_is_told_at_once() {
     let here = format!("/tickets/{}", a_ticket("Unpayable").await);
     let (browser, _) = Browser::signed_up().await;
@@ -195,7 +193,7 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
         // The payment's next change clears the fault.
         while !payment["fault"].is_string() || !payment["intentId"].is_string() {
             let fault = Command::RecordFault { payment: id.parse().unwrap(), reason: "amount_too_small".into() };
-            World::shared().as_system(fault).await;
+            World::shared().await.as_system(fault).await;
             payment = operator.get(&format!("/api/operator/payments/{id}")).await.is(200).body;
         }
     };
@@ -206,11 +204,12 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
     told.has("below the least that a card can be charged").has_not("Waiting for your bank");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_card_form_may_keep_a_wallets_pop_up() {
     let card_form = CardForm::new("pk_test_1", "https://provider.example/v3/").ok();
     let here = format!("/tickets/{}", a_ticket("Wallet").await);
-    let browser = Browser::signed_up().await.0.at_another(&World::shared().with(Settings { card_form, ..settings() }));
+    let browser =
+        Browser::signed_up().await.0.at_another(&World::shared().await.with(Settings { card_form, ..settings() }));
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     for (page, policy) in [(&order, "same-origin-allow-popups"), (&here, "same-origin")] {
         assert_eq!(browser.get(page).await.is(200).headers["cross-origin-opener-policy"], policy, "{page}");

@@ -1,13 +1,12 @@
 //! The pages of a cluster below version 6, which derive events from lists of tickets.
 
-use std::time::Duration;
-
 use holdfast_raft::node::Node;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::old_cluster::at_version;
+use holdfast_testkit::until;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::Client;
-use crate::harness::old_cluster::at_version;
 
 /// Starts a node at version 5. Returns it with the address of its server.
 pub async fn before_shows() -> (Node, String) {
@@ -27,7 +26,7 @@ pub async fn seats(seller: &mut Client, event: &str, seats: &[(&str, u32)]) -> (
     (format!("/events/{}/2031-07-26T02:10Z", event.replace(' ', "%20")), tickets)
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn an_event_is_listed_found_and_bought_by_its_name() {
     let (_node, url) = before_shows().await;
     let mut seller = Client::signed_up(&url).await;
@@ -49,9 +48,5 @@ async fn an_event_is_listed_found_and_bought_by_its_name() {
     let order = buyer.hold(&here, "hold").await;
     buyer.get(&order).await.is(200).has("Pay $50.00");
     Browser::at(&url).get(&here).await.is(200).has("Sold out for now").has("Join the line");
-    let deadline = tokio::time::Instant::now() + Duration::from_secs(60);
-    while !buyer.get("/").await.html.contains("No tickets left now") {
-        assert!(tokio::time::Instant::now() < deadline, "the event leaves the list, or its card never follows");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    until("the card follows", async || buyer.get("/").await.html.contains("No tickets left now")).await;
 }

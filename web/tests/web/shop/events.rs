@@ -1,10 +1,10 @@
 //! The pages of an open show, on which buyers choose adjacent seats.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, PASSWORD};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
 
 /// Puts seats of one row on sale, for an event of the test's own. Returns the event's page and the tickets.
 pub async fn seats(seller: &mut Client, event: &str, seats: &[(&str, u32)]) -> (String, Vec<String>) {
@@ -32,7 +32,7 @@ async fn list(seller: &mut Client, event: &str, members: Value) -> String {
     seller.post("/api/tickets", body).await.is(201).id()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn two_adjacent_seats_are_one_order_and_one_payment() {
     let row = [("5", 60), ("6", 60), ("8", 10)];
     let (here, _) = seats(&mut Client::new().await, "Adjacent Night", &row).await;
@@ -50,7 +50,7 @@ async fn two_adjacent_seats_are_one_order_and_one_payment() {
     browser.get(&here).await.is(200).has("1 ticket is left");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn lost_groups_and_changed_prices_are_shown_with_the_rest() {
     let mut seller = Client::new().await;
     let row = [("1", 20), ("2", 20), ("4", 30), ("5", 30)];
@@ -69,7 +69,7 @@ async fn lost_groups_and_changed_prices_are_shown_with_the_rest() {
     browser.answer(asked, &hold, &[]).await.is(303);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sold_out_event_leads_to_the_lines_of_its_held_tickets() {
     let (here, tickets) = seats(&mut Client::new().await, "Full Night", &[("1", 20), ("2", 30)]).await;
     let mut holder = Client::new().await;
@@ -92,7 +92,7 @@ async fn a_sold_out_event_leads_to_the_lines_of_its_held_tickets() {
     browser.get(&here).await.is(200).has("<h2>Sold out</h2>").has("Dodger Stadium").has_not("Join the line");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_ticket_leads_to_the_nearest_seats() {
     let row = [("5", 60), ("9", 10), ("6", 90)];
     let (_, tickets) = seats(&mut Client::new().await, "Near Night", &row).await;
@@ -105,7 +105,7 @@ async fn a_lost_ticket_leads_to_the_nearest_seats() {
     assert!(places.is_sorted(), "{places:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_shared_link_says_when_where_and_how_much() {
     let (here, tickets) = seats(&mut Client::new().await, "Shared \"Night\"", &[("1", 20), ("2", 30)]).await;
     let browser = Browser::new();
@@ -119,7 +119,7 @@ async fn a_shared_link_says_when_where_and_how_much() {
     ticket.has("Section 12, row 4, seat 2 · $30.00\">");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn groups_are_filtered_by_section_and_price() {
     let mut seller = Client::new().await;
     let mut ticket = String::new();
@@ -140,7 +140,7 @@ async fn groups_are_filtered_by_section_and_price() {
     browser.get(&order).await.is(200).has("Pay $120.00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn tickets_without_seats_are_grouped_by_kind_and_nobody_loses_the_race() {
     let mut seller = Client::new().await;
     let parking = list(&mut seller, "Fest", json!({"title": "Parking pass", "price": 15})).await;
@@ -162,7 +162,7 @@ async fn tickets_without_seats_are_grouped_by_kind_and_nobody_loses_the_race() {
     Browser::new().get(&here).await.is(200).has("15 tickets are left");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_evening_chooses_among_all_of_its_tickets() {
     let mut seller = Client::new().await;
     let mut pages = Vec::new();
@@ -189,7 +189,7 @@ async fn each_evening_chooses_among_all_of_its_tickets() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_old_link_leads_to_its_show_through_moves() {
     let mut seller = Client::new().await;
     let ticket = list(&mut seller, "Trio", json!({})).await;
@@ -212,7 +212,7 @@ async fn an_old_link_leads_to_its_show_through_moves() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn another_venue_is_another_show_and_any_name_has_a_page() {
     let (mut seller, browser) = (Client::new().await, Browser::new());
     let leeds = list(&mut seller, "Messiah", json!({"venue": "Town hall, Leeds", "price": 30})).await;
@@ -231,7 +231,7 @@ async fn another_venue_is_another_show_and_any_name_has_a_page() {
     browser.get(&format!("/shows/{link}")).await.is(200).has(">..</h1>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_that_changed_while_held_is_shown_in_both_versions() {
     let mut seller = Client::new().await;
     let ticket = list(&mut seller, "Final", json!({"row": "1", "seat": "1"})).await;
@@ -249,7 +249,7 @@ async fn a_ticket_that_changed_while_held_is_shown_in_both_versions() {
     buyer.get(&order).await.is(200).has("The ticket is yours");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_ticket_of_an_erased_seller_has_no_button() {
     let mut seller = Client::new().await;
     let here = format!("/tickets/{}", list(&mut seller, "Recital", json!({})).await);

@@ -3,19 +3,21 @@
 use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::Policy;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use super::shows::page;
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD, new_email};
-use crate::harness::shows::Show;
-use crate::server::World;
 
 /// Returns a client of the notifications service, which puts links into emails.
 async fn mailer() -> Client {
-    let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[42; 32]));
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[42; 32]));
     world.as_system(key.register()).await;
-    let token = format!("Bearer {}", key.token("holdfast", world.app().now_s()));
+    let token = format!("Bearer {}", key.token("holdfast", clock::now_s()));
     Client::anonymous(&world.url).with("authorization", token)
 }
 
@@ -27,9 +29,9 @@ async fn emailed_link(order: &str) -> String {
     format!("/auth/{}", contact["guestLink"].as_str().unwrap().split_once("/auth/").unwrap().1)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
-    let here = page(&Show::standing(&World::shared().url, 20, 10).await);
+    let here = page(&Show::standing(SHARED_URL, 20, 10).await);
     let (guest, email) = (Browser::new(), new_email());
     let order = guest.hold(&here, "best").await;
     guest.submit(&here, &format!("{here}/best"), &[]).await.is(409).has("You already hold tickets").has(&order);
@@ -57,9 +59,9 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     desk.get(&order).await.is(200).has("The tickets are yours");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_form_without_its_token_makes_no_guest() {
-    let mut show = Show::standing(&World::shared().url, 20, 10).await;
+    let mut show = Show::standing(SHARED_URL, 20, 10).await;
     let (browser, here) = (Browser::new(), page(&show));
     let sent = browser.submit(&here, &format!("{here}/best"), &[("csrf", "of-another-site")]).await.is(303);
     assert!(sent.location.starts_with("/auth/signin"), "{}", sent.location);
@@ -69,12 +71,12 @@ async fn a_form_without_its_token_makes_no_guest() {
 
 /// Lets a new guest pay for two tickets, and returns the order's page.
 async fn bought_as(guest: &Browser, email: &str) -> String {
-    let order = guest.hold(&page(&Show::standing(&World::shared().url, 20, 10).await), "best").await;
+    let order = guest.hold(&page(&Show::standing(SHARED_URL, 20, 10).await), "best").await;
     guest.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa"), ("email", email)]).await.is(303);
     order
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_guest_sees_a_mistyped_address_and_corrects_it() {
     let (guest, typo, right) = (Browser::new(), new_email(), new_email());
     let order = bought_as(&guest, &typo).await;
@@ -92,7 +94,7 @@ async fn a_guest_sees_a_mistyped_address_and_corrects_it() {
     guest.get(&erased).await.is(200).has("Your address is erased");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
     let (visitor, email) = (Browser::new(), new_email());
     let order = bought_as(&Browser::new(), &email).await;
@@ -111,7 +113,7 @@ async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
     operator.get(&erased).await.is(200).has_not(&email);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_the_owner_of_an_account_confirms_an_address_that_has_guest_orders() {
     let (account, email) = Browser::signed_up().await;
     let order = bought_as(&Browser::new(), &email).await;
@@ -144,9 +146,9 @@ async fn verification_link(email: &str) -> String {
     format!("/auth/{}", link.is(200).body["url"].as_str().unwrap().split_once("/auth/").unwrap().1)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_declined_card_leaves_the_address_in_the_form() {
-    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() });
+    let world = World::new(Policy { payment_attempts_max: 2, ..Policy::default() }).await;
     let (guest, email) = (Browser::at(&world.url), new_email());
     let order = guest.hold(&page(&Show::standing(&world.url, 20, 10).await), "best").await;
     let typed = [("token", "tok_chargeDeclined"), ("email", &email)];

@@ -1,15 +1,17 @@
 //! The first page.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::{Show, segment};
+use holdfast_testkit::world::World;
 use serde_json::json;
 
 use crate::browser::{Browser, PAGE_BYTES_MAX, Page, sent_bytes};
-use crate::client::Client;
-use crate::harness::shows::{Show, segment};
-use crate::server::World;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn events_come_soonest_first_and_tickets_without_one_follow() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     for (event, starts, price) in [
         ("Later Night", "2031-08-01T02:10:00Z", 50),
@@ -37,9 +39,9 @@ async fn events_come_soonest_first_and_tickets_without_one_follow() {
     second.has("Back to the first page").has_not("rel=\"next\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_show_is_reached_however_many_tickets_come_before_it() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut arena = Show::draft(&Client::signed_up(&world.url).await, json!({"name": "Arena"})).await;
     let stalls = arena.category(json!({"name": "Stalls", "price": 30})).await;
     let rows: Vec<_> = (0..51).map(|row| segment(&stalls, "Floor", &row.to_string(), 100)).collect();
@@ -68,9 +70,9 @@ async fn every_show_is_reached_however_many_tickets_come_before_it() {
         .has("Your ticket costs");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_is_found_by_its_date_and_by_a_name_with_a_wrong_letter() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     for (event, venue, starts) in [
         ("Cubs at Dodgers", "Dodger Stadium, Los Angeles", "2031-06-27T02:10:00Z"),
@@ -91,9 +93,9 @@ async fn an_event_is_found_by_its_date_and_by_a_name_with_a_wrong_letter() {
     browser.get("/?q=cubs+august").await.is(200).has("Nothing found");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_is_found_by_the_section_of_a_loose_ticket() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     for (event, section) in [("Cubs at Dodgers", "Loge"), ("Mets at Dodgers", "Pavilion")] {
         let starts = "2099-06-27T02:10:00Z";
@@ -109,9 +111,9 @@ async fn an_event_is_found_by_the_section_of_a_loose_ticket() {
     browser.get("/?q=dodgers+loge").await.is(200).has("<h1>1 event for").has(">Cubs at Dodgers</h2>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn filters_and_counts_are_exact_at_a_thousand_shows() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     // 40 productions on 25 days each. The last one is in Leeds, and has the only cheap night.
     let night = |number: u32| {
         let (production, day) = (number / 25, number % 25 + 1);
@@ -147,9 +149,9 @@ async fn filters_and_counts_are_exact_at_a_thousand_shows() {
     browser.get("/?from=2031-02-02&until=2031-02-01").await.is(400).has("The last day is before the first");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_shop_with_one_show_opens_on_it() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (show, browser) = (Show::standing(&world.url, 20, 10).await, Browser::at(&world.url));
     browser.get("/").await.is(200).has(&format!("action=\"/shows/{}/best\"", show.id)).has_not("show-card");
     browser.get("/?q=concert").await.is(200).has("show-card");
@@ -157,9 +159,9 @@ async fn a_shop_with_one_show_opens_on_it() {
     browser.get("/").await.is(200).has("from $20.00").has("from $30.00").has_not("id=\"hold\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_production_leads_to_its_first_night_on_sale() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let (organiser, buyer) = (Client::signed_up(&world.url).await, Client::signed_up(&world.url).await);
     let (mut nights, mut production) = (Vec::new(), json!(null));
     for (day, capacity, taken) in [(1, 2, 2), (2, 10, 7)] {
@@ -180,9 +182,9 @@ async fn a_production_leads_to_its_first_night_on_sale() {
     browser.get("/").await.has("Few left");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn dates_and_numbers_follow_the_visitor() {
-    let show = Show::standing(&World::shared().url, 1_250, 10).await;
+    let show = Show::standing(SHARED_URL, 1_250, 10).await;
     let browser = Browser::new();
     for (accepted, language, starts, price) in [
         ("en-GB,en;q=0.9", "en-GB", "Fri 26 Jun 2099, 19:10 Los Angeles time", "$1,250.00"),
@@ -193,7 +195,7 @@ async fn dates_and_numbers_follow_the_visitor() {
         ("*", "en-GB", "Fri 26 Jun 2099, 19:10 Los Angeles time", "$1,250.00"),
     ] {
         let request =
-            browser.http.get(format!("{}/shows/{}", browser.url, show.id)).header("accept-language", accepted);
+            network::HTTP.get(format!("{}/shows/{}", browser.url, show.id)).header("accept-language", accepted);
         let page =
             browser.send(request).await.is(200).has(&format!("<html lang=\"{language}\"")).has(starts).has(price);
         let body = page.html.split_once("<body").unwrap().1;

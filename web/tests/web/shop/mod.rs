@@ -6,6 +6,7 @@ pub mod events;
 mod guests;
 mod home;
 mod on_the_way;
+mod paying;
 mod prices;
 mod refunds;
 mod reminders;

@@ -1,11 +1,12 @@
 //! Purchases whose button was pressed before the sign-in: they go on right after it. Buyers sign in first
 //! in a cluster that has no guests yet.
 
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::network;
 use serde_json::json;
 
 use super::derived::{before_shows, seats};
 use crate::browser::{Browser, Page, filled};
-use crate::client::{Client, PASSWORD, new_email};
 
 const SIGN_IN: &str = "/auth/signin";
 
@@ -19,7 +20,7 @@ async fn sign_up(browser: &Browser, asked: &Page) -> Page {
     browser.post("/auth/signup", &filled(&form, &[("email", email.as_str()), ("password", PASSWORD)])).await
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_wrong_password_keeps_the_purchase() {
     let (_node, url) = before_shows().await;
     let here = format!("/tickets/{}", a_ticket(&url, "Kept wish").await);
@@ -48,7 +49,7 @@ async fn a_wrong_password_keeps_the_purchase() {
     assert_eq!(again.location, order);
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_price_that_changed_meanwhile_is_asked_about() {
     let (_node, url) = before_shows().await;
     let mut seller = Client::signed_up(&url).await;
@@ -64,7 +65,7 @@ async fn a_price_that_changed_meanwhile_is_asked_about() {
     browser.get(&order).await.is(200).has("$25.50");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_ticket_that_was_lost_meanwhile_leads_to_the_nearest_seats() {
     let (_node, url) = before_shows().await;
     let row = [("5", 60), ("6", 60)];
@@ -77,7 +78,7 @@ async fn a_ticket_that_was_lost_meanwhile_leads_to_the_nearest_seats() {
     lost.has("Nearest seats on sale").has("row 4, seat 6").has("Sign out");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn adjacent_seats_are_held_right_after_the_sign_up() {
     let (_node, url) = before_shows().await;
     let row = [("1", 20), ("2", 20)];
@@ -89,7 +90,7 @@ async fn adjacent_seats_are_held_right_after_the_sign_up() {
     browser.get(&order).await.is(200).has("row 4, seats 1–2").has("Pay $40.00");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn a_newcomer_is_in_line_right_after_the_sign_up() {
     let (_node, url) = before_shows().await;
     let ticket = a_ticket(&url, "Newcomers line").await;
@@ -102,7 +103,7 @@ async fn a_newcomer_is_in_line_right_after_the_sign_up() {
     browser.get(&joined).await.is(200).has("<strong>number 1</strong> of 1");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn neither_an_address_nor_another_site_holds_a_ticket() {
     let (_node, url) = before_shows().await;
     let ticket = a_ticket(&url, "No trap").await;
@@ -121,7 +122,7 @@ async fn neither_an_address_nor_another_site_holds_a_ticket() {
 
     let asked = browser.submit(&here, &buy, &[]).await.is(200).form(SIGN_IN);
     let fields = filled(&asked, &typed[2..]);
-    let request = browser.http.post(format!("{}/auth/signup", browser.url)).form(&fields);
+    let request = network::HTTP.post(format!("{}/auth/signup", browser.url)).form(&fields);
     browser.send(request.header("origin", "https://evil.example")).await.is(403).has("That came from another site");
     browser.get(&here).await.is(200).has("Buy this ticket");
 }

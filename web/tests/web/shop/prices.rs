@@ -1,11 +1,11 @@
 //! Prices with a period, a limit and a code on the buyers' pages and in the category's form, without JavaScript.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::{Show, segment};
 use serde_json::{Value, json};
 
 use super::shows::page;
 use crate::browser::{Browser, Page};
-use crate::client::Client;
-use crate::harness::shows::{Show, segment};
 
 const PAST: &str = "2020-01-01T00:00:00Z";
 
@@ -22,7 +22,7 @@ async fn theatre(members: Value, prices: Value) -> (Show, String) {
     (show, stalls)
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_order_has_a_number_for_each_kind_of_each_category() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let early = show.category(json!({"name": "Early bird", "price": 8, "capacity": 9})).await;
@@ -47,7 +47,7 @@ async fn one_order_has_a_number_for_each_kind_of_each_category() {
     assert_eq!(show.stock().await, [15, 3, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn seats_and_standing_tickets_mix_on_request() {
     let (mut show, stalls) = theatre(json!({}), json!([{"name": "Reduced", "price": 24}])).await;
     let floor = show.category(json!({"name": "Standing", "price": 10, "capacity": 9})).await;
@@ -60,7 +60,7 @@ async fn seats_and_standing_tickets_mix_on_request() {
     browser.get(&order).await.is(200).has("Pay $66.00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn each_ticked_seat_gets_a_choice_of_price_before_it_is_held() {
     let (mut show, _) = theatre(json!({}), json!([{"name": "Reduced", "price": 24}])).await;
     let (browser, here) = (Browser::new(), page(&show));
@@ -79,7 +79,7 @@ async fn each_ticked_seat_gets_a_choice_of_price_before_it_is_held() {
     browser.get(&order).await.is(200).has("Pay $56.00").has("Reduced");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_with_a_code_opens_the_presale_on_all_pages_of_the_show() {
     let fans = json!([{"name": "Fans", "price": 25, "code": "<b>&Fans", "from": PAST}]);
     let (show, stalls) = theatre(json!({"saleStartsAt": "2098-06-02T17:00:00Z"}), fans).await;
@@ -101,7 +101,7 @@ async fn a_link_with_a_code_opens_the_presale_on_all_pages_of_the_show() {
     fan.get(&here).await.is(200).has_not("is applied");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seats_own_page_leads_to_the_event_if_its_price_has_rules() {
     let (mut show, stalls) = theatre(json!({}), json!([{"name": "Reduced", "price": 24}])).await;
     let plan = show.send("GET", "/seats", Value::Null).await.is(200).body;
@@ -118,7 +118,7 @@ async fn a_seats_own_page_leads_to_the_event_if_its_price_has_rules() {
     assert_eq!(listed[0]["free"], 4, "the organiser's list counts hidden seats");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_form_saves_the_rules_and_a_change_of_all_prices_keeps_them() {
     const NEW: &str = "/sell/shows/new";
     let (organiser, _) = Browser::signed_up().await;

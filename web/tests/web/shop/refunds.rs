@@ -1,13 +1,13 @@
 //! Money that went back, as the pages for its buyer, for operators and for the door show it.
 
 use holdfast_ledger::command::Command;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::world::World;
 use serde_json::json;
 
 use crate::browser::{Browser, a_ticket};
-use crate::client::Client;
-use crate::server::World;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn everybody_sees_a_refund_at_once() {
     const STATE: &str = "<span class=\"tag off\">Refunded</span>";
     let ticket = a_ticket("Given back").await;
@@ -18,7 +18,7 @@ async fn everybody_sees_a_refund_at_once() {
     let pass = buyer.get(&format!("{order}/tickets/{ticket}")).await.is(200);
     let token = pass.html.split("<code id=\"token\">").nth(1).unwrap().split('<').next().unwrap();
     let id = order.trim_start_matches("/orders/");
-    World::shared().refund(id).await;
+    World::shared().await.refund(id).await;
     let mut anybody = Client::new().await;
     anybody.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
@@ -33,7 +33,7 @@ async fn everybody_sees_a_refund_at_once() {
     door.has("This ticket is not valid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn money_is_asked_back_at_the_order_and_answered_there() {
     let here = format!("/tickets/{}", a_ticket("Asked back").await);
     let (buyer, _) = Browser::signed_up().await;
@@ -70,7 +70,7 @@ async fn money_is_asked_back_at_the_order_and_answered_there() {
     operator.get(&found).await.is(200).has_not("Refund asked for");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_see_admissions_before_they_refund() {
     let (mut seller, mut buyer) = (Client::new().await, Client::new().await);
     let ticket = seller.ticket("20.00").await;
@@ -85,15 +85,15 @@ async fn operators_see_admissions_before_they_refund() {
     shown.has(&format!("datetime=\"{time}\"")).has_not("was not let in yet");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
     let operator = Browser::operator().await;
     for (charge, decision, notice) in
         [("pi_a", "refund", "The refund is in progress"), ("pi_b", "keep", "The money is kept")]
     {
-        let (order, currency) = (crate::client::NO_SUCH_ID.parse().unwrap(), "USD".parse().unwrap());
+        let (order, currency) = (holdfast_testkit::client::NO_SUCH_ID.parse().unwrap(), "USD".parse().unwrap());
         let lost = Command::RecordLostCharge { intent_id: charge.into(), order, amount_minor: 4_250, currency };
-        World::shared().as_system(lost).await;
+        World::shared().await.as_system(lost).await;
         let action = format!("/operator/payments/lost/{charge}/{decision}");
         let listed = operator.get("/operator/payments").await.is(200).has("Charges without an order").has("$42.50");
         let done = operator.answer(listed, &action, &[]).await.is(303).location;
@@ -101,9 +101,9 @@ async fn an_operator_refunds_or_keeps_a_charge_that_a_restore_has_lost() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_refunds_a_ticket_and_an_amount_on_the_orders_page() {
-    let mut sale = crate::harness::refunds::TwoSellers::paid().await;
+    let mut sale = holdfast_testkit::refunds::TwoSellers::paid().await;
     let (operator, desk) = (Browser::operator().await, format!("/operator/orders/{}", sale.order));
     let (tickets, amount) = (format!("{desk}/refund-tickets"), format!("{desk}/refund-amount"));
     operator.submit(&desk, &tickets, &[]).await.is(400).has("Tick at least one ticket");

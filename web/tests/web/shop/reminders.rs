@@ -1,11 +1,11 @@
 //! Things that follow a buyer over the pages: held tickets, their turn in a line, and the number of an order.
 
+use holdfast_testkit::client::Client;
 use serde_json::json;
 
 use crate::browser::{Browser, a_ticket};
-use crate::client::Client;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_page_shows_the_held_ticket() {
     let here = format!("/tickets/{}", a_ticket("Held elsewhere").await);
     let (browser, _) = Browser::signed_up().await;
@@ -20,7 +20,7 @@ async fn every_page_shows_the_held_ticket() {
     browser.get("/verify").await.is(200).has_not("You hold");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_page_says_when_it_is_the_visitors_turn() {
     let (mut holder, ticket) = (Client::new().await, a_ticket("Lined up").await);
     let order = holder.order(&ticket).await;
@@ -34,7 +34,7 @@ async fn every_page_says_when_it_is_the_visitors_turn() {
     browser.get("/verify").await.is(200).has(&format!("Your turn: {link}")).has("data-left=");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_in_line_reads_each_part_of_the_seat_once() {
     let seat = json!({"title": "Finals, row 4", "price": 20, "section": "12", "row": "4", "seat": "7"});
     let ticket = Client::new().await.post("/api/tickets", seat).await.is(201).id();
@@ -47,7 +47,7 @@ async fn a_buyer_in_line_reads_each_part_of_the_seat_once() {
     browser.get("/orders").await.is(200).has("<span class=\"quiet\">Section 12, seat 7</span>").has_not("Row 4");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_finds_an_order_by_its_number_or_a_part_of_an_address() {
     let here = format!("/tickets/{}", a_ticket("Numbered").await);
     let (buyer, email) = Browser::signed_up().await;

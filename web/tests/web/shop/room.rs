@@ -1,16 +1,18 @@
 //! The room's pages without JavaScript.
 
 use holdfast_api::{App, Quota, RateLimits, Settings, SigningKey};
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::old_cluster::at_version;
+use holdfast_testkit::room::Sale;
+use holdfast_testkit::shows::{Show, segment};
+use holdfast_testkit::world::{SEED, settings};
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
-use crate::harness::old_cluster::at_version;
-use crate::harness::room::Sale;
-use crate::harness::shows::{Show, segment};
-use crate::server::{SEED, World, settings};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_waits_and_gets_tickets_without_javascript() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let (buyer, here) = (Browser::at(&sale.world.url), format!("/shows/{}", sale.show.id));
@@ -38,7 +40,7 @@ async fn a_buyer_waits_and_gets_tickets_without_javascript() {
     assert!(buyer.hold(&here, "best").await.starts_with("/orders/"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is_explained() {
     let mut sale = Sale::scheduled("anonymous", 10).await;
     let stalls = sale.show.category(json!({"name": "Stalls", "price": 30})).await;
@@ -63,14 +65,12 @@ async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is
 }
 
 /// Version 6 takes no silence for an outage, so the node's estimate of the time can simply jump.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_turn_that_has_ended_is_never_announced() {
     let (node, _) = at_version(6).await;
     let app = App::new(node, SigningKey::from_seed(&SEED), settings());
     tokio::spawn(app.clone().run_rooms());
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}", listener.local_addr().unwrap());
-    tokio::spawn(holdfast_api::server::serve(listener, crate::router(app.clone()), std::future::pending()));
+    let url = network::serve(app.clone());
     let mut show = Show::draft(&Client::signed_up(&url).await, json!({"saleStartsAt": "2098-01-01T10:00:00Z"})).await;
     show.category(json!({"name": "Standing", "price": 20, "capacity": 10})).await;
     show.publish().await;
@@ -95,7 +95,7 @@ async fn a_turn_that_has_ended_is_never_announced() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_visitor_whose_network_has_joined_too_often_stays_on_the_rooms_page() {
     let sale = Sale::scheduled("anonymous", 10).await;
     let room_tokens = Quota { requests: 1, window_s: 3_600 };
@@ -107,9 +107,9 @@ async fn a_visitor_whose_network_has_joined_too_often_stays_on_the_rooms_page() 
     assert!(rejected.headers.contains_key("retry-after"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_show_has_links_and_the_price_of_an_ordinary_seat() {
-    let url = &World::shared().url;
+    let url = SHARED_URL;
     let about = json!({"description": "<b>Cast</b>: https://cast.example/?a=1&b=2."});
     let mut show = Show::draft(&Client::signed_up(url).await, about).await;
     let csv = "section,row,seat,category,price\nStalls,A,1,Stalls,18\nStalls,A,2,Stalls,18\nBox,A,1,Wheelchair,12\n";
@@ -120,10 +120,10 @@ async fn a_new_show_has_links_and_the_price_of_an_ordinary_seat() {
     page.has("<a href=\"https://cast.example/?a=1&#38;b=2\" rel=\"nofollow ugc noopener\">").has("b=2</a>.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn organisers_and_operators_set_up_and_watch_rooms() {
     let (organiser, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(&World::shared().url);
+    let mut client = Client::anonymous(SHARED_URL);
     client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     let mut show = Show::draft(&client, json!({})).await;
     show.publish().await;

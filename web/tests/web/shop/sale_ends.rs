@@ -1,10 +1,10 @@
 //! Tickets of an event that has begun, and of a sale that is over: nobody can buy them, and every page shows this.
 
+use holdfast_testkit::client::{Client, nobody};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, nobody};
-use crate::server::World;
 
 /// Creates a ticket for an event of years ago, with further members, and returns its path.
 async fn long_ago(seller: &mut Client, more: Value) -> String {
@@ -18,7 +18,7 @@ async fn page(path: &str) -> String {
     nobody().with("accept", "text/html").get(path.trim_start_matches("/api")).await.is(200).text
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sale_ends_when_the_event_begins() {
     let mut seller = Client::new().await;
     let over = long_ago(&mut seller, json!({})).await;
@@ -36,7 +36,7 @@ async fn a_sale_ends_when_the_event_begins() {
     Client::new().await.order(open.rsplit('/').next().unwrap()).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sale_that_is_over_has_no_button() {
     let mut seller = Client::new().await;
     let over = long_ago(&mut seller, json!({"startsAt": null, "saleEndsAt": "2021-01-01T20:00:00Z"})).await;
@@ -50,9 +50,9 @@ async fn a_sale_that_is_over_has_no_button() {
     assert!(page(&over).await.contains("Buy this ticket"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn lists_pass_over_tickets_of_past_events() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut seller = Client::signed_up(&world.url).await;
     let past = json!({"title": "Long ago", "price": 20, "startsAt": "2020-01-01T20:00:00Z"});
     let first = seller.post("/api/tickets", past.clone()).await.is(201).id();
@@ -76,7 +76,7 @@ async fn lists_pass_over_tickets_of_past_events() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_learns_that_nobody_can_buy() {
     let (seller, _) = Browser::signed_up().await;
     let typed = [
@@ -99,7 +99,7 @@ async fn a_seller_learns_that_nobody_can_buy() {
     seller.get(&done).await.is(200).has("Off sale, because their event has begun or their sale has ended: 1.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_is_not_brought_forward_past_the_end_of_its_sale() {
     let mut seller = Client::new().await;
     let ticket = |starts: &str, ends: &str| json!({"title": "Derby", "price": 20, "externalId": "d", "startsAt": starts, "saleEndsAt": ends});

@@ -1,14 +1,13 @@
 //! The seat map: choosing seats, lost races, large plans, and the state that open pages poll.
 
-use std::time::Duration;
-
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::{Show, segment};
+use holdfast_testkit::until;
 use serde_json::json;
 
 use super::events;
 use super::shows::{page, seated};
 use crate::browser::{Browser, PAGE_BYTES_MAX, Page, filled, sent_bytes};
-use crate::client::Client;
-use crate::harness::shows::{Show, segment};
 
 /// Returns the values of a page's seats, in the order of the drawing.
 fn seats(page: &Page) -> Vec<String> {
@@ -25,7 +24,7 @@ fn fields(seats: &[String]) -> Vec<(&str, &str)> {
     seats.iter().map(|seat| ("seat", seat.as_str())).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn any_free_seat_is_chosen_on_the_map_and_a_lost_race_ticks_the_nearest() {
     let show = seated(&["Front"], 3, 6).await;
     let (here, map, [first, second]) =
@@ -45,7 +44,7 @@ async fn any_free_seat_is_chosen_on_the_map_and_a_lost_race_ticks_the_nearest() 
     second.get(&order).await.is(200).has("Front, row 3, seats 4–5");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lost_race_without_other_seats_keeps_those_that_are_free() {
     let show = seated(&["Front"], 1, 2).await;
     let (map, browser) = (format!("{}/seats", page(&show)), Browser::new());
@@ -56,7 +55,7 @@ async fn a_lost_race_without_other_seats_keeps_those_that_are_free() {
     assert_eq!(ticked(&lost), all[1..]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_poll_has_one_character_for_each_seat_of_the_page() {
     let show = seated(&["North", "South"], 1, 4).await;
     let (south, browser) = (format!("{}/seats?section=South", page(&show)), Browser::new());
@@ -67,19 +66,17 @@ async fn a_poll_has_one_character_for_each_seat_of_the_page() {
     assert_eq!(before.headers["cache-control"], "public, max-age=1");
     assert!(!before.headers.contains_key("set-cookie"));
     browser.answer(open, &south, &fields(&all[1..2])).await.is(303);
-    let changed = async {
-        while browser.get(&poll).await.is(200).html != format!("{plan} 1011") {
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(120), changed).await.expect("the cache expires");
+    until("the cache expires", async || browser.get(&poll).await.is(200).html == format!("{plan} 1011")).await;
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_its_organiser_sees_the_map_of_a_draft() {
     let (organiser, email) = Browser::signed_up().await;
     let mut client = Client::anonymous(&organiser.url);
-    client.post("/api/users/signin", json!({"email": email, "password": crate::client::PASSWORD})).await.is(200);
+    client
+        .post("/api/users/signin", json!({"email": email, "password": holdfast_testkit::client::PASSWORD}))
+        .await
+        .is(200);
     let mut show = Show::draft(&client, json!({})).await;
     for (name, row) in [("Stalls", "A"), ("Side, restricted view", "B"), ("Wheelchair space", "C")] {
         let category = show.category(json!({"name": name, "price": 20})).await;
@@ -93,7 +90,7 @@ async fn only_its_organiser_sees_the_map_of_a_draft() {
 }
 
 /// A page has at most 300 sections or 1,200 seats, so these are the largest pages of any stadium.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_stadium_shows_its_sections_first_and_no_page_is_above_60_kb() {
     let mut stadium = Show::draft(&Client::new().await, json!({})).await;
     let category = stadium.category(json!({"name": "Stands", "price": 58})).await;
@@ -130,7 +127,7 @@ async fn a_stadium_shows_its_sections_first_and_no_page_is_above_60_kb() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_dearest_seats_of_an_open_show_are_chosen_on_its_map() {
     let labels: Vec<String> = (1..=45).filter(|seat| *seat != 3).map(|seat| seat.to_string()).collect();
     let row: Vec<(&str, u32)> =

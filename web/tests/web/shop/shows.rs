@@ -1,12 +1,12 @@
 //! The page of an organised show, its waiting list and its checkout.
 
 use futures_util::future::join_all;
+use holdfast_testkit::client::{Client, NO_SUCH_ID, new_email};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::{Show, segment};
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::{Client, NO_SUCH_ID, new_email};
-use crate::harness::shows::{Show, segment};
-use crate::server::World;
 
 pub fn page(show: &Show) -> String {
     format!("/shows/{}", show.id)
@@ -24,7 +24,7 @@ pub async fn seated(sections: &[&str], rows: u32, seats: u32) -> Show {
     show
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
     let mut show = seated(&["Front"], 2, 6).await;
     show.category(json!({"name": "Standing", "price": 20, "capacity": 1})).await;
@@ -39,9 +39,9 @@ async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
     browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has_not("id=\"hold\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn ten_buyers_hold_standing_tickets_at_the_first_press() {
-    let mut show = Show::standing(&World::shared().url, 20, 20).await;
+    let mut show = Show::standing(SHARED_URL, 20, 20).await;
     let (here, best) = (page(&show), format!("{}/best", page(&show)));
     let buyers = [(); 10].map(|()| Browser::at(&show.organiser.url));
     let pages = join_all(buyers.iter().map(|buyer| buyer.get(&here))).await;
@@ -51,7 +51,7 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_press() {
     assert_eq!(show.stock().await, [0, 20, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_price_is_shown_before_anything_is_held() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let category =
@@ -68,9 +68,9 @@ async fn a_new_price_is_shown_before_anything_is_held() {
     browser.get(&order).await.is(200).has("Child").has("Pay $35.00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn free_tickets_need_no_card() {
-    let show = Show::standing(&World::shared().url, 0, 10).await;
+    let show = Show::standing(SHARED_URL, 0, 10).await;
     let (account, _) = Browser::signed_up().await;
     let order = account.hold(&page(&show), "best").await;
     account.get(&order).await.is(200).has("The tickets are yours").has("class=\"qr\"").has_not("money back");
@@ -81,9 +81,9 @@ async fn free_tickets_need_no_card() {
     guest.get(&order).await.is(200).has("The tickets are yours").has_not("Paid.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_sold_out_show_has_a_waiting_list() {
-    let show = Show::standing(&World::shared().url, 20, 2).await;
+    let show = Show::standing(SHARED_URL, 20, 2).await;
     let (here, holder) = (page(&show), Browser::new());
     let order = holder.hold(&here, "best").await;
     Browser::new().get(&here).await.is(200).has("Sold out for now").has("Sign in to join the waiting list");
@@ -102,7 +102,7 @@ async fn a_sold_out_show_has_a_waiting_list() {
     waiter.get(&here).await.is(200).has("Your turn: <a href=\"/orders/").has_not("You are on the waiting list");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_show_says_why_it_does_not_sell() {
     let organiser = Client::new().await;
     for (members, words) in [
@@ -117,7 +117,7 @@ async fn a_show_says_why_it_does_not_sell() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_buyer_whose_seats_were_just_taken_holds_the_next_best_and_is_told() {
     let show = seated(&["Front"], 2, 2).await;
     let (here, slower) = (page(&show), Browser::new());
@@ -127,7 +127,7 @@ async fn a_buyer_whose_seats_were_just_taken_holds_the_next_best_and_is_told() {
     slower.get(&order).await.is(200).has("The best seats changed").has("Front, row 2, seats 1–2").has("Pay $116.00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn standing_tickets_have_a_number_for_each_kind() {
     let mut show = Show::draft(&Client::new().await, json!({})).await;
     let prices = json!([{"name": "Reduced", "price": 20}, {"name": "Companion", "price": 0}]);
@@ -147,7 +147,7 @@ async fn standing_tickets_have_a_number_for_each_kind() {
     assert_eq!(show.stock().await, [46, 4, 0]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_seller_and_the_refund_rule_are_known_before_paying() {
     let organiser = Client::new().await;
     for (members, seller, rule) in [
@@ -176,7 +176,7 @@ async fn the_seller_and_the_refund_rule_are_known_before_paying() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancelled_show_keeps_its_page_and_sells_nothing() {
     let mut show = seated(&["Front"], 1, 4).await;
     show.send("POST", "/cancel", json!({})).await.is(202);

@@ -1,13 +1,13 @@
 //! The venue's local time on the pages of a purchase.
 
+use holdfast_testkit::client::Client;
 use serde_json::json;
 
 use crate::browser::{Browser, filled};
-use crate::client::Client;
 
 const SHOWN: &str = "Fri 25 Jul 2031, 19:10 Los Angeles time";
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_purchase_has_the_venues_hour_on_every_page() {
     let mut seller = Client::new().await;
     let ticket = |price: &str| json!({"title": "Timed seat", "price": price, "startsAt": "2031-07-26T02:10:00Z", "timeZone": "America/Los_Angeles"});
@@ -28,7 +28,7 @@ async fn a_purchase_has_the_venues_hour_on_every_page() {
     waiting.get("/orders").await.is(200).has("Waiting lists").has(SHOWN);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_repeated_hour_is_chosen_once_and_then_stays() {
     let (seller, _) = Browser::signed_up().await;
     let night = [("title", "Club"), ("currency", "EUR"), ("startsAt", "2031-10-26T02:30"), ("timeZone", "Berlin")];

@@ -1,15 +1,15 @@
 //! A buyer is told when no email will come for their order.
 
 use holdfast_ledger::command::Command;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::World;
 
 use crate::browser::Browser;
-use crate::harness::shows::Show;
-use crate::server::World;
 use crate::shop::shows::page;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_page_of_a_free_order_says_that_its_email_is_withheld() {
-    let (world, (buyer, _)) = (World::shared(), Browser::signed_up().await);
+    let (world, (buyer, _)) = (World::shared().await, Browser::signed_up().await);
     let order = buyer.hold(&page(&Show::standing(&world.url, 0, 2).await), "best").await;
     let id = order.split(['/', '?']).nth(2).unwrap();
     let path = format!("/orders/{id}");
@@ -21,7 +21,7 @@ async fn the_page_of_a_free_order_says_that_its_email_is_withheld() {
     assert_ne!(version(&before), version(&after), "an open page reloads by its version");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_front_page_names_the_length_of_a_search() {
     Browser::new().get(&format!("/?q={}", "a".repeat(301))).await.is(400).has("Use at most 300 characters");
 }

@@ -1,12 +1,13 @@
 //! What holds for all pages: permissions, escaping, headers, size and errors.
 
+use holdfast_testkit::client::{Client, NO_SUCH_ID, nobody};
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::world::{World, limited};
 use serde_json::json;
 
 use crate::browser::{Browser, PAGE_BYTES_MAX, a_ticket, sent_bytes};
-use crate::client::{Client, NO_SUCH_ID, nobody};
-use crate::server::{World, limited};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     let (user, _) = Browser::signed_up().await;
     user.get("/operator").await.is(403).has("Your role does not allow this");
@@ -43,7 +44,7 @@ async fn operators_see_and_act_and_others_are_told_that_they_may_not() {
     operator.get("/operator/audit").await.is(200).has(">1</td>");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn html_in_titles_stays_text() {
     let title = "<script>alert(1)</script> & \"quotes\"";
     let ticket = a_ticket(title).await;
@@ -56,7 +57,7 @@ async fn html_in_titles_stays_text() {
     browser.get(&order).await.is(200).has("&#60;script&#62;").has_not("<script>alert(1)");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_page_keeps_to_itself() {
     let (browser, _) = Browser::signed_up().await;
     for path in ["/", "/orders", "/sell", "/tickets/new", "/sell/import", "/verify", "/nowhere", "/auth/signout"] {
@@ -73,7 +74,7 @@ async fn every_page_keeps_to_itself() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_first_page_is_small_and_its_files_are_kept_for_ever() {
     let browser = Browser::new();
     let page = browser.get("/").await.is(200);
@@ -94,16 +95,16 @@ async fn the_first_page_is_small_and_its_files_are_kept_for_ever() {
     assert!(page.html.contains("<script type=\"module\""), "a module never holds a page up");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn failures_have_pages_and_programs_still_get_json() {
     let browser = Browser::new();
     for path in ["/nowhere", "/tickets/x", &format!("/tickets/{NO_SUCH_ID}")] {
         browser.get(path).await.is(404).has("Nothing here").has("<main");
     }
-    let mut program = Client::anonymous(&World::shared().url);
+    let mut program = Client::anonymous(SHARED_URL);
     program.get("/nowhere").await.fails(404, "Not Found", None);
     browser.get("/api/nowhere").await.is(404).has("\"errors\"");
-    let hurried = Browser::at(&World::shared().with(limited(3)));
+    let hurried = Browser::at(&World::shared().await.with(limited(3)));
     let mut last = hurried.get("/").await;
     for _ in 0..3 {
         last = hurried.get("/").await;
@@ -111,7 +112,7 @@ async fn failures_have_pages_and_programs_still_get_json() {
     last.is(429).has("A little too fast");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn search_survives_filters_and_pages() {
     let mut seller = Client::new().await;
     for price in 1..=30 {
@@ -129,7 +130,7 @@ async fn search_survives_filters_and_pages() {
     browser.get("/?q=certainlynothinghasthisname").await.is(200).has("Nothing found");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_slash_at_the_end_of_a_page_changes_nothing() {
     let ticket = a_ticket("slashed").await;
     Browser::new().get(&format!("/tickets/{ticket}/")).await.is(200).has("slashed").has("<main");
@@ -137,7 +138,7 @@ async fn a_slash_at_the_end_of_a_page_changes_nothing() {
     nobody().get("/api/nothing/").await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn load_balancers_may_check_the_front_page_by_options() {
     nobody().send("OPTIONS", "/", None).await.is(200);
 }

@@ -1,11 +1,11 @@
 //! The people behind the site, as pages name them.
 
 use holdfast_api::Settings;
+use holdfast_testkit::world::{World, settings};
 
 use crate::browser::{Browser, a_ticket};
-use crate::server::{World, settings};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_page_leads_to_help_and_terms() {
     let (help, terms) = ("help@tickets.example", "https://tickets.example/terms");
     let named = Settings { help_address: Some(help.into()), terms_url: Some(terms.into()), ..settings() };
@@ -15,7 +15,7 @@ async fn every_page_leads_to_help_and_terms() {
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
     buyer.get(&order).await.is(200).has("Reply to the email that confirmed your order").has_not(">Help: ");
 
-    let named = buyer.at_another(&World::shared().with(named));
+    let named = buyer.at_another(&World::shared().await.with(named));
     for page in ["/", "/orders", "/nowhere", &here] {
         let page = named.get(page).await.has("<a href=\"mailto:help@tickets.example\">Help: help@tickets.example</a>");
         page.has(&format!("<a href=\"{terms}\">Terms</a>"));

@@ -1,12 +1,13 @@
 //! The rules of all forms: they keep what was typed, and are accepted only with their CSRF token.
 
 use holdfast_api::Settings;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::network;
+use holdfast_testkit::world::{World, settings};
 
 use crate::browser::{Browser, a_ticket, filled};
-use crate::client::{Client, PASSWORD};
-use crate::server::{World, settings};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn forms_keep_the_input_and_mark_wrong_fields() {
     let browser = Browser::new();
     let fields = [("email", "nobody@nowhere"), ("password", "x")];
@@ -24,7 +25,7 @@ async fn forms_keep_the_input_and_mark_wrong_fields() {
     rejected.has("Hall &#34;A&#34; &#60;1&#62;");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn expired_forms_keep_the_input_and_can_be_resent() {
     const OLD: (&str, &str) = ("csrf", "of-another-time");
     let (seller, _) = Browser::signed_up().await;
@@ -54,7 +55,7 @@ async fn expired_forms_keep_the_input_and_can_be_resent() {
     stranger.post("/auth/forgot", &typed).await.is(403).has("value=\"late@test.com\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_browser_without_cookies_is_told_what_it_lacks() {
     let form = Browser::new().get("/auth/signin").await.form("/auth/signin");
     let fields = [("email", "private@test.com"), ("password", PASSWORD)];
@@ -62,7 +63,7 @@ async fn a_browser_without_cookies_is_told_what_it_lacks() {
     rejected.has("allow cookies for this site").has("value=\"private@test.com\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn input_survives_a_new_sign_in() {
     let (seller, email) = Browser::signed_up().await;
     let form = seller.get("/tickets/new").await.form("/tickets/new");
@@ -80,7 +81,7 @@ async fn input_survives_a_new_sign_in() {
     seller.post("/sell/import", &csv).await.is(401).has("Kept line,5").has("sign in in another tab");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_form_without_its_token_or_with_anothers_does_nothing() {
     let ticket = a_ticket("forged").await;
     let here = format!("/tickets/{ticket}");
@@ -92,21 +93,21 @@ async fn a_form_without_its_token_or_with_anothers_does_nothing() {
         let fields = [("price", "20.00"), ("csrf", token)];
         browser.post(&buy, &fields).await.is(403).has("open for too long").has("Buy this ticket");
     }
-    let request = browser.http.post(format!("{}{buy}", browser.url)).header("origin", "https://evil.example");
+    let request = network::HTTP.post(format!("{}{buy}", browser.url)).header("origin", "https://evil.example");
     browser.send(request.form(&[("price", "20.00")])).await.is(403).has("another site");
     browser.get("/orders").await.is(200).has("No orders yet");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_form_at_another_address_than_the_public_one_names_it() {
     let settings = Settings { public_url: "https://tickets.example".into(), ..settings() };
-    let mut browser = Client::anonymous(&World::shared().with(settings)).with("accept", "text/html");
+    let mut browser = Client::anonymous(&World::shared().await.with(settings)).with("accept", "text/html");
     let form = Some(("application/x-www-form-urlencoded", b"email=a%40b.de&password=passw0rd&csrf=x".to_vec()));
     let response = browser.send_raw("POST", "/auth/signin", form).await;
     assert!(response.text.contains("This service is to be reached at https://tickets.example"), "{response:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_form_that_was_carried_out_says_so_when_it_comes_changed() {
     let (seller, _) = Browser::signed_up().await;
     let form = seller.get("/tickets/new").await.form("/tickets/new");
@@ -117,7 +118,7 @@ async fn a_form_that_was_carried_out_says_so_when_it_comes_changed() {
     rejected.has("We have carried this form out already").has("value=\"12\"");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn answers_to_forms_are_marked_for_the_script() {
     const MARK: &str = " data-answer>";
     let (seller, _) = Browser::signed_up().await;
@@ -126,7 +127,7 @@ async fn answers_to_forms_are_marked_for_the_script() {
     seller.submit("/sell/import", "/sell/import", &lines).await.is(200).has("id=\"import-confirm\"").has(MARK);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_address_of_a_form_can_be_opened() {
     let here = format!("/tickets/{}", a_ticket("Opened").await);
     let (browser, _) = Browser::signed_up().await;

@@ -1,11 +1,10 @@
 //! The pages of a cluster that is still at an old version.
 
+use holdfast_testkit::client::Client;
+use holdfast_testkit::old_cluster::at_version;
 use serde_json::json;
 
-use crate::client::Client;
-use crate::harness::old_cluster::at_version;
-
-#[tokio::test(flavor = "multi_thread")]
+#[tokio::test(start_paused = true)]
 async fn money_is_asked_back_by_email_and_tickets_are_checked_alone() {
     let (node, url) = at_version(1).await;
     let (mut seller, mut buyer) = (Client::signed_up(&url).await, Client::signed_up(&url).await);

@@ -1,13 +1,14 @@
 //! Load shedding: an overloaded node rejects new requests immediately, and still serves buyers who hold a ticket.
 
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use holdfast_api::App;
 use holdfast_api::app::arrivals::{Arrival, InFlightRequest};
+use holdfast_testkit::client::{Client, TestResponse};
+use holdfast_testkit::world::{World, service_key};
+use holdfast_testkit::{clock, network};
 use serde_json::json;
-
-use crate::client::{Client, TestResponse};
-use crate::server::{World, service_key};
+use tokio::time::Instant;
 
 /// Fills a node's queue with new requests while others complete slowly, until it rejects even orders. It stays
 /// overloaded as long as they wait.
@@ -35,11 +36,11 @@ fn is_refused(response: TestResponse) -> TestResponse {
     response
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_overloaded_node_rejects_newcomers_alone() {
-    let world = World::shared();
+    let world = World::shared().await;
     let app = world.app();
-    let url = world.serve(app.clone());
+    let url = network::serve(app.clone());
     let mut seller = Client::signed_up(&url).await;
     let (paid, released, wanted) =
         (seller.ticket("20.00").await, seller.ticket("20.00").await, seller.ticket("20.00").await);
@@ -70,7 +71,7 @@ async fn an_overloaded_node_rejects_newcomers_alone() {
     buyer.get(&format!("/orders/{to_pay}")).await.is(200);
     visitor.get("/livez").await.is(200);
     assert_eq!(visitor.get("/api/tickets/verify?token=x").await.is(200).body["reason"], "malformed", "at the door");
-    let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
+    let now_s = clock::now_s();
     let token = format!("Bearer {}", service_key().token("holdfast", now_s));
     let mut service = Client::anonymous(&url).with("authorization", token);
     service.get(&format!("/api/tickets/{wanted}")).await.is(200);

@@ -1,20 +1,19 @@
 //! Holders of tickets pass the visitors who wait for a page.
 
 use std::pin::pin;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::app::arrivals::Arrival;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::slots::all_slots;
+use holdfast_testkit::world::{World, service_key};
+use holdfast_testkit::{clock, network, until};
 use serde_json::json;
 
-use crate::client::Client;
-use crate::harness::slots::{all_slots, until};
-use crate::server::{World, service_key};
-
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn holders_and_services_pass_the_arrivals_that_wait_for_a_slot() {
-    let world = World::shared();
+    let world = World::shared().await;
     let app = world.app();
-    let url = world.serve(app.clone());
+    let url = network::serve(app.clone());
     let (mut seller, mut buyer, mut late) =
         (Client::signed_up(&url).await, Client::signed_up(&url).await, Client::signed_up(&url).await);
     let (paid, released, wanted) =
@@ -33,12 +32,15 @@ async fn holders_and_services_pass_the_arrivals_that_wait_for_a_slot() {
         }
     });
     let holders = async {
-        until(|| [Arrival::Look, Arrival::Begin].map(|arrival| app.priority.in_flight(arrival)) == [1, 1]).await;
+        until("the requests wait", async || {
+            [Arrival::Look, Arrival::Begin].map(|arrival| app.priority.in_flight(arrival)) == [1, 1]
+        })
+        .await;
         let status = buyer.pay(&to_pay, "tok_visa").await.status;
         assert!([201, 202].contains(&status), "{status}");
         buyer.delete(&format!("/api/orders/{to_release}")).await.is(204);
         buyer.get(&format!("/orders/{to_pay}")).await.is(200);
-        let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
+        let now_s = clock::now_s();
         let token = format!("Bearer {}", service_key().token("holdfast", now_s));
         Client::anonymous(&url).with("authorization", token).get(&format!("/api/tickets/{wanted}")).await.is(200);
     };

@@ -11,14 +11,13 @@ use holdfast_api::app::fair_share::{FairShares, Work};
 use holdfast_api::app::limits::Peer;
 use holdfast_api::app::metering::Meter;
 use holdfast_api::app::worker_pool::PoolLimits;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::World;
 use http::Request;
 use http_body_util::BodyExt;
 use serde_json::json;
 use tower::ServiceExt;
-
-use crate::client::Client;
-use crate::harness::shows::Show;
-use crate::server::World;
 
 fn peer(number: u8) -> Peer {
     Peer(IpAddr::V4(Ipv4Addr::new(192, 0, 2, number)))
@@ -30,9 +29,9 @@ fn request(user: &Client, method: &str, path: &str, body: Body) -> Request<Body>
     request.header("cookie", user.cookie.clone().unwrap()).body(body).unwrap()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_download_waits_once_its_address_has_used_up_the_budget() {
-    let world = World::shared();
+    let world = World::shared().await;
     let (app, show) = (world.app(), Show::standing(&world.url, 5, 9).await);
     let (site, guests) = (crate::router(app.clone()), format!("/sell/shows/{}/guests.csv", show.id));
     for (number, path) in (1..).zip(["/sell/accounts.csv", "/sell/sales.csv", guests.as_str()]) {
@@ -51,9 +50,9 @@ async fn a_download_waits_once_its_address_has_used_up_the_budget() {
 }
 
 /// Without a debt, 41 requests may begin at once during a rush. A thousand rows count as 16 of them.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn rows_that_a_page_sends_uncounted_use_the_share_of_its_address() {
-    let (app, seller) = (World::shared().app(), Client::new().await);
+    let (app, seller) = (World::shared().await.app(), Client::new().await);
     let shares = Arc::new(FairShares::new(Quota { requests: 1, window_s: 3_600 }, 1));
     let meter = Meter { limiter: app.limiter.clone(), shares: shares.clone(), peer: peer(1) };
     let rows = json!(vec![json!({"title": "x", "price": 5}); 1_000]).to_string();
@@ -66,9 +65,9 @@ async fn rows_that_a_page_sends_uncounted_use_the_share_of_its_address() {
     assert_eq!(turns.len(), 25);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_small_pdf_is_printed_while_large_files_fill_their_queue() {
-    let world = World::fresh();
+    let world = World::fresh().await;
     let mut show = Show::draft(&Client::signed_up(&world.url).await, json!({"ticketsPerBuyerMax": 30})).await;
     show.category(json!({"name": "Standing", "price": 0, "capacity": 30})).await;
     show.publish().await;

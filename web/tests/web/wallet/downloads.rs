@@ -1,12 +1,12 @@
 //! Files that buyers take with them: tickets for the door, and calendars.
 
+use holdfast_testkit::client::Client;
 use serde_json::json;
 
 use crate::browser::Browser;
-use crate::client::Client;
 use crate::shop::events::{page_of, seats};
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn tickets_for_the_door_need_nothing_else() {
     let body = json!({
         "title": "Saved <seat>", "price": 20, "eventName": "Saved Night", "venue": "Dodger Stadium, Los Angeles",
@@ -40,7 +40,7 @@ async fn tickets_for_the_door_need_nothing_else() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn all_tickets_of_an_order_are_in_one_file() {
     let (here, _) = seats(&mut Client::new().await, "Paired Night", &[("5", 20), ("6", 20)]).await;
     let (buyer, _) = Browser::signed_up().await;
@@ -52,7 +52,7 @@ async fn all_tickets_of_an_order_are_in_one_file() {
     assert_eq!(saved.html.matches("<svg").count(), 2, "each has its code");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_show_has_a_calendar_also_when_it_is_sold_out() {
     let body = json!({"title": "Seat", "price": 20, "eventName": "Dated Night", "startsAt": "2031-07-26T02:10:00Z"});
     let mut seller = Client::new().await;
@@ -67,7 +67,7 @@ async fn a_show_has_a_calendar_also_when_it_is_sold_out() {
     browser.get(&calendar).await.is(200);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_moved_event_replaces_its_calendar_entry() {
     let mut seller = Client::new().await;
     let ticket = |starts: &str| json!({"title": "Quartet", "price": 20, "startsAt": starts});

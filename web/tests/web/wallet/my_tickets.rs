@@ -2,24 +2,26 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
+use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::clock;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::shows::{Show, segment};
+use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-use crate::client::{Client, PASSWORD};
-use crate::harness::shows::{Show, segment};
-use crate::server::World;
 
 /// One account, in a browser and as a program.
 async fn person() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(&World::shared().url));
+    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
     client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
     (browser, client)
 }
 
 async fn notifications() -> Client {
-    let (world, key) = (World::shared(), ServiceKey::from_seed(Service::Notifications, &[42; 32]));
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[42; 32]));
     world.as_system(key.register()).await;
-    let token = format!("Bearer {}", key.token("holdfast", world.app().now_s()));
+    let token = format!("Bearer {}", key.token("holdfast", clock::now_s()));
     Client::anonymous(&world.url).with("authorization", token)
 }
 
@@ -55,15 +57,15 @@ impl Purchase {
 
 /// Returns the image of a ticket's code.
 fn svg(ticket: &Value) -> String {
-    let site = World::shared().app().settings.public_url.clone();
+    let site = holdfast_testkit::world::settings().public_url;
     holdfast_printing::Code::of_ticket(&site, ticket["code"].as_str().unwrap()).unwrap().svg()
 }
 
 fn in_hours(hours: u64) -> String {
-    holdfast_intake::moment::rfc3339((World::shared().app().now_s() + hours * 3_600) * 1_000).unwrap()
+    holdfast_intake::moment::rfc3339((clock::now_s() + hours * 3_600) * 1_000).unwrap()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_ticket_opens_with_its_code_and_every_address_leads_to_it() {
     let (browser, mut buyer) = person().await;
     let mut bought = Purchase::of(&mut buyer, 2, json!({"name": "שלום <b>"})).await;
@@ -93,7 +95,7 @@ async fn the_ticket_opens_with_its_code_and_every_address_leads_to_it() {
     assert_eq!(browser.get(&here).await.is(200).html.matches("Used on <time").count(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn many_tickets_of_one_show_have_several_pages() {
     let (browser, mut buyer) = person().await;
     let mut show = Show::draft(&Client::new().await, json!({"ticketsPerBuyerMax": 30})).await;
@@ -108,7 +110,7 @@ async fn many_tickets_of_one_show_have_several_pages() {
     browser.get(&format!("{here}?page=2")).await.is(200).has("21 of 21").has(&format!("{here}#ticket-20"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_page_leads_to_the_ticket_on_the_day_of_its_show_only() {
     let (browser, mut buyer) = person().await;
     let later = Purchase::of(&mut buyer, 1, json!({ "startsAt": in_hours(72) })).await;
@@ -123,7 +125,7 @@ async fn every_page_leads_to_the_ticket_on_the_day_of_its_show_only() {
     assert_eq!(list.html.matches(" hidden><span class=\"wrap\">").count(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn pages_and_emails_have_the_code_of_the_holder_only() {
     let ((payer_pages, mut payer), (friend_pages, mut friend)) = (person().await, person().await);
     let bought = Purchase::of(&mut payer, 2, json!({})).await;
@@ -155,7 +157,7 @@ async fn pages_and_emails_have_the_code_of_the_holder_only() {
     payer_pages.get(&format!("{}/tickets.pdf", bought.page())).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_calendar_entries_of_page_and_email_agree_and_follow_a_move() {
     let (browser, mut buyer) = person().await;
     let mut bought = Purchase::of(&mut buyer, 1, json!({})).await;
@@ -175,7 +177,7 @@ async fn the_calendar_entries_of_page_and_email_agree_and_follow_a_move() {
     assert!(before.0 == after.0 && before.1 < after.1, "{before:?}, then {after:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_cancelled_show_has_no_code_and_says_so() {
     let (browser, mut buyer) = person().await;
     let mut bought = Purchase::of(&mut buyer, 1, json!({})).await;
@@ -185,7 +187,7 @@ async fn a_cancelled_show_has_no_code_and_says_so() {
     browser.get(&format!("/shows/{}/calendar.ics", bought.show.id)).await.is(200).has("STATUS:CANCELLED\r\n");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_receipt_names_the_seller_and_the_refund() {
     let (browser, mut buyer) = person().await;
     let bought = Purchase::of(&mut buyer, 2, json!({"organiserName": "Riverside Players"})).await;
@@ -202,7 +204,7 @@ async fn the_receipt_names_the_seller_and_the_refund() {
     browser.get(&receipt).await.is(200).has("−$58.00").has("Paid after refunds</dt><dd class=\"price\">$58.00");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_seller_chooses_one_summary_a_day() {
     let ((browser, mut seller), mut service) = (person().await, notifications().await);
     let user = format!("/api/services/users/{}", seller.user_id().await);
@@ -221,9 +223,9 @@ async fn a_seller_chooses_one_summary_a_day() {
     service.get(&format!("{user}/sales-summary?version=2")).await.is(404);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_stream_tells_every_page_of_a_turn() {
-    let (show, mut holder) = (Show::standing(&World::shared().url, 20, 1).await, Client::new().await);
+    let (show, mut holder) = (Show::standing(SHARED_URL, 20, 1).await, Client::new().await);
     let order = show.order(&holder, json!({"quantity": 1})).await.is(201).id();
     let (browser, mut waiter) = person().await;
     waiter.post(&show.path("/waiting-list"), json!({"quantity": 1})).await.is(201);

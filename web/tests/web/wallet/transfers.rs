@@ -1,24 +1,21 @@
 //! The pages for transfers and resales, without scripts: rejected forms, and links that no longer work.
 
+use holdfast_testkit::client::new_email;
+use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::read_until;
+use holdfast_testkit::shows::Show;
+
 use crate::browser::Browser;
-use crate::client::new_email;
-use crate::harness::shows::Show;
-use crate::server::World;
 use crate::shop::shows::page;
 
 /// Buys two tickets of $20. Returns the buyer, the show's page and the first ticket's page, once it can be resold.
 async fn bought() -> (Browser, String, String) {
-    let (show, (buyer, _)) = (page(&Show::standing(&World::shared().url, 20, 2).await), Browser::signed_up().await);
+    let (show, (buyer, _)) = (page(&Show::standing(SHARED_URL, 20, 2).await), Browser::signed_up().await);
     let order = buyer.hold(&show, "best").await;
     buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
-    for _ in 0..3_000 {
-        let held: serde_json::Value = serde_json::from_str(&buyer.get("/api/users/me/tickets").await.html).unwrap();
-        if held[0]["resalePriceMax"] == 20 {
-            return (buyer, show, format!("/my/tickets/{}", held[0]["ticketId"].as_str().unwrap()));
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
-    panic!("the payment is never captured");
+    let read = async || buyer.get("/api/users/me/tickets").await.html.parse::<serde_json::Value>().unwrap();
+    let held = read_until("the payment is captured", read, |held| held[0]["resalePriceMax"] == 20).await;
+    (buyer, show, format!("/my/tickets/{}", held[0]["ticketId"].as_str().unwrap()))
 }
 
 /// Offers a ticket, and returns the transfer's page and the path of its link.
@@ -30,7 +27,7 @@ async fn offered(buyer: &Browser, ticket: &str) -> (String, String) {
     (transfer, format!("/transfers/accept?token={token}"))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_link_says_why_it_no_longer_works() {
     let ((buyer, _, ticket), friend, stranger) = (bought().await, Browser::new(), Browser::new());
     let (send, id) = (format!("{ticket}/send"), ticket.rsplit('/').next().unwrap());
@@ -53,7 +50,7 @@ async fn a_link_says_why_it_no_longer_works() {
     friend.get(&format!("{ticket}/resell")).await.is(200).has("Only the person who paid");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_resale_is_capped_and_its_second_buyer_is_told_that_it_is_taken() {
     let ((buyer, show, ticket), first, second) = (bought().await, Browser::new(), Browser::new());
     let (resell, offers) = (format!("{ticket}/resell"), format!("{show}/resale"));
@@ -69,7 +66,7 @@ async fn a_resale_is_capped_and_its_second_buyer_is_told_that_it_is_taken() {
     buyer.get(&withdrawn).await.is(200).has("If they do not complete the purchase").has_not("Your code works again.");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_emailed_link_fills_in_the_address_and_a_sender_is_told_when_no_email_goes_out() {
     let (buyer, _, ticket) = bought().await;
     let (transfer, link) = offered(&buyer, &ticket).await;

@@ -7,10 +7,11 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use serde_json::{Value, json};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::described;
-use super::server::World;
+use crate::described;
+use crate::network::SHARED_URL;
+use crate::world::World;
+use crate::{network, read_until};
 
 /// Some id that nothing has.
 pub const NO_SUCH_ID: &str = "fffe00000000000000000000";
@@ -18,7 +19,7 @@ pub const PASSWORD: &str = "passw0rd";
 
 /// Returns a client of the shared node without a session.
 pub fn nobody() -> Client {
-    Client::anonymous(&World::shared().url)
+    Client::anonymous(SHARED_URL)
 }
 
 /// A fully read response.
@@ -70,7 +71,6 @@ impl TestResponse {
 #[derive(Clone)]
 pub struct Client {
     pub url: String,
-    http: reqwest::Client,
     /// The value of the header `Cookie`.
     pub cookie: Option<String>,
     extra: Vec<(&'static str, String)>,
@@ -78,8 +78,7 @@ pub struct Client {
 
 impl Client {
     pub fn anonymous(url: &str) -> Client {
-        let http = reqwest::Client::builder().timeout(Duration::from_secs(60)).build().unwrap();
-        Client { url: url.into(), http, cookie: None, extra: Vec::new() }
+        Client { url: url.into(), cookie: None, extra: Vec::new() }
     }
 
     /// Creates a user, and returns their signed-in client.
@@ -91,15 +90,15 @@ impl Client {
 
     /// Creates a user at the shared server.
     pub async fn new() -> Client {
-        Client::signed_up(&World::shared().url).await
+        Client::signed_up(SHARED_URL).await
     }
 
     /// Creates a user with these roles at the shared server.
     pub async fn with_roles(roles: Roles) -> Client {
-        let (mut client, email) = (Client::anonymous(&World::shared().url), new_email());
+        let (mut client, email) = (Client::anonymous(SHARED_URL), new_email());
         let credentials = json!({"email": email, "password": PASSWORD});
         let user = client.post("/api/users/signup", credentials.clone()).await.is(201).id().parse().unwrap();
-        World::shared().as_system(Command::SetRoles { user, roles }).await;
+        World::shared().await.as_system(Command::SetRoles { user, roles }).await;
         client.post("/api/users/signin", credentials).await.is(200);
         client
     }
@@ -147,9 +146,9 @@ impl Client {
         self.send_raw(method, path, body).await
     }
 
-    pub async fn send_raw(&mut self, method: &str, path: &str, body: Option<(&str, Vec<u8>)>) -> TestResponse {
+    fn request(&self, method: &str, path: &str) -> reqwest::RequestBuilder {
         let verb = reqwest::Method::from_bytes(method.as_bytes()).unwrap();
-        let mut request = self.http.request(verb, format!("{}{path}", self.url));
+        let mut request = network::HTTP.request(verb, format!("{}{path}", self.url));
         if let Some(cookie) = &self.cookie {
             request = request.header("cookie", cookie);
         }
@@ -157,10 +156,15 @@ impl Client {
             let value = HeaderValue::from_bytes(value.as_bytes()).unwrap();
             request = request.header(HeaderName::from_static(name), value);
         }
+        request
+    }
+
+    pub async fn send_raw(&mut self, method: &str, path: &str, body: Option<(&str, Vec<u8>)>) -> TestResponse {
+        let mut request = self.request(method, path);
         if let Some((content_type, body)) = body {
             request = request.header("content-type", content_type).body(body);
         }
-        let response = request.send().await.expect("the server answers");
+        let response = network::send(request).await;
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let text = response.text().await.expect("the answer is whole");
         if let Some(set) = headers.get("set-cookie") {
@@ -174,18 +178,11 @@ impl Client {
 
     /// Returns the status without reading the response, which may be an endless stream. The cookie does not change.
     pub async fn status_of(&self, method: &str, path: &str, body: Option<Value>) -> u16 {
-        let method = reqwest::Method::from_bytes(method.as_bytes()).unwrap();
-        let mut request = self.http.request(method, format!("{}{path}", self.url));
-        if let Some(cookie) = &self.cookie {
-            request = request.header("cookie", cookie);
-        }
-        for (name, value) in &self.extra {
-            request = request.header(*name, value);
-        }
+        let mut request = self.request(method, path);
         if let Some(body) = body {
             request = request.json(&body);
         }
-        request.send().await.expect("the server answers").status().as_u16()
+        network::send(request).await.status().as_u16()
     }
 
     /// Creates a ticket of this seller, and returns its id.
@@ -204,17 +201,11 @@ impl Client {
 
     /// Opens a stream of server-sent events, after `last_event_id` if there is one.
     pub async fn follow(&self, path: &str, last_event_id: Option<&str>) -> Events {
-        let mut request = self.http.get(format!("{}{path}", self.url)).header("accept", "text/event-stream");
-        if let Some(cookie) = &self.cookie {
-            request = request.header("cookie", cookie);
-        }
-        for (name, value) in &self.extra {
-            request = request.header(*name, value);
-        }
+        let mut request = self.request("GET", path).header("accept", "text/event-stream");
         if let Some(id) = last_event_id {
             request = request.header("last-event-id", id);
         }
-        let response = request.send().await.expect("the server answers");
+        let response = network::send(request).await;
         assert_eq!(response.status(), 200, "{path}");
         assert_eq!(response.headers()["content-type"], "text/event-stream");
         assert_eq!(response.headers()["cache-control"], "no-store, no-transform", "else proxies compress and delay it");
@@ -223,15 +214,7 @@ impl Client {
 
     /// Polls `GET path` until the response is as wanted.
     pub async fn until(&mut self, path: &str, wanted: impl Fn(&TestResponse) -> bool) -> TestResponse {
-        let deadline = tokio::time::Instant::now() + Duration::from_secs(30);
-        loop {
-            let response = self.get(path).await;
-            if wanted(&response) {
-                return response;
-            }
-            assert!(tokio::time::Instant::now() < deadline, "it never came to that: {response:?}");
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        read_until(&format!("{path} is as wanted"), async || self.get(path).await, wanted).await
     }
 }
 
@@ -289,21 +272,4 @@ pub fn new_email() -> String {
 pub async fn a_ticket_and_a_buyer(url: &str) -> (String, Client) {
     let ticket = Client::signed_up(url).await.ticket("20.00").await;
     (ticket, Client::signed_up(url).await)
-}
-
-/// Writes bytes to its own connection and reads until the server closes it or falls silent.
-pub async fn send_bytes(url: &str, bytes: &[u8]) -> String {
-    let addr = url.strip_prefix("http://").unwrap();
-    let mut stream = tokio::net::TcpStream::connect(addr).await.unwrap();
-    // The server may respond and close before it has read everything.
-    let _ = stream.write_all(bytes).await;
-    let mut response = Vec::new();
-    let mut buffer = [0; 4_096];
-    while let Ok(Ok(read @ 1..)) = tokio::time::timeout(Duration::from_millis(500), stream.read(&mut buffer)).await {
-        response.extend_from_slice(&buffer[..read]);
-        if response.windows(4).any(|window| window == b"\r\n\r\n") {
-            break;
-        }
-    }
-    String::from_utf8_lossy(&response).into_owned()
 }

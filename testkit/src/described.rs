@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use serde_json::Value;
 
-use super::client::TestResponse;
+use crate::client::TestResponse;
 
 /// Headers that the document describes for each response that has them. Others are the same on every response.
 const HEADERS: [&str; 8] = [

@@ -3,13 +3,14 @@
 use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
-use super::client::{Client, PASSWORD, new_email};
-use super::server::World;
-use super::shows::Show;
+use crate::client::{Client, PASSWORD, new_email};
+use crate::clock;
+use crate::network::SHARED_URL;
+use crate::shows::Show;
 
 /// Returns a start an hour from now, which is today for the door at any time of day.
 pub fn tonight() -> String {
-    let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
+    let now = std::time::Duration::from_millis(clock::now_ms());
     rfc3339(now.as_millis() as u64 + 3_600_000).as_str().into()
 }
 
@@ -23,7 +24,7 @@ pub async fn show_at(organiser: &Client, starts_at: &str, price: u32) -> Show {
 
 /// Signs up a buyer whose address begins with `name`.
 pub async fn person(name: &str) -> Client {
-    let mut client = Client::anonymous(&World::shared().url);
+    let mut client = Client::anonymous(SHARED_URL);
     let email = format!("{name}.{}", new_email());
     client.post("/api/users/signup", json!({"email": email, "password": PASSWORD})).await.is(201);
     client
@@ -56,7 +57,7 @@ impl Gate {
         let show = format!("/api/shows/{show}");
         let created = seller.clone().post(&format!("{show}/gates"), json!({ "name": name })).await.is(201);
         let token = created.body["token"].as_str().unwrap().to_string();
-        let client = Client::anonymous(&World::shared().url).with("gate-token", &token);
+        let client = Client::anonymous(SHARED_URL).with("gate-token", &token);
         Gate { id: created.id(), token, show, client }
     }
 

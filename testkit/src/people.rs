@@ -4,8 +4,8 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Roles;
 use serde_json::{Value, json};
 
-use super::client::{Client, PASSWORD, new_email};
-use super::server::World;
+use crate::client::{Client, PASSWORD, new_email};
+use crate::world::World;
 
 pub const STAFF: &str = "/api/organisers/me/staff";
 pub const ACCEPT: &str = "/api/organisers/staff/accept";

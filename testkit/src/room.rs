@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::client::{Client, TestResponse};
-use super::server::World;
-use super::shows::Show;
+use crate::client::{Client, TestResponse};
+use crate::read_until;
+use crate::shows::Show;
+use crate::world::World;
 
 /// A published show with a room, whose sale has not started.
 pub struct Sale {
@@ -16,7 +17,7 @@ pub struct Sale {
 
 impl Sale {
     pub async fn scheduled(mode: &str, capacity: u32) -> Sale {
-        let world = World::fresh();
+        let world = World::fresh().await;
         let organiser = Client::signed_up(&world.url).await;
         let mut show = Show::draft(&organiser, json!({"saleStartsAt": "2098-01-01T10:00:00Z"})).await;
         show.category(json!({"name": "Standing", "price": 20, "capacity": capacity})).await;
@@ -50,13 +51,7 @@ impl Sale {
 
     /// Requests a pass until the response is not to wait.
     pub async fn enter(&self, client: &mut Client, token: &Value) -> TestResponse {
-        for _ in 0..600 {
-            let response = self.request_pass(client, token).await;
-            if !["not_your_turn", "room_full"].contains(&response.code()) {
-                return response;
-            }
-            tokio::time::sleep(std::time::Duration::from_millis(200)).await;
-        }
-        panic!("the turn never comes");
+        let is_decided = |response: &TestResponse| !["not_your_turn", "room_full"].contains(&response.code());
+        read_until("the turn has come", async || self.request_pass(client, token).await, is_decided).await
     }
 }

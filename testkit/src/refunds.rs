@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::client::{Client, TestResponse};
+use crate::client::{Client, TestResponse};
 
 /// A captured order of Ann's ticket at 50 dollars and Carl's at 40.
 pub struct TwoSellers {

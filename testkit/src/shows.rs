@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::{Value, json};
 
-use super::client::{Client, TestResponse};
+use crate::client::{Client, TestResponse};
 
 pub const START: &str = "2099-06-27T02:10:00.000Z";
 

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::client::Client;
-use super::server::World;
+use crate::client::Client;
+use crate::network::SHARED_URL;
 
 /// A ticket that was sold, and its people.
 pub struct Sold {
@@ -35,6 +35,6 @@ impl Sold {
 }
 
 pub async fn verify(token: &str) -> Value {
-    let mut nobody = Client::anonymous(&World::shared().url);
+    let mut nobody = Client::anonymous(SHARED_URL);
     nobody.post("/api/tickets/verify", json!({ "token": token })).await.is(200).body
 }

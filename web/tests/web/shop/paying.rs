@@ -1,0 +1,125 @@
+//! The order's page while its buyer pays, and after the money went back.
+
+use std::sync::Arc;
+
+use holdfast_api::{CardForm, STRIPE_SCRIPT, Settings};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Policy;
+use holdfast_ledger::id::PaymentId;
+use holdfast_ledger::version::Versions;
+use holdfast_services::payments::provider::PaymentProvider;
+use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_testkit::client::Client;
+use holdfast_testkit::node;
+use holdfast_testkit::world::{World, app, carry_payments, settings};
+use holdfast_testkit::{network, read_until};
+use serde_json::{Value, json};
+use tokio::time::Instant;
+
+use crate::browser::{Browser, Page};
+
+const ISSUER: &str = "https://bank.example";
+
+/// A buyer who has locked one ticket.
+struct Checkout {
+    browser: Browser,
+    /// The path of the order's page.
+    order: String,
+}
+
+impl Checkout {
+    async fn at(url: &str, price: &str, currency: &str) -> Checkout {
+        let ticket = json!({"title": "Seat", "price": price, "currency": currency});
+        let ticket = Client::signed_up(url).await.post("/api/tickets", ticket).await.is(201).id();
+        let (browser, _) = Browser::signed_up_at(url).await;
+        Checkout { order: browser.hold(&format!("/tickets/{ticket}"), "buy").await, browser }
+    }
+
+    async fn pay(&self, token: &str) -> Page {
+        self.browser.submit(&self.order, &format!("{}/pay", self.order), &[("token", token)]).await
+    }
+
+    async fn page(&self, query: &str) -> Page {
+        self.browser.get(&format!("{}{query}", self.order)).await.is(200)
+    }
+
+    /// Waits until the order's payment has this status, and returns its id.
+    async fn payment(&self, status: &str) -> PaymentId {
+        let read = async |path: String| self.browser.get(&path).await.is(200).html.parse::<Value>().unwrap();
+        let id = read(format!("/api{}", self.order)).await["paymentId"].as_str().unwrap().parse().unwrap();
+        read_until(status, async || read(format!("/api/payments/{id}")).await, |it| it["status"] == status).await;
+        id
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_declined_buyer_is_told_the_attempts_that_are_left() {
+    let world = World::new(Policy { payment_attempts_max: 3, ..Policy::default() }).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    for left in ["2 more attempts", "one more attempt"] {
+        let page = checkout.pay("tok_chargeDeclinedInsufficientFunds").await.is(402);
+        page.has("The payment was declined")
+            .has("not enough money")
+            .has(left)
+            .has("Time left to pay")
+            .has("id=\"pay\"");
+    }
+    assert_eq!(checkout.pay("tok_visa").await.is(303).location, checkout.order);
+    checkout.page("").await.has("The ticket is yours").has_not("declined");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_card_form_has_the_price_in_stripes_units() {
+    let card_form = CardForm::new("pk_test_1", STRIPE_SCRIPT).expect("a publishable key");
+    let url = World::shared().await.with(Settings { card_form: Some(card_form), ..settings() });
+    for (price, currency, units) in
+        [("20", "USD", 2_000), ("5000", "ISK", 500_000), ("4500", "MGA", 4_500), ("5.12", "KWD", 5_120)]
+    {
+        let page = Checkout::at(&url, price, currency).await.page("").await;
+        page.has(&format!("data-amount=\"{units}\" data-currency=\"{}\"", currency.to_lowercase()));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_page_leads_to_the_issuer_as_soon_as_it_asks() {
+    let app = app(&node::start(node::options(Versions::SHIPPED.max)).await, settings());
+    tokio::spawn(carry_payments(app.clone(), Arc::new(Sandbox::at(ISSUER))));
+    let checkout = Checkout::at(&network::serve(app), "20", "USD").await;
+    let started = Instant::now();
+    assert_eq!(checkout.pay("tok_3ds").await.is(303).location, format!("{}?to=bank", checkout.order));
+    assert!(started.elapsed() < settings().payment_wait / 2, "{:?}", started.elapsed());
+    checkout.page("?to=bank").await.has(&format!("content=\"0; url={ISSUER}/sandbox/bank/"));
+    // The buyer returns from 3-D Secure while the provider's result is still pending.
+    let returned = checkout.page("?payment_intent=pi_1&redirect_status=succeeded").await;
+    returned.has("Waiting for your bank</h2>").has_not(ISSUER);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_authorisation_that_ended_before_the_capture_has_lapsed() {
+    let world = World::shared().await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    checkout.pay("tok_captureFails").await;
+    let payment = checkout.payment("capture_failed").await;
+    world.sandbox.void("", &world.sandbox.charges()[0].intent_id).await.unwrap();
+    world.as_system(Command::RetryCapture { payment }).await;
+    checkout.payment("voided").await;
+    checkout.page("").await.has("The payment has lapsed").has("Nothing was charged");
+}
+
+#[tokio::test(start_paused = true)]
+async fn refunds_show_on_the_order_and_in_the_list() {
+    let world = World::shared().await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    checkout.pay("tok_visa").await.is(303);
+    let payment = checkout.payment("captured").await;
+    world.sandbox.give_back(&world.sandbox.charges()[0].intent_id, Some(500)).unwrap();
+    world.as_system(Command::RecordExternalRefund { payment, amount_refunded_minor: 500 }).await;
+    checkout.page("").await.has("The ticket is yours").has("<dt>Refunded</dt><dd>$5.00</dd>");
+    checkout.browser.get("/orders").await.has("Partly refunded").has("$5.00 refunded");
+
+    world.refund(checkout.order.trim_start_matches("/orders/")).await;
+    checkout.payment("refunded").await;
+    checkout.page("").await.has("<h2>Refunded</h2>").has("no longer yours").has_not("The ticket is yours");
+    checkout.browser.get("/orders").await.has("<span class=\"tag off\">Refunded</span>");
+    assert_eq!(world.sandbox.list(None).await.unwrap()[0].refunded_minor, 2_000);
+}
