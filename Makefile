@@ -1,4 +1,4 @@
-# `make run` shows Holdfast at work, `make check` runs the quick tests, and `make test` all of them.
+# `make run` shows Holdfast at work, `make test` gives the verdict on a commit, and `make test-long` runs the long suites.
 # These build with the profile `quick`; `make package` and `cargo install` build the program for users, with `release`.
 
 # The variable of the home directory may be unset, as in a container, and the path may contain a space.
@@ -11,75 +11,109 @@ override CARGO_TARGET_DIR := $(CURDIR)/$(CARGO_TARGET_DIR)
 endif
 # Each compiler takes up to 2 GB of memory, so a machine with little memory starts fewer of them.
 export CARGO_BUILD_JOBS ?= $(shell deploy/setup/jobs.sh)
-# On Linux, setup.sh compiles RocksDB once for all profiles. On other systems, cargo compiles it.
+# On Linux, RocksDB is `prebuilt` if micromamba can install it, and otherwise `compiled` by setup.sh, once for all profiles. Packages
+# and benchmarks always have the compiled one, with its hardware checksums. On other systems, cargo compiles it.
 ifeq ($(shell uname -s),Linux)
-export ROCKSDB_LIB_DIR ?= $(CARGO_TARGET_DIR)/rocksdb
-export ROCKSDB_STATIC ?= 1
+COMPILED_ROCKSDB := ROCKSDB_LIB_DIR="$(or $(ROCKSDB_LIB_DIR),$(CARGO_TARGET_DIR)/rocksdb)" ROCKSDB_STATIC=1
+PREBUILT := $(CARGO_TARGET_DIR)/rocksdb-prebuilt
+PREBUILT_ROCKSDB := ROCKSDB_LIB_DIR="$(PREBUILT)/link" HOLDFAST_RUN_PATH="$(PREBUILT)/env/lib"
+ROCKSDB ?= $(if $(ROCKSDB_LIB_DIR),compiled,$(shell deploy/setup/rocksdb-prebuilt.sh "$(PREBUILT)"))
+QUICK_ROCKSDB = $(if $(filter prebuilt,$(ROCKSDB)),$(PREBUILT_ROCKSDB),$(COMPILED_ROCKSDB))
 endif
 
 PROGRAM := $(CARGO_TARGET_DIR)/quick/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
-# Tests are linted while they are compiled, which is quicker than both one after the other.
-LINTED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/deploy/setup/lint-and-compile.sh"
+WRAPPED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/deploy/setup/compile.sh"
+QUICK_ENV = env $(QUICK_ROCKSDB) $(WRAPPED)
+# Incremental compilation slows a first build down, so only the commands for the time between two edits have it.
+EDITING_ENV = $(QUICK_ENV) HOLDFAST_INCREMENTAL="$(CARGO_TARGET_DIR)/incremental"
 # Line tables would only slow the build down: a panic names its place without them.
-MADSIM := CARGO_PROFILE_SIM_DEBUG=0 CARGO_PROFILE_SWARM_DEBUG=0 RUSTFLAGS="--cfg madsim"
-SIM_TESTS := $(MADSIM) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" $(LINTED) \
-	cargo test --profile sim --locked -p holdfast-sim -p holdfast-raft --lib --tests
+MADSIM := CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim"
+# The simulator is built separately: under cfg(madsim), without RocksDB, with openraft's own validation on.
+SIM_ENV := env $(MADSIM) $(WRAPPED)
+SIM_TARGET := --locked --target-dir "$(CARGO_TARGET_DIR)/sim"
+SIM_TESTS := $(SIM_TARGET) -p holdfast-sim -p holdfast-raft --lib --tests
 MUTATION := --quiet --locked --manifest-path mutation/Cargo.toml
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.
 THIS := $(MAKE) --no-print-directory
 STAGE := deploy/setup/stage.sh
-NEXTEST_PATH := export PATH="$$PATH:$(CARGO_TARGET_DIR)/tools/nextest/bin"
-# Many tests wait for brokers, providers and clocks, so more run at once than there are cores.
-NEXTEST_OF := $(LINTED) cargo nextest run --test-threads "$$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2))" \
-	--no-fail-fast --cargo-profile quick
-NEXTEST := $(NEXTEST_OF) $(CARGO_FLAGS)
+SETUP = $(QUICK_ENV) deploy/setup.sh "$(CARGO_TARGET_DIR)"
+# This script says which tests belong to which set.
+RUN_TESTS := deploy/setup/run-tests.sh
+WORKSPACE_TESTS := --cargo-profile quick $(CARGO_FLAGS)
+IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture
+SUITES := cluster payments browser manuals seeds
 
 # Steps build on each other, and cargo uses all CPUs by itself. So `make -j8` must not start them together.
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run check test-crate test fuzz soak drill upgrade-test fmt clippy scripts unit unit-build sim sim-build mutants doc audit setup tools-run tools-check tools-tests tools-bench build package screens bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost bench-provider
+.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test mutants
+.PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
+.PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost bench-provider
 
 run: tools-run build
 	"$(PROGRAM)" demo
 
+build: setup
+	$(QUICK_ENV) cargo build --profile quick --locked -p holdfast -p holdfast-features
+
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
 check: tools-check
 	@$(STAGE) format cargo fmt --all --check
-	@$(STAGE) build $(THIS) unit-build
-	@$(NEXTEST_PATH); $(STAGE) tests env $(NEXTEST) --profile check
+	@$(STAGE) tests $(EDITING_ENV) $(RUN_TESTS) quick $(WORKSPACE_TESTS) $(TESTS)
 
-# The tests of one crate, with the libraries of `make check`: CRATE=web, and TESTS=seat_map for those with that in their name.
+# The same for one crate: CRATE=web, and TESTS=seat_map for the tests with that in their name.
 test-crate: tools-check
-	@$(NEXTEST_PATH); $(STAGE) tests env $(NEXTEST_OF) --locked -p holdfast-features --features holdfast-features/tests \
+	@$(STAGE) tests $(EDITING_ENV) $(RUN_TESTS) quick --cargo-profile quick --locked -p holdfast-features \
 		-p $(patsubst holdfast-cli,holdfast,holdfast-$(CRATE)) $(TESTS)
 
-# The other programs come first, because they are fetched while RocksDB is compiled. The simulator's tests compute all the
-# time, while the others often wait for brokers and clocks. So both run side by side, and the others have priority.
+# Everything that gives the same result for the same commit. It also compiles and lints the long tests.
 test:
-	@$(STAGE) tools $(THIS) tools-tests
+	@$(STAGE) tools $(THIS) tools-test
 	@$(STAGE) linters $(THIS) fmt scripts
-	@$(STAGE) build $(THIS) unit-build
+	@$(STAGE) build $(THIS) test-build
 	@$(STAGE) simulator-build $(THIS) sim-build
-	@log="$$(mktemp)"; trap 'kill $$simulator 2>/dev/null' INT TERM; \
-	$(STAGE) simulator nice -n 19 $(THIS) sim >"$$log" 2>&1 & simulator=$$!; \
-	$(STAGE) tests $(THIS) unit; units=$$?; \
-	wait $$simulator; simulated=$$?; cat "$$log"; rm -f "$$log"; exit $$((units | simulated))
+	@code=0; \
+	$(STAGE) tests $(QUICK_ENV) $(RUN_TESTS) quick $(WORKSPACE_TESTS) || code=1; \
+	$(STAGE) simulator $(THIS) sim || code=1; \
+	$(STAGE) smoke $(QUICK_ENV) $(RUN_TESTS) smoke $(WORKSPACE_TESTS) || code=1; \
+	exit $$code
 
-# Builds the program, and checks that it has no feature that only tests turn on. Optimising our own crates would take
-# three times as long, and the demonstration does not need it.
-build: setup
-	CARGO_PROFILE_QUICK_OPT_LEVEL=0 cargo build --profile quick --locked -p holdfast -p holdfast-features
-	@"$(PROGRAM)" version --json | grep -q '"plays":null' || { echo "this build can play a version that is for tests alone"; exit 1; }
+# SUITE=NAME runs one of the suites, and TESTS=WORD only its tests with that in their name.
+test-long:
+	$(if $(filter-out $(SUITES),$(SUITE)),$(error There is no suite $(SUITE). Choose one of: $(SUITES)))
+	@code=0; for suite in $(or $(SUITE),$(SUITES)); do $(THIS) suite-$$suite || code=1; done; exit $$code
+
+suite-cluster suite-payments suite-browser suite-manuals: suite-%: tools-% test-build
+	@$(STAGE) $* $(QUICK_ENV) $(RUN_TESTS) $* $(WORKSPACE_TESTS) $(TESTS)
+
+# Hundreds of runs repay the time that it takes to optimise the simulator.
+suite-seeds: tools-check test-build
+	@$(STAGE) simulator-build $(SIM_ENV) cargo test --no-run --profile sim $(SIM_TARGET) -p holdfast-sim --test sim
+	@code=0; \
+	$(STAGE) random $(QUICK_ENV) $(RUN_TESTS) random $(WORKSPACE_TESTS) $(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
+	$(STAGE) seeds $(SIM_ENV) $(RUN_TESTS) seeds --cargo-profile sim $(SIM_TARGET) -p holdfast-sim --test sim \
+		$(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
+	exit $$code
+
+test-build: setup
+	$(QUICK_ENV) cargo test --no-run --profile quick $(CARGO_FLAGS)
+
+sim-build: setup
+	$(SIM_ENV) cargo test --no-run --profile quick $(SIM_TESTS)
+
+sim: tools-check
+	@$(WRAPPED) cargo test $(MUTATION)
+	@$(SIM_ENV) $(RUN_TESTS) simulator --cargo-profile quick $(SIM_TESTS) $(TESTS)
 
 # Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.
-package: setup
-	cargo build --release --locked -p holdfast
-	$(MADSIM) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile swarm --locked -p holdfast-sim
-	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/swarm/sim" "$(CARGO_TARGET_DIR)/packages"
+package: setup-release
+	$(COMPILED_ROCKSDB) cargo build --release --locked -p holdfast
+	$(SIM_ENV) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile sim --locked -p holdfast-sim
+	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/sim/sim" "$(CARGO_TARGET_DIR)/packages"
 
 fmt: setup
 	cargo fmt --all --check
@@ -87,41 +121,27 @@ fmt: setup
 
 # The lints alone, without the tests.
 clippy: setup
-	cargo clippy --profile quick $(CARGO_FLAGS) -- -D warnings
+	$(QUICK_ROCKSDB) cargo clippy --profile quick $(CARGO_FLAGS) -- -D warnings
 
-scripts: tools-tests
+scripts: tools-test
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/biome" lint
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/tsc" -p web/assets/jsconfig.json
 
-unit: tools-tests
-	$(NEXTEST_PATH); $(NEXTEST)
-
-unit-build: setup
-	$(LINTED) cargo test --no-run --profile quick $(CARGO_FLAGS)
-
 # Three nodes under mixed load, with a fault every minute. MINUTES=N changes the 30 minutes.
-soak: tools-tests
-	$(NEXTEST_PATH); HOLDFAST_SOAK_MINUTES=$(or $(MINUTES),30) $(NEXTEST) --run-ignored only --no-capture -E 'test(/^soak::/)'
+soak: tools-payments
+	HOLDFAST_SOAK_MINUTES=$(or $(MINUTES),30) $(IGNORED_TESTS) -E 'test(/^soak::/)'
 
 # Cancels a show with 2,000 paid orders while the leader and the payments service are killed.
-drill: tools-tests
-	$(NEXTEST_PATH); $(NEXTEST) --run-ignored only --no-capture -E 'test(/^faults::cancellation::/)'
+drill: tools-payments
+	$(IGNORED_TESTS) -E 'test(/^faults::cancellation::/)'
 
 # Mutates the inputs of our parsers, under limits on memory and time. SECONDS=N changes the CPU time for each target.
 fuzz: setup
-	cargo run --profile quick --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
+	$(QUICK_ENV) cargo run --profile quick --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
 
 # Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
 upgrade-test: tools-check
-	$(NEXTEST_PATH); HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(NEXTEST) --run-ignored only -E 'test(a_released_cluster)'
-
-# The simulator is built separately: under cfg(madsim), without RocksDB, with openraft's own validation on.
-sim: setup
-	$(LINTED) cargo test $(MUTATION)
-	$(SIM_TESTS)
-
-sim-build: setup
-	$(SIM_TESTS) --no-run
+	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
 # The mutation score of the simulator's seeds, and the branches that they never take. OPTIONS='--sample 30 --seeds 30' is shorter.
 mutants: setup
@@ -131,8 +151,8 @@ mutants: setup
 	cargo run $(MUTATION) -- score "$(MUTANTS)" "$(MUTANTS)/target/sim/sim" $(OPTIONS)
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
-screens: tools-tests
-	cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
+screens: tools-browser
+	$(QUICK_ENV) cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
 # Measures the build that people install, and rewrites the tables of docs/reference/PERFORMANCE.md. QUICK=1 has fewer rounds and
 # shorter loads. OF=FILE measures another build, and only prints its tables.
@@ -141,9 +161,9 @@ MEASURED := $(or $(OF),$(RELEASE)/holdfast)
 WRITE := $(if $(OF),,--write docs/reference/PERFORMANCE.md)
 bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders
 
-bench-build: tools-bench tools-run
-	cargo build --release --locked -p holdfast
-	cargo build --release --locked -p holdfast-bench
+bench-build: setup-release tools-bench tools-run
+	$(COMPILED_ROCKSDB) cargo build --release --locked -p holdfast
+	$(COMPILED_ROCKSDB) cargo build --release --locked -p holdfast-bench
 
 # Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and only prints their tables.
 bench-compare: bench-build
@@ -176,12 +196,12 @@ bench-cost: bench-build
 	"$(RELEASE)/holdfast" bench cost --holdfast "$(MEASURED)" $(WRITE)
 
 # Prints the purchases per second that one and three payments services get from a test double with the limits of Stripe.
-bench-provider: tools-tests
-	$(NEXTEST_PATH); $(NEXTEST) --run-ignored only --no-capture -E 'test(measure_purchases_within_stripes_limits)'
+bench-provider: tools-payments
+	$(IGNORED_TESTS) -E 'test(measure_purchases_within_stripes_limits)'
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup
-	RUSTDOCFLAGS="-D warnings" cargo doc --profile quick --locked --workspace --no-deps
+	$(QUICK_ROCKSDB) RUSTDOCFLAGS="-D warnings" cargo doc --profile quick --locked --workspace --no-deps
 
 # Checks the licences and sources of all dependencies, and that none is banned. CHECKS=advisories needs the network.
 audit:
@@ -190,17 +210,14 @@ audit:
 	PATH="$(DENY_ENV)/bin:$$PATH" cargo deny check $(or $(CHECKS),licenses bans sources)
 
 setup:
-	@deploy/setup.sh "$(CARGO_TARGET_DIR)"
+	@$(SETUP)
 
-# Installs the other programs that the demonstration, the tests and the benchmarks start, in $(CARGO_TARGET_DIR)/tools.
-tools-run:
-	@deploy/setup.sh "$(CARGO_TARGET_DIR)" run
+setup-release:
+	@$(COMPILED_ROCKSDB) deploy/setup.sh "$(CARGO_TARGET_DIR)"
 
-tools-check:
-	@deploy/setup.sh "$(CARGO_TARGET_DIR)" check
+# Installs the other programs that all tests start, in $(CARGO_TARGET_DIR)/tools.
+tools: tools-test tools-cluster tools-payments tools-browser tools-manuals
 
-tools-tests:
-	@deploy/setup.sh "$(CARGO_TARGET_DIR)" tests
-
-tools-bench:
-	@deploy/setup.sh "$(CARGO_TARGET_DIR)" bench
+# Installs those for one purpose, which deploy/tools.sh lists.
+tools-%:
+	@$(SETUP) $*

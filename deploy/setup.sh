@@ -1,7 +1,7 @@
 #!/bin/sh
 # Checks what the build uses, before anything long starts, and installs what is missing.
-# Usage: setup.sh TARGET_DIR [run|check|tests|bench]
-#   run, check, tests, bench: also installs the other programs that the demonstration, the tests or the benchmarks start; see tools.sh
+# Usage: setup.sh TARGET_DIR [PURPOSE]
+#   With a purpose, it also installs the other programs that tools.sh lists for it.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -38,7 +38,7 @@ check_rust() {
     found=$(rustc --version 2>&1) || stop "rustc does not run: $found"
     found=$(echo "$found" | awk '{ print $2 }')
     ! older "${found%%-*}" "$needed" || stop "Rust $found is too old: $needed or later is needed. $advice"
-    if [ "$purpose" = tests ] || [ "$purpose" = check ]; then
+    if [ -n "$purpose" ] && [ "$purpose" != run ] && [ "$purpose" != bench ]; then
         cargo fmt --version >/dev/null 2>&1 || stop "rustfmt is missing: rustup component add rustfmt"
         cargo clippy --version >/dev/null 2>&1 || stop "clippy is missing: rustup component add clippy"
     fi
@@ -109,7 +109,9 @@ check_rust
 check_compilers
 forget_other_clones
 if [ "${ROCKSDB_LIB_DIR-$target/rocksdb}" != "$target/rocksdb" ]; then
-    [ -e "$ROCKSDB_LIB_DIR/librocksdb.a" ] || stop "ROCKSDB_LIB_DIR is $ROCKSDB_LIB_DIR, where no librocksdb.a is"
+    library=librocksdb.so
+    [ -z "${ROCKSDB_STATIC-}" ] || library=librocksdb.a
+    [ -e "$ROCKSDB_LIB_DIR/$library" ] || stop "ROCKSDB_LIB_DIR is $ROCKSDB_LIB_DIR, where no $library is"
 elif [ "$(uname -s)" = Linux ]; then
     "$here/setup/rocksdb.sh" "$target/rocksdb" &
     compiling=$!

@@ -1,13 +1,17 @@
 #!/bin/sh
 # Installs the other programs that the demonstration, the tests and the benchmarks need, in one directory. Versions and hashes are
 # pinned. Programs that are there already are not fetched again.
-# Usage: tools.sh DIR run|check|tests|bench
-#   run    nats-server, for `holdfast demo`
-#   check  cargo-nextest
-#   tests  also an older nats-server, a stand-in for Stripe, an SMTP server, Postfix, a server that speaks S3, Chromium with its driver,
-#          fonts, pdftotext, axe-core, promtool, HAProxy, nginx, QEMU, the linters of Python and JavaScript, the libraries of the example in
-#          examples/, the schemas of Kubernetes, a generator of clients, cargo-nextest, PostgreSQL and etcd
-#   bench  PostgreSQL, etcd, Valgrind and strace
+# Usage: tools.sh DIR PURPOSE
+#   run       nats-server, for `holdfast demo`
+#   check     cargo-nextest
+#   test      both, an SMTP server, Chromium with its driver, and the linters of JavaScript
+#   bench     PostgreSQL, etcd, Valgrind and strace
+# Each long suite has nats-server, cargo-nextest and the SMTP server, and:
+#   cluster   a server that speaks S3, and strace
+#   payments  an older nats-server, Postfix, fonts, pdftotext, and the libraries of the example in examples/
+#   browser   Chromium with its driver, fonts and axe-core
+#   manuals   the S3 server, promtool, HAProxy, nginx, QEMU, PostgreSQL, etcd, the schemas of Kubernetes, a generator of clients
+#             and schemathesis
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -233,29 +237,47 @@ missing=""
 needs() {
     missing="$missing $(package "$system" "$1")"
 }
+# is_for PURPOSE…: succeeds if the tools are for one of these.
+is_for() {
+    case " $* " in *" $purpose "*) ;; *) return 1 ;; esac
+}
 python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null || needs python
-if [ "$purpose" = tests ]; then
+if is_for test cluster manuals; then
     command -v curl >/dev/null && command -v ip >/dev/null || needs network
+fi
+if is_for test payments browser; then
     command -v npm >/dev/null || needs node
+fi
+if is_for test browser; then
     command -v chromium >/dev/null && command -v chromedriver >/dev/null || needs browser
     # Optional: it makes the browser tests faster.
     [ "$system" != debian ] || command -v chromium-headless-shell >/dev/null || needs headless-shell
-    [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
-    command -v strace >/dev/null || needs tracer
-    [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
+fi
+if is_for payments browser; then
     fc-list 2>/dev/null | grep -q NotoColorEmoji || needs fonts
     fc-list 2>/dev/null | grep -q NotoSansCJK || needs cjk-fonts
+fi
+if is_for payments; then
     command -v pdftotext >/dev/null || needs pdf-reader
 fi
-case $purpose in tests | bench) has_database || needs database ;; esac
-if [ "$purpose" = bench ] && [ "$(uname -s)" = Linux ]; then
+if is_for cluster; then
+    command -v strace >/dev/null || needs tracer
+fi
+if is_for manuals; then
+    [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer
+    [ "$(uname -m)" != x86_64 ] || command -v qemu-x86_64 >/dev/null || needs emulator
+fi
+if is_for manuals bench; then
+    has_database || needs database
+fi
+if is_for bench && [ "$(uname -s)" = Linux ]; then
     command -v valgrind >/dev/null || needs profiler
     command -v strace >/dev/null || needs tracer
 fi
 if [ -n "$missing" ]; then
     # shellcheck disable=SC2086
     install $missing || true
-elif [ "$purpose" != run ] && [ "$purpose" != check ] && command -v apt-get >/dev/null && ! apt-cache show nats-server >/dev/null 2>&1; then
+elif is_for payments manuals bench && command -v apt-get >/dev/null && ! apt-cache show nats-server >/dev/null 2>&1; then
     root=""
     [ "$(id -u)" = 0 ] || root=sudo
     apt update -qq
@@ -271,13 +293,17 @@ case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
     bench) beside etcd_server ;;
-    tests)
-        beside etcd_server old_broker alert_checker balancers mail_server
-        beside broker python_servers test_runner manifests client_generator
+    test) beside script_linters ;;
+    cluster) beside s3_server ;;
+    payments) beside old_broker mail_server mirror ;;
+    browser) beside axe ;;
+    manuals)
+        beside etcd_server alert_checker balancers manifests client_generator
         beside s3_server contract_tester
-        beside axe script_linters mirror
         ;;
+    *) echo "setup: there are no tools for $purpose" >&2 && exit 2 ;;
 esac
+is_for run check bench || beside broker python_servers test_runner
 for group in $running; do
     wait "$group" || exit 1
 done

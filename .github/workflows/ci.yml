@@ -6,7 +6,7 @@ on:
     tags: ["v*"]
   pull_request:
   schedule:
-    # Advisories appear without a commit.
+    # The long suites run every week, and advisories appear without a commit.
     - cron: "17 5 * * 1"
 
 permissions:
@@ -19,10 +19,30 @@ concurrency:
 env:
   # Pinned here and not in rust-toolchain.toml, which would make every offline build download a toolchain.
   RUSTUP_TOOLCHAIN: 1.95.0
-  CARGO_INCREMENTAL: 0
 
 jobs:
   test:
+    runs-on: ubuntu-24.04
+    container: rust:1.95.0-bookworm
+    timeout-minutes: 90
+    env:
+      CARGO_TARGET_DIR: /var/cache/holdfast
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/cache@v4
+        with:
+          path: /var/cache/holdfast/rocksdb
+          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'deploy/setup/rocksdb.sh') }}
+      - run: rustup component add clippy rustfmt
+      - run: .ci/run
+      - run: make doc
+
+  test-long:
+    if: github.event_name == 'schedule' || github.ref_type == 'tag'
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [cluster, payments, browser, manuals, seeds]
     runs-on: ubuntu-24.04
     # The tests create network and mount namespaces, which needs root and a privileged container.
     container:
@@ -38,8 +58,7 @@ jobs:
           path: /var/cache/holdfast/rocksdb
           key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'deploy/setup/rocksdb.sh') }}
       - run: rustup component add clippy rustfmt
-      - run: .ci/run
-      - run: make doc
+      - run: make test-long SUITE=${{ matrix.suite }}
 
   audit:
     runs-on: ubuntu-24.04

@@ -15,5 +15,5 @@ pub fn find(name: &str, program: &Path) -> Result<PathBuf, Failure> {
         .chain(std::env::split_paths(&path))
         .map(|dir| dir.join(name))
         .find(|file| file.exists())
-        .ok_or_else(|| Failure::cannot_start(format!("{name} is not installed: `make tools-tests` does it")))
+        .ok_or_else(|| Failure::cannot_start(format!("{name} is not installed: `make tools` does it")))
 }

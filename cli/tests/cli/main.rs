@@ -3,4 +3,5 @@
 #![cfg(not(madsim))]
 
 mod architecture;
+mod documents;
 mod imports;

@@ -3,6 +3,7 @@
 #![cfg(madsim)]
 
 mod command;
+mod families;
 mod ledger_commands;
 mod long;
 mod manual;

@@ -29,17 +29,24 @@ fn passed(schedule: &Schedule) -> Report {
     report
 }
 
+/// Runs a seed twice, and returns the hash of its trace.
+fn repeated(seed: u64) -> impl Ord {
+    let schedule = partition_and_crash(seed);
+    let (one, other) = (passed(&schedule), passed(&schedule));
+    assert_eq!(one.trace.hash, other.trace.hash, "seed {seed}: the same schedule gave two different runs");
+    assert_eq!(one.calls, other.calls);
+    assert!(one.purchases > 0, "seed {seed}: nobody bought anything");
+    assert!(one.leaders > 1, "seed {seed}: the faults never moved leadership");
+    one.trace.hash
+}
+
+#[test]
+fn one_run_repeats() {
+    repeated(0);
+}
+
 #[test]
 fn runs_with_a_partition_and_a_power_loss_repeat() {
-    let mut hashes = BTreeSet::new();
-    for seed in 0..SEEDS {
-        let schedule = partition_and_crash(seed);
-        let one = passed(&schedule);
-        let other = passed(&schedule);
-        assert_eq!(one.trace.hash, other.trace.hash, "seed {seed}: the same schedule gave two different runs");
-        assert_eq!(one.calls, other.calls);
-        assert!(hashes.insert(one.trace.hash), "seed {seed} gave the run of another seed");
-        assert!(one.purchases > 0, "seed {seed}: nobody bought anything");
-        assert!(one.leaders > 1, "seed {seed}: the faults never moved leadership");
-    }
+    let hashes: BTreeSet<_> = (0..SEEDS).map(repeated).collect();
+    assert_eq!(hashes.len() as u64, SEEDS, "two seeds gave the same run");
 }

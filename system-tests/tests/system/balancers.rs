@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::deployment::deploy;
 use crate::signals::send;
-use crate::support::{WAIT, plan, program};
+use crate::support::{TestDir, WAIT, plan, program};
 
 /// The address from which the tests' CDN connects to a balancer.
 pub const CDN: &str = "127.0.0.2";
@@ -111,7 +111,7 @@ async fn shop(url: String, name: usize, over: Arc<AtomicBool>) -> u64 {
 }
 
 async fn restart_behind(balancer: &str) {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--drain-s", "3"].map(String::from));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");

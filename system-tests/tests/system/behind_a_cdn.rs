@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::balancers::{CDN, Proxy};
 use crate::room::set_sale_start;
-use crate::support::{TIMEOUT, WAIT, holdfast_beside, http, plan};
+use crate::support::{TIMEOUT, TestDir, WAIT, holdfast_beside, http, plan};
 
 /// Stands for the address that a visitor connects from, because all connections of the test come from loopback.
 const SOURCE: &str = "x-source";
@@ -36,7 +36,7 @@ async fn diagnosis(cluster: &Cluster) -> Value {
 }
 
 async fn join_behind(balancer: &str, visitors: usize) {
-    let [dir, edge_dir] = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
+    let [dir, edge_dir] = [(); 2].map(|()| TestDir::new());
     let mut plan = plan(dir.path(), 1);
     plan.flags.extend(["--trusted-proxies", "127.0.0.1", "--drain-s", "0"].map(String::from));
     let cluster = Cluster::start(plan).await.expect("the node starts");

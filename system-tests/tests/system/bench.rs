@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::support::{holdfast, text};
+use crate::support::{TestDir, holdfast, text};
 
 /// Runs `holdfast bench sale` on one node, and returns its JSON.
 fn sale(flags: &str) -> Value {
@@ -40,7 +40,7 @@ fn every_buyer_of_an_opening_is_counted_once() {
 
 #[test]
 fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let page = dir.path().join("page.md");
     fs::write(&page, "<!-- holdfast bench sale: begin -->\n<!-- holdfast bench sale: end -->\n").expect("written");
     let report = sale(&format!("--seats 8 --standing 4 --seconds 1 --load 1 --write {}", page.display()));

@@ -9,7 +9,7 @@ use rustix::process::{Pid, test_kill_process};
 use serde_json::Value;
 
 use crate::support::stripe::{Moment, Step, Stripe};
-use crate::support::{WAIT, http, old_broker, program};
+use crate::support::{TestDir, WAIT, http, old_broker, program};
 
 #[test]
 fn a_guarded_program_does_not_outlive_its_parent() {
@@ -33,7 +33,7 @@ fn a_guarded_program_does_not_outlive_its_parent() {
 #[tokio::test(flavor = "multi_thread")]
 async fn both_brokers_are_killed_and_come_back() {
     for name in [Some("nats-server"), old_broker()].into_iter().flatten() {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let server = tools::find(name, &program()).expect("the test tools");
         let mut broker = NatsServer::start(&program(), &server, dir.path()).await.expect(name);
         broker.kill();
@@ -55,7 +55,7 @@ async fn ask(stripe: &Stripe, path: &str, key: &str, form: &[(&str, &str)]) -> R
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stripe_stand_in_keeps_keys_and_cancellations() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = Stripe::start(dir.path()).await;
     let form =
         [("amount", "2000"), ("currency", "usd"), ("capture_method", "manual"), ("payment_method", "pm_card_visa")];

@@ -11,7 +11,7 @@ use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 
 use crate::backups::{output_of, sell, str_of};
-use crate::support::{WAIT, assert_verified, cluster, holdfast, holdfast_beside, http, text, until};
+use crate::support::{TestDir, WAIT, assert_verified, cluster, holdfast, holdfast_beside, http, text, until};
 
 /// Returns all files below a directory with their content.
 fn files(directory: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
@@ -77,7 +77,7 @@ fn flip_bit_in_both(data: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_corrupt_log_is_left_as_it_is() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let ticket = sell(&cluster, "seller").await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
@@ -98,7 +98,7 @@ async fn a_corrupt_log_is_left_as_it_is() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_bad_block_in_state_and_snapshot_is_repaired_from_a_whole_log_only() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let store = dir.path().join("store");
     let mut whole = cluster(&dir.path().join("whole"), 1).await;
     let ticket = sell(&whole, "seller").await;
@@ -122,7 +122,7 @@ async fn a_bad_block_in_state_and_snapshot_is_repaired_from_a_whole_log_only() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_state_without_one_of_its_table_files_is_rebuilt_at_startup() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let ticket = sell(&cluster, "seller").await;
     stop_with_snapshot(&mut cluster, &dir.path().join("store"));
@@ -135,7 +135,7 @@ async fn a_state_without_one_of_its_table_files_is_rebuilt_at_startup() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_data_directory_is_gone_acknowledges_nothing_and_exits() {
     for is_idle in [true, false] {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let mut cluster = cluster(dir.path(), 1).await;
         // A rename is atomic, and a removal races with the node's own writes.
         fs::rename(&cluster.members[0].data, dir.path().join("moved")).expect("moved");
@@ -154,7 +154,7 @@ async fn a_node_whose_data_directory_is_gone_acknowledges_nothing_and_exits() {
 
 #[test]
 fn an_empty_directory_is_not_verified_and_stays_empty() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let verified = holdfast(&["verify", "--data", str_of(dir.path())]);
     assert!(verified.status.code() == Some(3) && text(&verified.stderr).contains("no node's data"), "{verified:?}");
     assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
@@ -162,7 +162,7 @@ fn an_empty_directory_is_not_verified_and_stays_empty() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn verify_reports_a_dead_node_and_nodes_of_two_clusters() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut clusters = [cluster(&dir.path().join("one"), 1).await, cluster(&dir.path().join("other"), 1).await];
     let [one, other] = clusters.each_ref().map(|cluster| cluster.members[0].operator.to_string());
     let verify = || holdfast(&["verify", "--operator", &format!("{one},{other}")]);

@@ -9,7 +9,7 @@ use std::process::Command;
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
 
 use crate::backups::sell;
-use crate::support::{assert_verified, plan, program, skip, text};
+use crate::support::{TestDir, assert_verified, plan, program, skip, text};
 
 /// Proxmox's default type, `x86-64-v2-AES`. It has neither PCLMULQDQ nor AVX.
 const V2_AES: &str = "qemu64,+aes,+popcnt,+pni,+sse4.1,+sse4.2,+ssse3";
@@ -22,7 +22,7 @@ fn write_script(script: &Path, emulator: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_takes_writes_without_pclmulqdq() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let script = dir.path().join("holdfast");
     // Emulation is too slow for the timeouts of a cluster that forms.
     write_script(&script, "");

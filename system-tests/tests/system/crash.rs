@@ -1,6 +1,6 @@
 //! Repeats `kill -9` under load: nothing acknowledged is lost, and nothing is sold twice.
 
-use crate::support::{Load, assert_verified, cluster};
+use crate::support::{Load, TestDir, assert_verified, cluster};
 
 const BUYERS: usize = 12;
 const TICKETS: usize = 20_000;
@@ -9,7 +9,7 @@ const BETWEEN: u64 = 60;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_node_killed_again_and_again() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, BUYERS, TICKETS).await;
     for _ in 0..6 {
@@ -27,7 +27,7 @@ async fn one_node_killed_again_and_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn three_nodes_the_leader_and_others_killed_again_and_again() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, BUYERS, TICKETS).await;
     for round in 0..6 {
@@ -40,25 +40,6 @@ async fn three_nodes_the_leader_and_others_killed_again_and_again() {
         cluster.restart(victim).expect("starts again");
         cluster.wait_for_voters().await.expect("all vote again");
     }
-    load.end(&cluster).await;
-    cluster.stop_all();
-    cluster.members.iter().for_each(|member| assert_verified(&member.data));
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn all_nodes_killed_at_once() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut cluster = cluster(dir.path(), 3).await;
-    let load = Load::start(&cluster, BUYERS, TICKETS).await;
-    for _ in 0..2 {
-        load.wait_for(BETWEEN).await;
-        (0..3).for_each(|node| cluster.kill(node));
-        for node in 0..3 {
-            cluster.restart(node).expect("starts again");
-        }
-        cluster.wait_for_voters().await.expect("all vote again");
-    }
-    load.wait_for(BETWEEN).await;
     load.end(&cluster).await;
     cluster.stop_all();
     cluster.members.iter().for_each(|member| assert_verified(&member.data));

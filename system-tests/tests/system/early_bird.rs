@@ -7,14 +7,14 @@ use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::shows::{id_of, post};
 use serde_json::{Value, json};
 
-use crate::support::{TIMEOUT, cluster};
+use crate::support::{TIMEOUT, TestDir, cluster};
 
 const BUYERS: usize = 200;
 const LIMIT: u64 = 50;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_hundred_concurrent_buyers_get_exactly_fifty_early_bird_tickets() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
     let organiser = client.account("club@early.example", "password", 0).await.expect("an account");

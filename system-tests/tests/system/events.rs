@@ -11,7 +11,7 @@ use holdfast_events::broker::{Broker, Message, StreamSettings};
 use holdfast_events::nats::Nats;
 use serde_json::{Value, json};
 
-use crate::support::{WAIT, holdfast, program, text};
+use crate::support::{TestDir, WAIT, holdfast, program, text};
 
 /// A node that is a separate cluster. Dropping it ends it.
 struct Node {
@@ -62,7 +62,7 @@ fn output_of(args: &[&str]) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_operator_compares_the_stream_with_the_ledger() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let nats = broker.url();
@@ -99,7 +99,7 @@ async fn an_operator_compares_the_stream_with_the_ledger() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_servers_are_tried_and_the_reasons_printed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let gone = "nats://127.0.0.1:1";
@@ -117,7 +117,7 @@ async fn all_servers_are_tried_and_the_reasons_printed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stream_that_begins_late_is_reported() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let connection = Nats::new(&[broker.url()], None).expect("a URL").connect().await.expect("a connection");

@@ -9,7 +9,7 @@ use holdfast_cli::testbed::faulty_network::{End, Flow, Net};
 use reqwest::header::COOKIE;
 use serde_json::{Value, json};
 
-use crate::support::{WAIT, http, metric, plan};
+use crate::support::{TestDir, WAIT, http, metric, plan};
 
 const NODES: usize = 3;
 /// The writes in flight at each follower.
@@ -28,7 +28,7 @@ async fn create(url: String, cookie: String, key: String) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn writes_in_flight_survive_a_killed_leader_and_are_applied_once() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), NODES);
     // The election timeout alone would need six seconds, and a busy machine causes no election.
     plan.flags.extend(["--election-timeout-ms", "4000", "--heartbeat-ms", "250"].map(String::from));

@@ -2,7 +2,7 @@
 
 use std::net::TcpListener;
 
-use crate::support::{cluster, holdfast, holdfast_with, text};
+use crate::support::{TestDir, cluster, holdfast, holdfast_with, text};
 
 /// Runs a command that must fail with `code` and one line that contains all of `words`.
 fn refused(args: &[&str], code: i32, words: &[&str]) {
@@ -20,7 +20,7 @@ fn refused(args: &[&str], code: i32, words: &[&str]) {
 
 #[test]
 fn a_wrong_flag_is_named() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = dir.path().join("node");
     let data = data.to_str().expect("a path of text");
     refused(&["serve"], 2, &["--data"]);
@@ -52,7 +52,7 @@ fn a_wrong_flag_is_named() {
 
 #[test]
 fn a_refusal_by_the_machine_names_the_flag() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = dir.path().join("node");
     let data = data.to_str().expect("a path of text");
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
@@ -68,7 +68,7 @@ fn a_refusal_by_the_machine_names_the_flag() {
 
 #[test]
 fn file_variables_and_flags_have_the_same_settings() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let config = dir.path().join("holdfast.toml");
     let path = config.to_str().expect("a path of text");
     std::fs::write(&config, "data = '/tmp'\nvoter-target = 3\n").expect("written");
@@ -87,7 +87,7 @@ fn file_variables_and_flags_have_the_same_settings() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_in_use_is_rejected() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let data = cluster.members[0].data.to_str().expect("a path of text");
     refused(&["verify", "--data", data], 3, &["--data", "another process"]);

@@ -6,11 +6,11 @@ use holdfast_cli::client::{ApiRequest, Client};
 use serde_json::json;
 
 use crate::support::small_disk::SmallDisk;
-use crate::support::{assert_verified, cluster};
+use crate::support::{TestDir, assert_verified, cluster};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_disk_stops_the_node_and_loses_nothing() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let Some(disk) = SmallDisk::mount(dir.path()) else {
         crate::support::skip("mounting a small file system is not allowed here");
         return;

@@ -6,11 +6,11 @@ use std::process::Command;
 
 use holdfast_cli::testbed::tools;
 
-use crate::support::{cluster, program, text};
+use crate::support::{TestDir, cluster, program, text};
 
 #[tokio::test]
 async fn a_generated_client_signs_in_pages_and_buys() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let nodes = cluster(dir.path(), 1).await;
     nodes.wait_for_leader().await.expect("a leader");
     let url = nodes.urls().remove(0);

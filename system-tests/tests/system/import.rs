@@ -2,7 +2,7 @@
 
 use std::process::Output;
 
-use crate::support::{cluster, holdfast, text};
+use crate::support::{TestDir, cluster, holdfast, text};
 
 const LINES: &str = "id,name,cost,place\n\
     a1,Opening night,20.50,Stalls\n\
@@ -29,7 +29,7 @@ pub fn number(output: &Output, row: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_import_creates_nothing_twice() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -59,7 +59,7 @@ async fn a_repeated_import_creates_nothing_twice() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_without_ids_is_sold_once() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -101,7 +101,7 @@ async fn a_file_without_ids_is_sold_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_without_a_header_is_asked_about() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -124,7 +124,7 @@ async fn a_file_without_a_header_is_asked_about() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_import_page_knows_the_tickets_of_this_command() {
     const LINES: &str = "title,price,row,seat\nGala,46.50,2,19\nGala,46.50,2,20\nOper,20,2,5\n";
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");
@@ -177,7 +177,7 @@ async fn the_import_page_knows_the_tickets_of_this_command() {
 /// The same file is the same tickets on the import page and here.
 #[tokio::test(flavor = "multi_thread")]
 async fn columns_are_found_by_their_usual_names() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let write = |name: &str, text: &str| {
@@ -214,7 +214,7 @@ async fn columns_are_found_by_their_usual_names() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_import_keeps_the_time_of_each_venue() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("games.csv");
@@ -237,7 +237,7 @@ async fn an_import_keeps_the_time_of_each_venue() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_import_ends_its_own_session_only() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = cluster.urls().remove(0);
     let file = dir.path().join("tickets.csv");

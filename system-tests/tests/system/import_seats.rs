@@ -5,11 +5,10 @@ use std::process::{Command, Output, Stdio};
 use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use crate::import::number;
 use crate::support::browser::{DESK, Driver};
-use crate::support::{TIMEOUT, cluster, program, text};
+use crate::support::{TIMEOUT, TestDir, cluster, program, text};
 
 const EMAIL: &str = "ann@example.com";
 const PASSWORD: &str = "correct horse battery";
@@ -18,12 +17,12 @@ struct Seller {
     cluster: Cluster,
     client: Client,
     account: Account,
-    dir: TempDir,
+    dir: TestDir,
 }
 
 impl Seller {
     async fn new() -> Seller {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let cluster = cluster(dir.path(), 1).await;
         let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let account = client.account(EMAIL, PASSWORD, 0).await.expect("an account");

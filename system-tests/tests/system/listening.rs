@@ -12,7 +12,7 @@ use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
-use crate::support::{TIMEOUT, WAIT, holdfast, holdfast_with, http, plan, program, text};
+use crate::support::{TIMEOUT, TestDir, WAIT, holdfast, holdfast_with, http, plan, program, text};
 use crate::tls::Authority;
 
 /// A process that ends with the test.
@@ -60,7 +60,7 @@ fn free_port() -> u16 {
 
 #[test]
 fn dev_listens_on_the_typed_address() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     for (number, typed) in ["localhost:PORT", ":PORT", "PORT", "0.0.0.0:PORT"].iter().enumerate() {
         let port = free_port().to_string();
         let mut node = Running::start(&mut dev(&dir.path().join(number.to_string()), &typed.replace("PORT", &port)));
@@ -72,7 +72,7 @@ fn dev_listens_on_the_typed_address() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut command = Command::new("sh");
     command.args(["-c", "ulimit -n 256; exec \"$0\" \"$@\""]).arg(program());
     command.args(["dev", "--http", "127.0.0.1:0", "--data"]).arg(dir.path());
@@ -95,7 +95,7 @@ async fn a_node_with_few_files_accepts_writes_despite_idle_connections() {
 
 #[test]
 fn the_address_to_ask_is_not_the_address_to_listen_on() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (any, data) = ("127.0.0.1:0", dir.path().join("node"));
     let listen = ["serve", "--bootstrap", "--http", any, "--peer", any, "--operator", any, "--data"];
     let mut node = Running::start(Command::new(program()).args(listen).arg(&data));
@@ -122,7 +122,7 @@ fn the_address_to_ask_is_not_the_address_to_listen_on() {
 
 #[test]
 fn systemd_hears_of_start_and_stop() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let path = dir.path().join("notify");
     let socket = UnixDatagram::bind(&path).expect("a socket");
     socket.set_read_timeout(Some(WAIT)).expect("a time-out");
@@ -152,7 +152,7 @@ fn systemd_hears_of_start_and_stop() {
 
 #[test]
 fn health_distinguishes_waiting_from_serving() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let http = format!("127.0.0.1:{}", free_port());
     let away = holdfast(&["health", "--http", &http]);
     assert_eq!(away.status.code(), Some(4), "{}", text(&away.stderr));
@@ -170,7 +170,7 @@ fn health_distinguishes_waiting_from_serving() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn clients_get_https_and_http2_with_a_certificate_that_is_renewed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (cert, key) = (dir.path().join("cert.pem"), dir.path().join("key.pem"));
     let issue = |name: &str| {
         let made = rcgen::generate_simple_self_signed([name.to_string()]).expect("a certificate");
@@ -208,7 +208,7 @@ async fn clients_get_https_and_http2_with_a_certificate_that_is_renewed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn metrics_need_no_certificate() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let (any, metrics) = ("127.0.0.1:0", format!("127.0.0.1:{}", free_port()));
     let mut command = Command::new(program());
@@ -228,7 +228,7 @@ async fn metrics_need_no_certificate() {
 
 #[test]
 fn the_doctor_names_obstacles() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
     let taken = taken.local_addr().expect("its address").to_string();
     let data = dir.path().join("node");
@@ -255,7 +255,7 @@ fn the_doctor_names_obstacles() {
 
 #[test]
 fn packages_get_completions_and_manual_pages() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     for shell in ["bash", "zsh", "fish"] {
         let script = holdfast(&["completions", shell]);
         assert!(script.status.success() && text(&script.stdout).contains("cluster"), "{shell}");

@@ -13,7 +13,7 @@ use holdfast_events::nats::Nats;
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::support::{Load, TIMEOUT, WAIT, old_broker, program, text};
+use crate::support::{Load, TIMEOUT, TestDir, WAIT, old_broker, program, text};
 
 const BUYERS: usize = 4;
 const TICKETS: usize = 20;
@@ -34,7 +34,7 @@ async fn a_copy_in_another_language_is_exact_with_debians_broker() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copy_without_the_first_events_is_reported() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let connection = Nats::new(&[broker.url()], None).expect("a URL").connect().await.expect("a connection");
@@ -48,7 +48,7 @@ async fn a_copy_without_the_first_events_is_reported() {
 }
 
 async fn mirrored(server: &str) {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find(server, &program()).expect("the test tools");
     let mut broker = NatsServer::start(&program(), &server, dir.path()).await.expect("a broker");
     let flags = ["--password-memory-kib", "8", "--password-passes", "1", "--payments", "beside", "--nats"];
@@ -109,6 +109,6 @@ async fn differences(client: &Client, copy: &[Value]) -> Vec<(Value, Value)> {
 
 fn example() -> PathBuf {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/ticket-mirror");
-    assert!(dir.join("node_modules").exists(), "{}: `make tools-tests` runs npm ci there", dir.display());
+    assert!(dir.join("node_modules").exists(), "{}: `make tools` runs npm ci there", dir.display());
     dir
 }

@@ -12,13 +12,13 @@ use reqwest::header::COOKIE;
 use serde_json::{Value, json};
 
 use crate::support::people::People;
-use crate::support::{Load, WAIT, assert_verified, holdfast_beside, http, plan, read_until, stream_until};
+use crate::support::{Load, TestDir, WAIT, assert_verified, holdfast_beside, http, plan, read_until, stream_until};
 
 const NODES: usize = 3;
 /// Number of purchases that show that the others continue.
 const SOME: u64 = 5;
 
-async fn cluster(dir: &tempfile::TempDir) -> Cluster {
+async fn cluster(dir: &TestDir) -> Cluster {
     Cluster::start_on(Net::default(), plan(dir.path(), NODES)).await.expect("the cluster forms")
 }
 
@@ -47,7 +47,7 @@ async fn end(mut cluster: Cluster, load: Load) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_minority_leader_acknowledges_nothing_and_the_majority_continues() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -69,7 +69,7 @@ async fn a_minority_leader_acknowledges_nothing_and_the_majority_continues() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_follower_that_was_cut_off_comes_back_without_an_election() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -92,7 +92,7 @@ async fn a_follower_that_was_cut_off_comes_back_without_an_election() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_cut_off_in_one_direction_is_replaced() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     for hears in [true, false] {
@@ -112,7 +112,7 @@ async fn a_leader_cut_off_in_one_direction_is_replaced() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_line_to_a_follower_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(SOME).await;
@@ -128,7 +128,7 @@ async fn a_slow_line_to_a_follower_delays_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_works_with_a_round_trip_of_150_ms_and_the_doctor_measures_it() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     for (from, to) in (0..NODES).flat_map(|from| (0..NODES).map(move |to| (from, to))) {
         cluster.net().set(End::Node(from), End::Node(to), Flow::Delayed(Duration::from_millis(75)));
@@ -155,7 +155,7 @@ async fn a_cluster_works_with_a_round_trip_of_150_ms_and_the_doctor_measures_it(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let client = Client::new(&cluster.urls(), WAIT).expect("a client");
     let seller = Seller::sign_up(&client, "seller@lost.example", "password").await.expect("a seller");
@@ -194,7 +194,7 @@ async fn a_response_lost_after_the_commit_is_repeated_for_its_key() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_is_cut_off_ends_its_streams_and_forwards_no_abandoned_order() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(&dir).await;
     let people = People::sign_up(&cluster).await;
     let ticket = people.ticket("A seat").await;

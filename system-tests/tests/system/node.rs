@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use holdfast_cli::client::{ApiRequest, Client};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{Load, TIMEOUT, assert_verified, cluster, holdfast, program, text};
+use crate::support::{Load, TIMEOUT, TestDir, assert_verified, cluster, holdfast, program, text};
 
 /// Starts `holdfast dev`, and returns the process and its URL.
 fn dev(data: &Path) -> (Child, String) {
@@ -33,7 +33,7 @@ fn stop(mut child: Child, signal: Signal) -> Option<i32> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn dev_keeps_its_data() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = dir.path().join("new").join("node");
     let (child, url) = dev(&data);
     let client = Client::new(&[url], TIMEOUT).expect("a client");
@@ -57,7 +57,7 @@ async fn dev_keeps_its_data() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopped_nodes_log_can_be_read_and_replayed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, 2, 100).await;
     load.wait_for(5).await;

@@ -14,7 +14,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use crate::members::{done, id};
-use crate::support::{Load, TIMEOUT, cluster, holdfast_beside, plan, text};
+use crate::support::{Load, TIMEOUT, TestDir, cluster, holdfast_beside, plan, text};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").to_path_buf()
@@ -108,7 +108,7 @@ fn alerts_and_dashboard_name_metrics_that_exist() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_under_load_shows_every_metric_of_its_catalogue() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
     let load = Load::start(&cluster, 2, 20).await;
@@ -185,7 +185,7 @@ pub fn counter(shown: &str, name: &str, labels: &[(&str, &str)]) -> Option<u64> 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn counters_with_labels_exist_before_their_first_event() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let url = format!("http://{}/metrics", cluster.members[0].operator);
     let shown = reqwest::get(url).await.expect("a response").text().await.expect("text");
@@ -207,7 +207,7 @@ async fn counters_with_labels_exist_before_their_first_event() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn counters_begin_at_zero_and_gauges_of_removed_members_end() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let removed = id(&cluster, (leader + 1) % 3).await.to_string();
@@ -219,7 +219,7 @@ async fn counters_begin_at_zero_and_gauges_of_removed_members_end() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
     cluster.kill(1);
@@ -244,7 +244,7 @@ async fn a_node_without_a_quorum_is_alive_and_reports_the_reason() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn log_lines_can_be_json() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 1);
     plan.flags.extend(["--log-format", "json"].map(str::to_string));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -263,7 +263,7 @@ async fn log_lines_can_be_json() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_busy_node_is_profiled_one_at_a_time() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, 4, 2_000).await;
     load.wait_for(3).await;
@@ -323,7 +323,7 @@ async fn a_busy_node_is_profiled_one_at_a_time() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_entry_is_logged_with_the_time_of_each_stage() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--log-format", "json"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");

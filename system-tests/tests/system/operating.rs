@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 
 use holdfast_measure::ports::free_port;
 
-use crate::support::{WAIT, cluster, holdfast, http, program, text};
+use crate::support::{TestDir, WAIT, cluster, holdfast, http, program, text};
 
 /// Timeout for a script, in seconds: longer than it takes on a busy machine.
 const SCRIPT_S: &str = "600";
@@ -102,7 +102,7 @@ pub fn run(script: &str, dir: &Path, programs: &Path, variables: &[(&str, &str)]
 
 #[test]
 fn the_operators_manual_works() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let script = with_free_ports(&script(&manual()));
     assert!(script.lines().filter(|line| line.starts_with("holdfast ")).count() > 20, "{script}");
     run(&script, dir.path(), program().parent().expect("a directory"), &[]);
@@ -110,7 +110,7 @@ fn the_operators_manual_works() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_audit_verifies_and_running_nodes_scan_themselves() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let http = http(WAIT);
     let url = format!("http://{}/cluster/policy", cluster.members[0].operator);

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
 
-use crate::support::{assert_verified, cluster, holdfast, text};
+use crate::support::{TestDir, assert_verified, cluster, holdfast, text};
 
 /// The user and the group of the directories. No account has to exist.
 const USER: u32 = 65_532;
@@ -33,7 +33,7 @@ fn succeeds(args: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_files_of_root_belong_to_their_directories_owner() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     if chown(dir.path(), Some(USER), None).is_err() {
         return crate::support::skip("only root can give files to another user");
     }

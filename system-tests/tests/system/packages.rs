@@ -11,7 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use crate::deployment::deploy;
-use crate::support::{TIMEOUT, program, text};
+use crate::support::{TIMEOUT, TestDir, program, text};
 
 fn run(command: &mut Command) -> String {
     let output = command.output().expect("it starts");
@@ -27,7 +27,7 @@ pub fn make_packages(dir: &Path) -> Vec<PathBuf> {
         r#"#!/bin/sh
 case "$*" in
 'build --release --locked -p holdfast') install -D '{}' "$CARGO_TARGET_DIR/release/holdfast" ;;
-'build --profile swarm --locked -p holdfast-sim') install -D /bin/true "$CARGO_TARGET_DIR/swarm/sim" ;;
+'build --profile sim --locked -p holdfast-sim') install -D /bin/true "$CARGO_TARGET_DIR/sim/sim" ;;
 *) exit 1 ;;
 esac
 "#,
@@ -39,7 +39,7 @@ esac
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
     let mut make = Command::new("make");
     // The compiler's tools are not needed, so their target counts as made.
-    make.args(["--silent", "--old-file=setup", "package"]).current_dir(deploy().join(".."));
+    make.args(["--silent", "--old-file=setup-release", "package"]).current_dir(deploy().join(".."));
     make.env("PATH", path).env("CARGO_TARGET_DIR", &built);
     // The best compression of this large program would take most of a test's time.
     make.env("DPKG_DEB_COMPRESSOR_LEVEL", "1");
@@ -97,7 +97,7 @@ async fn buy_a_ticket(root: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_ticket_is_bought_from_each_package() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     for (number, package) in make_packages(dir.path()).iter().enumerate() {
         let root = dir.path().join(format!("root-{number}"));
         std::fs::create_dir(&root).expect("an empty root");
@@ -121,7 +121,7 @@ async fn a_ticket_is_bought_from_each_package() {
 
 #[test]
 fn addresses_are_taken_as_people_type_them() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     for (number, typed) in ["localhost:0", ":0", "0", "0.0.0.0:0"].into_iter().enumerate() {
         let mut node = Command::new(program())
             .args(["dev", "--http", typed, "--data"])

@@ -8,7 +8,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::json;
 
-use crate::support::{WAIT, http, plan, until};
+use crate::support::{TestDir, WAIT, http, plan, until};
 
 const SITE: &str = "https://tickets.example";
 
@@ -37,7 +37,7 @@ async fn taken(most: usize, request: impl Fn() -> RequestBuilder) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn flags_limit_each_visitor_behind_a_trusted_proxy() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let limits = ["--requests-per-visitor", "6", "--sign-ins-per-visitor", "2"];
     let trusting = ["--trusted-proxies", "127.0.0.0/8,10.0.0.7", "--public-url", SITE];
     let (_node, url) = node(dir.path(), &[limits, trusting].concat()).await;
@@ -58,7 +58,7 @@ async fn flags_limit_each_visitor_behind_a_trusted_proxy() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_public_url_is_named_in_the_log() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (node, url) = node(dir.path(), &["--guesses-per-account", "3"]).await;
     let http = http(WAIT);
     let buyer = json!({ "email": "buyer@test.example", "password": "password" });
@@ -80,7 +80,7 @@ async fn a_missing_public_url_is_named_in_the_log() {
 /// A node must keep an idle connection longer than the load balancer in front of it does.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_idle_connection_is_kept_for_the_time_of_its_flag() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (node, _) = node(dir.path(), &["--idle-timeout-s", "4"]).await;
     let mut connection = TcpStream::connect(node.members[0].http).expect("a connection");
     // The default is longer than this.

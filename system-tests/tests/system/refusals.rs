@@ -12,28 +12,27 @@ use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::nats_server::NatsServer;
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use crate::support::people::{Locked, People};
-use crate::support::{TIMEOUT, WAIT, holdfast_beside, http, plan, program, text};
+use crate::support::{TIMEOUT, TestDir, WAIT, holdfast_beside, http, plan, program, text};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(100);
 /// No process may repeat this in its output.
 const PASSWORD: &str = "hunter2-hunter2";
 
 /// A node and both services, with a broker that does not accept them yet.
-struct Shop {
+struct RejectedDeployment {
     // Fields are dropped in this order: the services first.
     services: [(Guarded, String); 2],
     cluster: Cluster,
     broker: NatsServer,
     people: People,
-    dir: TempDir,
+    dir: TestDir,
 }
 
-impl Shop {
+impl RejectedDeployment {
     /// Starts a shop whose `broker` is not usable yet. `nats` are the flags for the broker of all processes.
-    async fn open(dir: TempDir, broker: NatsServer, nats: &[&str]) -> Shop {
+    async fn open(dir: TestDir, broker: NatsServer, nats: &[&str]) -> RejectedDeployment {
         let Plan { flags, .. } = plan(dir.path(), 1);
         let flags = flags.into_iter().chain(nats.iter().map(ToString::to_string)).collect();
         let cluster =
@@ -43,7 +42,7 @@ impl Shop {
         let payments = service(dir.path(), &cluster, "payments", nats).await;
         let told = [nats, &["--outbox", &email]].concat();
         let notifications = service(dir.path(), &cluster, "notifications", &told).await;
-        Shop { services: [payments, notifications], cluster, broker, people, dir }
+        RejectedDeployment { services: [payments, notifications], cluster, broker, people, dir }
     }
 
     /// Checks that every process reports the fault, once and in one line, that a ticket is sold, and that the relay
@@ -165,7 +164,7 @@ async fn get(url: &str) -> (u16, String) {
     (response.status().as_u16(), response.text().await.expect("text"))
 }
 
-async fn broker(dir: &TempDir) -> NatsServer {
+async fn broker(dir: &TestDir) -> NatsServer {
     let server = tools::find("nats-server", &program()).expect("the test tools");
     NatsServer::start(&program(), &server, dir.path()).await.expect("the broker starts")
 }
@@ -179,11 +178,11 @@ async fn restart(broker: &mut NatsServer, flags: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_broker_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut nowhere = broker(&dir).await;
     nowhere.stop();
     let url = nowhere.url();
-    let mut shop = Shop::open(dir, nowhere, &["--nats", &url]).await;
+    let mut shop = RejectedDeployment::open(dir, nowhere, &["--nats", &url]).await;
     let bought = shop.complains(&["the broker is unavailable", &url, "Connection refused"]).await;
     shop.broker.restart().await.expect("the broker starts");
     shop.catches_up(bought).await;
@@ -191,11 +190,11 @@ async fn a_missing_broker_delays_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_that_rejects_the_password_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut guarded = broker(&dir).await;
     restart(&mut guarded, &["--user", "relay", "--pass", "another"]).await;
     let url = format!("nats://relay:{PASSWORD}@{}", guarded.address());
-    let mut shop = Shop::open(dir, guarded, &["--nats", &url]).await;
+    let mut shop = RejectedDeployment::open(dir, guarded, &["--nats", &url]).await;
     let bought =
         shop.complains(&["the broker rejected the request", "authorization violation", "credentials file"]).await;
     let operators = holdfast_beside(&["events", "dead", "list", "--nats", &url]).await;
@@ -208,12 +207,12 @@ async fn a_broker_that_rejects_the_password_delays_nobody() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_broker_over_tls_is_trusted_only_through_its_authority() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let ([ours, cert, key], [_, wrong_cert, wrong_key]) = (authority(&dir, "right"), authority(&dir, "wrong"));
     let mut secure = broker(&dir).await;
     restart(&mut secure, &["--tls", "--tlscert", &wrong_cert, "--tlskey", &wrong_key]).await;
     let url = format!("tls://{}", secure.address());
-    let mut shop = Shop::open(dir, secure, &["--nats", &url, "--nats-ca", &ours]).await;
+    let mut shop = RejectedDeployment::open(dir, secure, &["--nats", &url, "--nats-ca", &ours]).await;
     let bought = shop.complains(&["the broker rejected the request", "certificate", "CA file"]).await;
     restart(&mut shop.broker, &["--tls", "--tlscert", &cert, "--tlskey", &key]).await;
     shop.catches_up(bought).await;
@@ -221,7 +220,7 @@ async fn a_broker_over_tls_is_trusted_only_through_its_authority() {
 
 /// Creates a CA, and issues the broker's certificate. Returns the files of the CA certificate, of the broker's, and of
 /// its key.
-fn authority(dir: &TempDir, name: &str) -> [String; 3] {
+fn authority(dir: &TestDir, name: &str) -> [String; 3] {
     let key = rcgen::KeyPair::generate().expect("a key");
     let mut params = rcgen::CertificateParams::new(Vec::new()).expect("no names");
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
@@ -245,7 +244,7 @@ fn authority(dir: &TempDir, name: &str) -> [String; 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stream_with_wrong_settings_delays_nobody() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let full = broker(&dir).await;
     let stream = "LEDGER_V1_0000";
     let settings = json!({ "name": stream, "subjects": ["ledger.v1.>"], "storage": "file", "retention": "limits",
@@ -253,7 +252,7 @@ async fn a_stream_with_wrong_settings_delays_nobody() {
     let made = jetstream(full.address(), &format!("STREAM.CREATE.{stream}"), &settings.to_string());
     assert_eq!(made["config"]["max_bytes"], 1_000_000, "{made}");
     let (address, url) = (full.address(), full.url());
-    let shop = Shop::open(dir, full, &["--nats", &url]).await;
+    let shop = RejectedDeployment::open(dir, full, &["--nats", &url]).await;
     // The services have no complaint, because they can follow any stream.
     shop.says("node-1", "events are not relayed at the moment", &[stream, "max_bytes is 1000000", "unlimited"]).await;
     let bought = shop.people.lock_one().await;

@@ -13,22 +13,9 @@ use holdfast_events::wire::time::rfc3339;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::support::{TIMEOUT, WAIT, assert_verified, cluster, holdfast_beside, http, text};
+use crate::support::{TIMEOUT, TestDir, WAIT, assert_verified, cluster, holdfast_beside, http, text, until};
 
 const BUYERS: usize = 9;
-
-/// Repeats an attempt until it has a result.
-async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<T>) -> T {
-    let repeat = async {
-        loop {
-            match attempt().await {
-                Some(result) => return result,
-                None => tokio::time::sleep(Duration::from_millis(200)).await,
-            }
-        }
-    };
-    tokio::time::timeout(WAIT, repeat).await.unwrap_or_else(|_| panic!("never: {what}"))
-}
 
 /// Sets the start of a show's sale to so many days from now.
 pub async fn set_sale_start(url: &str, organiser: &Account, show: &str, days: i64) {
@@ -40,7 +27,7 @@ pub async fn set_sale_start(url: &str, organiser: &Account, show: &str, days: i6
         assert!(status == 200 || status == 503, "{status}");
         (status == 200).then_some(())
     };
-    eventually("the sale's start changes", patch).await;
+    until("the sale's start changes", async || patch().await.is_some()).await;
 }
 
 /// Gets a token from one node. The client sends no session, so its cookie does not matter.
@@ -56,7 +43,7 @@ async fn enter_and_order(client: &Client, show: &str, buyer: &Account, token: &V
         assert!(reply.status == 201 || ["not_your_turn", "room_full"].contains(&reply.code()), "{}", reply.body);
         (reply.status == 201).then_some(())
     };
-    eventually("a pass", request_pass).await;
+    until("a pass", async || request_pass().await.is_some()).await;
     post(client, buyer, &format!("{show}/orders"), Some(json!({ "quantity": 2 }))).await.expect("an order");
 }
 
@@ -100,7 +87,7 @@ async fn assert_tampering_is_found(client: &Client, show: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let (client, urls) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), cluster.urls());
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
@@ -146,7 +133,7 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
         let response = alone.post(format!("{url}/tokens")).send().await.expect("a response");
         (response.status() == 503).then_some(())
     };
-    eventually("no more tokens", is_rejected).await;
+    until("no more tokens", async || is_rejected().await.is_some()).await;
     assert_eq!(alone.get(&url).send().await.expect("a response").status(), 200);
     cluster.stop_all();
     assert_verified(&cluster.members[second].data);
@@ -156,7 +143,7 @@ async fn a_lottery_survives_its_leader_and_anybody_can_verify_it() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outage_costs_no_time_and_a_postponed_sale_has_a_draw_that_anybody_can_verify() {
     const OUTAGE_MS: u64 = holdfast_ledger::limits::ROOM_OUTAGE_MS + 1_000;
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let (client, url) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), cluster.urls().remove(0));
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
@@ -186,7 +173,7 @@ async fn an_outage_costs_no_time_and_a_postponed_sale_has_a_draw_that_anybody_ca
     let are_postponed = async || {
         ends_ms().await.iter().zip(before).all(|(after_ms, before_ms)| *after_ms >= before_ms + OUTAGE_MS).then_some(())
     };
-    eventually("the turn and the pass end later", are_postponed).await;
+    until("the turn and the pass end later", async || are_postponed().await.is_some()).await;
 
     set_sale_start(&url, &organiser, &show, 1).await;
     set_sale_start(&url, &organiser, &show, -1).await;

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::sync::Barrier;
 use tokio::task::JoinSet;
 
-use crate::support::{TIMEOUT, cluster};
+use crate::support::{TIMEOUT, TestDir, cluster};
 
 const USERS: usize = 1_000;
 const ROUNDS: usize = 20;
@@ -20,7 +20,7 @@ const SIGN_UPS_MAX: usize = 32;
 /// In every round one user gets 201, and all others get 400 `ticket_reserved`.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_thousand_users_at_once_for_one_ticket() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     // The nodes begin with the usual limit of open files, and raise it themselves.
     limit_files(1_024);
     let mut cluster = cluster(dir.path(), 3).await;

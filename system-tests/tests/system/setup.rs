@@ -6,9 +6,8 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use tempfile::TempDir;
-
 use crate::deployment::deploy;
+use crate::support::TestDir;
 use crate::support::text;
 
 /// The needs of the scripts that a system's packages may meet.
@@ -44,7 +43,7 @@ fn on_system(release: &Path, lines: &str) -> Output {
 
 #[test]
 fn packages_have_the_names_that_each_system_gives_them() {
-    let dir = TempDir::new().expect("a directory");
+    let dir = TestDir::new();
     let all = systems();
     assert!(all.len() >= 8, "{} systems", all.len());
     for (name, release, packages) in all {
@@ -97,7 +96,7 @@ fn set_up(dir: &Path, programs: &Path, variables: &[(&str, &str)]) -> Output {
 
 #[test]
 fn an_old_rust_and_a_missing_one_are_named_with_the_cure() {
-    let dir = TempDir::new().expect("a directory");
+    let dir = TestDir::new();
     let programs = programs_without(dir.path(), &["cargo", "rustc"]);
     let output = set_up(dir.path(), &programs, &[]);
     assert_eq!(output.status.code(), Some(1));
@@ -112,7 +111,7 @@ fn an_old_rust_and_a_missing_one_are_named_with_the_cure() {
 
 #[test]
 fn a_libclang_without_headers_does_not_count() {
-    let dir = TempDir::new().expect("a directory");
+    let dir = TestDir::new();
     let programs = programs_without(dir.path(), &["cargo", "rustc", "apt*", "llvm-config"]);
     fake(&programs, "cargo", "exit 0");
     fake(&programs, "rustc", "echo 'rustc 1.99.0 (0000000 2026-01-01)'");
@@ -130,7 +129,7 @@ fn a_libclang_without_headers_does_not_count() {
 
 #[test]
 fn a_target_directory_that_cannot_be_written_is_named() {
-    let dir = TempDir::new().expect("a directory");
+    let dir = TestDir::new();
     fs::write(dir.path().join("a target"), "a file, not a folder").expect("written");
     let programs = programs_without(dir.path(), &[]);
     let output = set_up(dir.path(), &programs, &[]);
@@ -140,7 +139,7 @@ fn a_target_directory_that_cannot_be_written_is_named() {
 
 #[test]
 fn sudo_without_a_terminal_is_named_with_its_command() {
-    let dir = TempDir::new().expect("a directory");
+    let dir = TestDir::new();
     let release = dir.path().join("os-release");
     fs::write(&release, "ID=debian\n").expect("written");
     let programs = programs_without(dir.path(), &["sudo", "id"]);

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::observe::counter;
 use crate::signals::send;
-use crate::support::{WAIT, cluster, http, until};
+use crate::support::{TestDir, WAIT, cluster, http, until};
 
 fn account() -> Value {
     json!({ "email": "anna@test.example", "password": "a long sentence" })
@@ -27,7 +27,7 @@ async fn post(cluster: &Cluster, node: usize, path: &str, body: Value) -> (u16, 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sign_up_that_was_forwarded_to_a_halted_leader_succeeds() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     send(cluster.members[leader].pid().expect("it runs"), Signal::STOP);
@@ -39,7 +39,7 @@ async fn a_sign_up_that_was_forwarded_to_a_halted_leader_succeeds() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_retried_sign_up_does_not_collide_with_its_first_attempt() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let followers = [1, 2].map(|step| cluster.members[(leader + step) % 3].pid().expect("it runs"));

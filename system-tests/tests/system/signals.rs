@@ -6,7 +6,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use holdfast_measure::ports::free_port;
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::support::{WAIT, cluster, http, plan, program, until};
+use crate::support::{TestDir, WAIT, cluster, http, plan, program, until};
 
 pub fn send(pid: u32, signal: Signal) {
     kill_process(Pid::from_raw(pid as i32).expect("a process id"), signal).expect("the process exists");
@@ -18,7 +18,7 @@ async fn status(url: &str) -> Option<u16> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sighup_does_not_stop_a_node() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     send(cluster.members[0].pid().expect("it runs"), Signal::HUP);
     let log = cluster.members[0].log.clone();
@@ -28,7 +28,7 @@ async fn sighup_does_not_stop_a_node() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_sigterm_a_node_is_not_ready_and_serves_until_it_has_drained() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 1);
     plan.flags.extend(["--drain-s", "600"].map(String::from));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -45,7 +45,7 @@ async fn after_sigterm_a_node_is_not_ready_and_serves_until_it_has_drained() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_log_nobody_reads_serves_and_stops() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let [public, metrics] =
         [free_port(), free_port()].map(|port| port.expect("a port").local_addr().expect("its address"));
     let mut node = tokio::process::Command::from(Command::new(program()))

@@ -13,7 +13,7 @@ use holdfast_cli::testbed::shows::{self, SampleShow, Stock};
 use rustix::process::Signal;
 
 use crate::signals::send;
-use crate::support::{TIMEOUT, assert_verified, metric, plan};
+use crate::support::{TIMEOUT, TestDir, assert_verified, metric, plan};
 
 const MINUTE: Duration = Duration::from_secs(60);
 /// The smallest budget. The cache of rows then fills a generation about every 170 visits.
@@ -127,7 +127,7 @@ async fn sample(cluster: &Cluster, minute: u32, fault: &str, mut times: Vec<Dura
 async fn resources_stay_flat_under_load_and_faults() {
     let minutes: u32 = std::env::var("HOLDFAST_SOAK_MINUTES").map_or(30, |text| text.parse().expect("minutes"));
     assert!((5..=60).contains(&minutes), "a soak takes 5 to 60 minutes");
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--cache-mib", CACHE_MIB].map(str::to_string));
     let mut cluster = Cluster::start(plan).await.expect("the cluster forms");

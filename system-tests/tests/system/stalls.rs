@@ -2,12 +2,16 @@
 
 use holdfast_cli::client::Client;
 
-use crate::support::{TIMEOUT, WAIT, cluster, http, metric};
+use crate::support::{TIMEOUT, TestDir, WAIT, cluster, http, metric};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_takes_seconds_causes_no_election() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let cluster = cluster(dir.path(), 3).await;
+    let dir = TestDir::new();
+    let mut cluster = cluster(dir.path(), 3).await;
+    // Only a node that acts as the tests' next version has the route that stalls.
+    for node in 0..3 {
+        crate::upgrade::exchange(&mut cluster, node, true).await;
+    }
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let followers = [1, 2].map(|next| (leader + next) % 3);
     let term = async || cluster.status().await[followers[0]].as_ref().map(|status| status.term);

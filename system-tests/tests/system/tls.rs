@@ -13,7 +13,7 @@ use rustls::pki_types::pem::PemObject;
 use sha2::{Digest, Sha256};
 
 use crate::members::id;
-use crate::support::{Load, WAIT, holdfast, plan, program, text};
+use crate::support::{Load, TestDir, WAIT, holdfast, plan, program, text};
 
 /// A directory with a CA, a certificate for its nodes and one for an operator.
 pub struct Authority {
@@ -65,7 +65,7 @@ impl Authority {
         AuditActor::Certificate(Sha256::digest(&shown).into())
     }
 
-    async fn cluster(&self, dir: &Path, nodes: usize) -> Cluster {
+    pub async fn cluster(&self, dir: &Path, nodes: usize) -> Cluster {
         let mut plan: Plan = plan(dir, nodes);
         plan.flags.extend(self.flags("node.pem"));
         let operators = tls::client(Some(&self.operator()), Duration::from_secs(2)).expect("a client");
@@ -93,7 +93,7 @@ fn refused_node(data: &Path, join: &str, tls: &[String]) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn certificates_are_replaced_under_load_without_an_error() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 3, 500).await;
@@ -126,7 +126,7 @@ async fn ends(cluster: &Cluster, authority: &Authority, index: usize) -> f64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn foreign_certificates_are_rejected() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(&dir.path().join("ours"));
     let other = Authority::new(&dir.path().join("others"));
     let cluster = authority.cluster(dir.path(), 1).await;
@@ -180,7 +180,7 @@ async fn foreign_certificates_are_rejected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_another_nodes_certificate_does_not_start() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 1).await;
     cluster.stop(0).expect("it stops");
@@ -211,7 +211,7 @@ async fn a_node_with_another_nodes_certificate_does_not_start() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_doctor_uses_the_certificate_of_the_settings_file() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let cluster = authority.cluster(dir.path(), 1).await;
     let (flags, free) = (authority.flags("node.pem"), "127.0.0.1:0");
@@ -233,7 +233,7 @@ async fn the_doctor_uses_the_certificate_of_the_settings_file() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_clients_address_is_not_waited_for_as_an_operators() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let cluster = authority.cluster(dir.path(), 1).await;
     let (clients, operator) = (cluster.members[0].http.to_string(), cluster.members[0].operator.to_string());
@@ -247,7 +247,7 @@ async fn a_clients_address_is_not_waited_for_as_an_operators() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_join_token_lets_one_node_in() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 1);
     plan.flags.push("--require-join-token".into());
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -284,7 +284,7 @@ async fn a_join_token_lets_one_node_in() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn membership_changes_are_audited_with_the_certificate() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     cluster.wait_for_voters().await.expect("three voters");
@@ -347,7 +347,7 @@ async fn membership_changes_are_audited_with_the_certificate() {
 /// The script of the manual makes the other membership changes with TLS.
 #[tokio::test(flavor = "multi_thread")]
 async fn members_are_added_and_replaced_with_certificates() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let mut cluster = authority.cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
@@ -405,7 +405,7 @@ fn actions_of(page: &AuditPage, actor: AuditActor) -> Vec<(&'static str, String)
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_authority_is_replaced_while_the_cluster_works() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let old = Authority::new(&dir.path().join("old"));
     let mut cluster = old.cluster(dir.path(), 3).await;
     let read = |path: String| std::fs::read_to_string(path).expect("readable");
@@ -441,7 +441,7 @@ async fn an_authority_is_replaced_while_the_cluster_works() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restored_cluster_gets_certificates_of_its_own() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let path = |name: &str| dir.path().join(name).to_str().expect("text").to_string();
     let from = Cluster::start(plan(&dir.path().join("from"), 1)).await.expect("the cluster forms");
     let operator = from.members[0].operator.to_string();

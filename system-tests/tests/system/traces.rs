@@ -18,7 +18,7 @@ use prost::Message;
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::support::{TIMEOUT, WAIT, holdfast, plan, program};
+use crate::support::{TIMEOUT, TestDir, WAIT, holdfast, plan, program};
 
 /// A collector that accepts everything at `/v1/traces`.
 #[derive(Clone, Default)]
@@ -75,7 +75,7 @@ impl Collector {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (collector, url) = Collector::start().await;
     let otlp = vec!["--otlp".to_string(), url];
     let mut nodes = plan(dir.path(), 3);
@@ -119,7 +119,7 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn traces_name_their_node_and_follow_the_usual_variables() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (collector, url) = Collector::start().await;
     let port = holdfast_measure::ports::free_port().and_then(|listener| listener.local_addr()).expect("a port").port();
     let http = format!("127.0.0.1:{port}");

@@ -8,14 +8,14 @@ use holdfast_ledger::version::Versions;
 use serde_json::Value;
 
 use crate::members::{ask, done, refused};
-use crate::support::{Load, WAIT, assert_verified, cluster, holdfast, holdfast_with, http, text};
+use crate::support::{Load, TestDir, WAIT, assert_verified, cluster, holdfast, holdfast_with, http, text};
 
 /// The newest version that this build knows, and the one that it can act as.
 const SHIPPED: u64 = Versions::SHIPPED.max as u64;
 const NEXT: u64 = SHIPPED + 1;
 
 /// Restarts a node with the other build on its own directory.
-async fn exchange(cluster: &mut Cluster, node: usize, newer: bool) {
+pub async fn exchange(cluster: &mut Cluster, node: usize, newer: bool) {
     assert_eq!(cluster.stop(node).expect("stops"), Some(0));
     plays_next(cluster, node, newer);
     cluster.restart(node).expect("starts");
@@ -41,7 +41,7 @@ async fn ask_next(cluster: &Cluster, node: usize) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rolling_upgrade_and_rollback_under_load() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(10).await;
@@ -184,7 +184,7 @@ fn refuses_to_start(data: &std::path::Path, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_of_a_future_version_is_not_opened_and_not_changed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let data = cluster.members[0].data.clone();

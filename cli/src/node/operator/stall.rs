@@ -5,14 +5,14 @@ use std::time::Duration;
 use axum::Router;
 use axum::extract::{Path, State};
 use axum::routing::post;
-use holdfast_ledger::next::NEXT;
 use holdfast_raft::node::{Consistency, Node};
 
 use super::error_response::ErrorResponse;
+use crate::versions::played;
 
-/// Returns the route, if this is a build for tests.
+/// Returns the route, if this process acts as the tests' next version.
 pub fn stall_routes(node: Node) -> Router {
-    match NEXT {
+    match played() {
         Some(_) => Router::new().route("/debug/stall/{ms}", post(stall)).with_state(node),
         None => Router::new(),
     }

@@ -6,7 +6,6 @@ use axum::routing::post;
 use axum::{Json, Router};
 use holdfast_ledger::command::{Actor, Submitted};
 use holdfast_ledger::id::TicketId;
-use holdfast_ledger::next::NEXT;
 use holdfast_ledger::version::Version;
 use holdfast_raft::node::Node;
 use holdfast_raft::raise::RaisePlan;
@@ -15,6 +14,7 @@ use serde_json::{Value, json};
 
 use super::audit::AuditActor;
 use super::members::Rejected;
+use crate::versions::played;
 
 /// The version to raise the cluster to, or to check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,14 +48,14 @@ pub async fn raise(
 
 /// Routes of the tests' next version; none in a shipped build.
 pub fn next_routes() -> Router<Node> {
-    if NEXT.is_none() {
+    if played().is_none() {
         return Router::new();
     }
     Router::new().route("/next/{ticket}", post(next))
 }
 
 async fn next(State(node): State<Node>, Path(ticket): Path<String>) -> Result<Json<Value>, Rejected> {
-    let (Some(next), Ok(ticket)) = (NEXT, ticket.parse::<TicketId>()) else {
+    let (Some(next), Ok(ticket)) = (played(), ticket.parse::<TicketId>()) else {
         return Ok(Json(json!({ "settled": "no such ticket" })));
     };
     let command = (next.command)(ticket);

@@ -7,16 +7,15 @@ use std::process::Command;
 use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use super::{leader_metric, output_of, sell, str_of};
-use crate::support::{WAIT, assert_verified, cluster, holdfast, plan, text, until};
+use crate::support::{TestDir, WAIT, assert_verified, cluster, holdfast, plan, text, until};
 
 /// One node with a store.
-struct Shop {
+struct ArchivingNode {
     cluster: Cluster,
     store: PathBuf,
-    dir: TempDir,
+    dir: TestDir,
 }
 
 /// Returns the log index of the entry that made an entity.
@@ -29,18 +28,18 @@ fn assert_mentions(output: &Value, parts: &[&str]) {
     assert!(parts.iter().all(|part| message.contains(part)), "{parts:?}: {message}");
 }
 
-impl Shop {
-    async fn open(interval_ms: &str) -> Shop {
-        Shop::open_in(tempfile::tempdir().expect("a directory"), interval_ms).await
+impl ArchivingNode {
+    async fn open(interval_ms: &str) -> ArchivingNode {
+        ArchivingNode::open_in(TestDir::new(), interval_ms).await
     }
 
     /// Starts the node, and waits for the backup with which its archive begins.
-    async fn open_in(dir: TempDir, interval_ms: &str) -> Shop {
+    async fn open_in(dir: TestDir, interval_ms: &str) -> ArchivingNode {
         let (store, mut plan) = (dir.path().join("backups"), plan(dir.path(), 1));
         plan.flags.extend(["--backup-to", str_of(&store), "--archive-interval-ms", interval_ms].map(str::to_string));
         let cluster = Cluster::start(plan).await.expect("the cluster forms");
         until("the first backup", async || leader_metric(&cluster, "holdfast_backup_seconds").await > 0.0).await;
-        Shop { cluster, store, dir }
+        ArchivingNode { cluster, store, dir }
     }
 
     fn backup(&self, args: &[&str], code: i32) -> Value {
@@ -88,7 +87,7 @@ impl Shop {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_replays_the_archive_to_its_end_a_time_or_an_entry() {
-    let mut shop = Shop::open("100").await;
+    let mut shop = ArchivingNode::open("100").await;
     let ((first, after_first), (second, end)) = (shop.sell("first").await, shop.sell("second").await);
     shop.cluster.kill(0);
     let listed = shop.backup(&["list"], 0);
@@ -117,7 +116,7 @@ async fn a_restore_replays_the_archive_to_its_end_a_time_or_an_entry() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_or_corrupt_segment_is_named_and_the_operator_chooses() {
-    let mut shop = Shop::open("100").await;
+    let mut shop = ArchivingNode::open("100").await;
     let (kept, reach) = shop.sell("kept").await;
     let (lost, _) = shop.sell("lost").await;
     shop.sell("later").await;
@@ -156,7 +155,7 @@ async fn a_missing_or_corrupt_segment_is_named_and_the_operator_chooses() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn writes_continue_while_the_archive_is_behind_and_that_is_reported() {
-    let shop = Shop::open("100").await;
+    let shop = ArchivingNode::open("100").await;
     let (archive, away) = (shop.store.join("archive"), shop.dir.path().join("away"));
     let operator = shop.cluster.members[0].operator.to_string();
     let status = || text(&holdfast(&["cluster", "status", "--operator", &operator]).stdout);
@@ -179,7 +178,7 @@ async fn writes_continue_while_the_archive_is_behind_and_that_is_reported() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_clean_stop_archives_everything_and_recover_compares_the_archive() {
     // No upload is due during the test.
-    let mut shop = Shop::open("3600000").await;
+    let mut shop = ArchivingNode::open("3600000").await;
     shop.cluster.stop_all();
     let (data, older) = (shop.cluster.members[0].data.clone(), shop.dir.path().join("older"));
     assert!(Command::new("cp").arg("-r").arg(&data).arg(&older).status().expect("cp").success());
@@ -200,7 +199,7 @@ async fn a_clean_stop_archives_everything_and_recover_compares_the_archive() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_store_of_an_earlier_release_is_restored_and_gets_an_archive() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let fixture = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/store-0.2.0.tar.gz");
     assert!(Command::new("tar").args(["-xzf", fixture, "-C"]).arg(dir.path()).status().expect("tar").success());
     let (store, data) = (dir.path().join("backups"), dir.path().join("node-1"));
@@ -208,7 +207,7 @@ async fn a_store_of_an_earlier_release_is_restored_and_gets_an_archive() {
     assert_eq!((&restored["backup"], &restored["replayed_entries"]), (&json!("0000-00000000007b"), &json!(0)));
     assert_eq!(restored["state_hash"], "e046cbeb518ab71e9d90e41a7a1d2bc5");
 
-    let mut shop = Shop::open_in(dir, "100").await;
+    let mut shop = ArchivingNode::open_in(dir, "100").await;
     let (ticket, _) = shop.sell("restored").await;
     shop.cluster.kill(0);
     assert_eq!(shop.restore("again", &[], 0)["from_cluster_id"], restored["cluster_id"]);

@@ -8,18 +8,15 @@ use std::time::Duration;
 
 use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::failure::Failure;
-use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::shows::{self, SampleShow, Stock, id_of, post};
-use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 use tokio::task::JoinSet;
 
 use super::{leader_metric, output_with, str_of};
-use crate::support::people::People;
 use crate::support::s3::S3;
+use crate::support::shop::Shop;
 use crate::support::stripe::{Intent, Stripe};
-use crate::support::{assert_verified, holdfast_beside, plan, program, text, until};
+use crate::support::{TestDir, assert_verified, until};
 
 const STORE: &str = "s3://backups/shop";
 const SHOW: SampleShow = SampleShow {
@@ -110,37 +107,20 @@ fn keeps_money(intent: &Intent) -> bool {
 }
 
 /// All processes. Dropping it ends them.
-struct Shop {
+struct Drill {
     buying: JoinSet<Result<(), Failure>>,
     payers: Payers,
-    people: People,
-    deployment: Deployment,
-    stripe: Stripe,
+    shop: Shop<Stripe>,
     s3: S3,
-    dir: TempDir,
 }
 
-impl Shop {
-    async fn open() -> Shop {
-        let dir = tempfile::tempdir().expect("a directory");
+impl Drill {
+    async fn open() -> Drill {
+        let dir = TestDir::new();
         let (stripe, s3) = tokio::join!(biased; Stripe::start(dir.path()), S3::start(dir.path()));
-        let key = dir.path().join("stripe.key");
-        std::fs::write(&key, "sk_test_holdfast").expect("written");
-        let provider = [
-            "--provider",
-            "stripe",
-            "--stripe-url",
-            &stripe.url,
-            "--stripe-key-file",
-            str_of(&key),
-            "--provider-rate",
-            "0",
-        ];
-        let broker = tools::find("nats-server", &program()).expect("the test tools");
-        let payments = (1, provider.map(String::from).to_vec());
-        let plan = DeploymentPlan { nodes: plan(dir.path(), 3), broker, payments, notifications: (0, Vec::new()) };
-        let mut deployment = Deployment::start(plan).await.expect("everything starts");
-        let (people, cluster) = (People::sign_up(&deployment.cluster).await, &mut deployment.cluster);
+        let mut shop = Shop::with_nodes(dir, stripe, 3, &[]).await;
+        shop.add_payments(&["--provider-rate", "0"]).await;
+        let cluster = &mut shop.deployment.cluster;
         cluster.stop_all();
         for node in 0..3 {
             let variables = s3.variables().into_iter().chain([("HOLDFAST_BACKUP_TO", STORE)]);
@@ -148,9 +128,9 @@ impl Shop {
             cluster.restart(node).expect("starts again");
         }
         cluster.wait_for_voters().await.expect("all nodes vote");
-        let shop = Shop { buying: JoinSet::new(), payers: Payers::default(), people, deployment, stripe, s3, dir };
-        shop.until_archived().await;
-        shop
+        let drill = Drill { buying: JoinSet::new(), payers: Payers::default(), shop, s3 };
+        drill.until_archived().await;
+        drill
     }
 
     fn payers(&self) -> Vec<Payer> {
@@ -163,7 +143,7 @@ impl Shop {
 
     /// Waits until `count` more tickets have been bought and given away.
     async fn until_transferred(&mut self, count: usize) {
-        let transferred = |shop: &Shop| shop.payers().iter().filter(|payer| payer.is_transferred).count();
+        let transferred = |drill: &Drill| drill.payers().iter().filter(|payer| payer.is_transferred).count();
         let wanted = transferred(self) + count;
         until("more tickets are transferred", async || {
             assert!(self.buying.try_join_next().inspect(|ended| eprintln!("{ended:?}")).is_none(), "a buyer failed");
@@ -174,7 +154,7 @@ impl Shop {
 
     /// Makes a write, and waits until a restore would have it.
     async fn until_archived(&self) {
-        let guest = self.people.client.guest("witness@test.example", 0).await.expect("a guest");
+        let guest = self.shop.people.client.guest("witness@test.example", 0).await.expect("a guest");
         let index = u64::from_str_radix(&guest.id[4..16], 16).ok();
         until("it is archived", async || self.backup(&["list"])["reaches"]["index"].as_u64() >= index).await;
     }
@@ -182,20 +162,20 @@ impl Shop {
     /// Halts the store, and destroys all nodes and their disks once there are purchases that it cannot get.
     async fn destroy(&mut self) {
         self.s3.pause();
-        let cluster = &self.deployment.cluster;
+        let cluster = &self.shop.deployment.cluster;
         until("an upload hangs", async || leader_metric(cluster, "holdfast_archive_lag_seconds").await > 4.0).await;
         self.until_transferred(BUYERS + 1).await;
         for node in 0..3 {
-            self.deployment.cluster.kill(node);
+            self.shop.deployment.cluster.kill(node);
         }
         self.buying.shutdown().await;
-        self.deployment.cluster.members.iter().for_each(|it| std::fs::remove_dir_all(&it.data).expect("removed"));
+        self.shop.deployment.cluster.members.iter().for_each(|it| std::fs::remove_dir_all(&it.data).expect("removed"));
         self.s3.resume();
     }
 
     async fn restore(&mut self) -> Value {
-        let restored = self.backup(&["restore", "--data", str_of(&self.deployment.cluster.members[0].data)]);
-        let cluster = &mut self.deployment.cluster;
+        let restored = self.backup(&["restore", "--data", str_of(&self.shop.deployment.cluster.members[0].data)]);
+        let cluster = &mut self.shop.deployment.cluster;
         cluster.restart(0).expect("the restored node starts");
         cluster.wait_for_leader().await.expect("it leads");
         (1..3).for_each(|node| cluster.restart(node).expect("an empty node starts"));
@@ -205,25 +185,21 @@ impl Shop {
 
     /// Refunds the charges of lost orders as an operator does, until `payments reconcile` finds no difference.
     async fn reconcile(&self) {
-        let (api, dir) = (self.deployment.cluster.urls().join(","), self.dir.path());
-        let (service, key) = (dir.join("payments.key"), dir.join("stripe.key"));
-        let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", str_of(&service)];
-        let provider = ["--provider", "stripe", "--stripe-url", &self.stripe.url, "--stripe-key-file", str_of(&key)];
         until("the ledger and the provider agree", async || {
-            let lost = self.people.as_operator(ApiRequest::get("/api/operator/lost-charges")).await.body;
+            let lost = self.shop.people.as_operator(ApiRequest::get("/api/operator/lost-charges")).await.body;
             let lost = lost.as_array().expect("a list");
             for charge in lost.iter().filter(|charge| charge["status"] == "open") {
                 let path = format!("/api/operator/lost-charges/{}/refund", charge["intentId"].as_str().expect("an id"));
-                self.people
+                self.shop
+                    .people
                     .as_operator(ApiRequest::post(path, json!({})))
                     .await
                     .expect(200, "a refund")
                     .expect("begun");
             }
-            let output = holdfast_beside(&[&ledger[..], &provider].concat()).await;
-            let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-            eprintln!("{} lost charges; {report} {}", lost.len(), text(&output.stderr));
-            lost.is_empty() && output.status.success() && report["underWay"] == 0
+            let (agrees, report) = self.shop.reconcile().await;
+            eprintln!("{} lost charges; {report}", lost.len());
+            lost.is_empty() && agrees && report["underWay"] == 0
         })
         .await;
     }
@@ -231,28 +207,28 @@ impl Shop {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_disaster_every_payer_has_a_ticket_or_their_money() {
-    let mut shop = Shop::open().await;
-    let client = shop.people.client.clone();
+    let mut drill = Drill::open().await;
+    let client = drill.shop.people.client.clone();
     let organiser = client.account("organiser@test.example", "password", 0).await.expect("an organiser");
     let show = SHOW.publish(&client, &organiser).await.expect("a show");
     for _ in 0..BUYERS {
-        shop.buying.spawn(buy(client.clone(), show.clone(), shop.payers.clone()));
+        drill.buying.spawn(buy(client.clone(), show.clone(), drill.payers.clone()));
     }
-    shop.until_transferred(5).await;
-    let leader = shop.deployment.cluster.wait_for_leader().await.expect("a leader");
-    shop.deployment.cluster.kill(leader);
-    shop.until_transferred(5).await;
-    shop.deployment.cluster.restart(leader).expect("starts again");
-    let archived = shop.payers();
-    shop.until_archived().await;
-    shop.destroy().await;
+    drill.until_transferred(5).await;
+    let leader = drill.shop.deployment.cluster.wait_for_leader().await.expect("a leader");
+    drill.shop.deployment.cluster.kill(leader);
+    drill.until_transferred(5).await;
+    drill.shop.deployment.cluster.restart(leader).expect("starts again");
+    let archived = drill.payers();
+    drill.until_archived().await;
+    drill.destroy().await;
 
-    let backups = shop.backup(&["list"])["backups"].clone();
+    let backups = drill.backup(&["list"])["backups"].clone();
     assert_eq!(backups.as_array().map(Vec::len), Some(1), "the one from before the sale: both leaders' segments count");
-    let restored = shop.restore().await;
-    shop.reconcile().await;
+    let restored = drill.restore().await;
+    drill.reconcile().await;
 
-    let (payers, intents) = (shop.payers(), shop.stripe.intents().await);
+    let (payers, intents) = (drill.payers(), drill.shop.stripe.intents().await);
     let orders: BTreeSet<&String> = payers.iter().map(|payer| &payer.order).collect();
     let is_settled = |it: &Intent| orders.contains(&it.order) && it.status != "requires_capture" && it.captures <= 1;
     assert!(intents.iter().all(is_settled), "{intents:#?}");
@@ -274,6 +250,6 @@ async fn after_a_disaster_every_payer_has_a_ticket_or_their_money() {
     assert!(holders >= 10 && refunded > 0, "{holders} hold a ticket, and {refunded} were refunded");
     let (entries, segments) = (&restored["replayed_entries"], &restored["replayed_segments"]);
     println!("{entries} entries of {segments} segments; {holders} payers hold a ticket, {refunded} have their money");
-    shop.deployment.stop();
-    shop.deployment.cluster.members.iter().for_each(|member| assert_verified(&member.data));
+    drill.shop.deployment.stop();
+    drill.shop.deployment.cluster.members.iter().for_each(|member| assert_verified(&member.data));
 }

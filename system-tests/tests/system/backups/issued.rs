@@ -12,23 +12,23 @@ use sha2::{Digest, Sha256};
 
 use super::{output_of, str_of};
 use crate::room::set_sale_start;
-use crate::support::{WAIT, assert_verified, cluster, holdfast, http, plan, stream_until, text, until};
+use crate::support::{TestDir, WAIT, assert_verified, cluster, holdfast, http, plan, stream_until, text, until};
 
 /// A shop on one node, with a store for its backups.
-struct Shop {
+struct RestorableNode {
     cluster: Cluster,
     client: Client,
     seller: Account,
-    dir: tempfile::TempDir,
+    dir: TestDir,
 }
 
-impl Shop {
-    async fn open() -> Shop {
-        let dir = tempfile::tempdir().expect("a directory");
+impl RestorableNode {
+    async fn open() -> RestorableNode {
+        let dir = TestDir::new();
         let cluster = cluster(&dir.path().join("lost"), 1).await;
         let client = Client::new(&cluster.urls(), WAIT).expect("a client");
         let seller = client.account("seller@test.example", "password", 0).await.expect("an account");
-        Shop { cluster, client, seller, dir }
+        RestorableNode { cluster, client, seller, dir }
     }
 
     fn path(&self, name: &str) -> String {
@@ -96,7 +96,7 @@ impl Shop {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_version_tag_or_event_id_matches_nothing_later() {
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     let token = shop.cluster.operator_token().await.expect("a token");
     shop.post(&shop.seller, "/api/users/claim-operator", json!({ "token": token })).await;
     let buyer = shop.account("buyer").await;
@@ -138,12 +138,12 @@ async fn a_lost_version_tag_or_event_id_matches_nothing_later() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_code_of_a_lost_transfer_never_becomes_valid() {
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     let (payer, first, second) =
         (shop.account("payer").await, shop.account("first").await, shop.account("second").await);
     let (show, _) = shop.sell_one(&payer).await;
     let ticket = shop.held(&payer).await["ticketId"].clone();
-    let give = async |shop: &Shop, recipient: &Account| {
+    let give = async |shop: &RestorableNode, recipient: &Account| {
         let transfer = shop.post(&payer, "/api/transfers", json!({ "ticketIds": [ticket] })).await;
         shop.post(recipient, "/api/transfers/accept", json!({ "token": transfer["token"] })).await;
         shop.held(recipient).await
@@ -159,7 +159,7 @@ async fn the_code_of_a_lost_transfer_never_becomes_valid() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_code_under_a_lost_key_is_not_called_forged() {
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     let buyer = shop.account("buyer").await;
     let (show, order) = shop.sell_one(&buyer).await;
     shop.back_up();
@@ -184,7 +184,7 @@ async fn a_code_under_a_lost_key_is_not_called_forged() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lottery_whose_counts_were_lost_is_no_race() {
     const SMALL: SampleShow = SampleShow { categories: &[("Standing", "35.00", Stock::Standing(10))], ..STANDING };
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     let show = format!("/api/shows/{}", SMALL.publish(&shop.client, &shop.seller).await.expect("a show"));
     set_sale_start(&shop.cluster.urls()[0], &shop.seller, &show, 1).await;
     let room = ApiRequest::put(format!("{show}/room"), json!({ "mode": "anonymous" })).by(&shop.seller);
@@ -216,7 +216,7 @@ async fn a_lottery_whose_counts_were_lost_is_no_race() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_high_lineage_keeps_node_ids_exact_and_later_restores_possible() {
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     shop.back_up();
     let (store, data) = (shop.path("store"), shop.path("last"));
     let last = holdfast(&["backup", "restore", "--from", &store, "--data", &data, "--lineage", "65535"]);
@@ -235,7 +235,7 @@ async fn a_high_lineage_keeps_node_ids_exact_and_later_restores_possible() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recovered_log_continues_beyond_all_lost_indexes() {
-    let mut shop = Shop::open().await;
+    let mut shop = RestorableNode::open().await;
     let id = id_of(&shop.post(&shop.seller, "/api/tickets", json!({ "title": "Seat", "price": 50 })).await);
     // The snapshot of this backup is behind the skipped indexes, and must not be the one that a new node gets.
     shop.back_up();

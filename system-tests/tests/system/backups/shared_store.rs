@@ -7,7 +7,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::Value;
 
 use super::{leader_metric, output_of, sell, str_of, until};
-use crate::support::{cluster, holdfast, plan, text};
+use crate::support::{TestDir, cluster, holdfast, plan, text};
 
 /// Returns the names of a cluster's backups.
 fn backups_of(store: &Path, cluster: &str) -> Vec<Value> {
@@ -23,7 +23,7 @@ fn made(cluster: &Cluster) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let store = dir.path().join("store");
     let start = async |name: &str| {
         let mut plan = plan(&dir.path().join(name), 1);
@@ -78,7 +78,7 @@ async fn a_rehearsed_restore_leaves_the_real_clusters_backups_alone() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_restores_of_one_backup_never_share_a_lineage() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let store = dir.path().join("store");
     let mut lost = cluster(&dir.path().join("lost"), 1).await;
     output_of(&["backup", "create", "--to", str_of(&store), "--operator", &lost.members[0].operator.to_string()], 0);
@@ -111,7 +111,7 @@ async fn two_restores_of_one_backup_never_share_a_lineage() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_list_shows_time_cluster_size_and_last_drill() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let store = str_of(dir.path());
     let empty = holdfast(&["backup", "list", "--from", store]);
     assert!(empty.status.success() && text(&empty.stderr).contains(&format!("no backups in {store}")), "{empty:?}");

@@ -7,7 +7,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 
 use super::{leader_metric, output_with, str_of, until};
 use crate::support::s3::S3;
-use crate::support::{cluster, holdfast, holdfast_with, plan, text};
+use crate::support::{TestDir, cluster, holdfast, holdfast_with, plan, text};
 
 const BACKUPS_FAIL: &str = "holdfast_problems{kind=\"backups_fail\"}";
 
@@ -18,7 +18,7 @@ fn variables(endpoint: &str) -> [(&'static str, &str); 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_store_that_hangs_is_reported_and_does_not_delay_a_stop() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     // The kernel accepts connections, and nobody reads them.
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port");
     let endpoint = format!("http://{}", silent.local_addr().expect("an address"));
@@ -45,7 +45,7 @@ async fn a_store_that_hangs_is_reported_and_does_not_delay_a_stop() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_scheduled_backup_fails_while_its_directory_is_gone() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (store, away) = (dir.path().join("store"), dir.path().join("away"));
     let mut plan = plan(&dir.path().join("nodes"), 1);
     plan.flags.extend(["--backup-to", str_of(&store), "--backup-interval-s", "1"].map(str::to_string));
@@ -69,7 +69,7 @@ async fn a_scheduled_backup_fails_while_its_directory_is_gone() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mistakes_in_the_settings_of_a_bucket_are_named() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let s3 = S3::start(dir.path()).await;
     let list = |store: &str, variables: &[(&str, &str)], code| {
         output_with(&["backup", "list", "--from", store], variables, code)["error"]["message"].to_string()

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::WEBHOOK_SECRET;
 use super::webhooks::{post, post_signed};
 use crate::support::people::People;
-use crate::support::{TIMEOUT, http, plan, program};
+use crate::support::{TIMEOUT, TestDir, http, plan, program};
 
 const CARD: &str = "4000056655665556";
 const CARD_IN_GROUPS: &str = "4000 0566 5566 5556";
@@ -88,7 +88,7 @@ async fn at_the_worker(url: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn card_numbers_are_rejected_and_stored_nowhere() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let server = tools::find("nats-server", &program()).expect("the test tools");
     let (secret, emails) = (dir.path().join("webhook.secret"), dir.path().join("mails"));
     std::fs::write(&secret, WEBHOOK_SECRET).expect("written");

@@ -4,6 +4,7 @@
 use serde_json::json;
 
 use super::{Money, Shop};
+use crate::support::TestDir;
 use crate::support::WAIT;
 use crate::support::people::Locked;
 use crate::support::stripe::{Caught, Moment, Step, Stripe};
@@ -12,7 +13,7 @@ use crate::support::stripe::{Caught, Moment, Step, Stripe};
 const LOCK_MS: u64 = 6_000;
 
 /// Returns a buyer whose lock expired while the authorisation was pending. The provider has not responded yet.
-async fn out_of_time(shop: &Shop) -> (Locked, Caught) {
+async fn out_of_time(shop: &Shop<Stripe>) -> (Locked, Caught) {
     shop.people.rule(json!({ "lock_ttl_ms": LOCK_MS, "payment_grace_ms": 1 })).await;
     let late = shop.people.lock_one().await;
     let trap = shop.stripe.trap_for(&late.order, Step::Confirm, Moment::Arrived);
@@ -24,8 +25,8 @@ async fn out_of_time(shop: &Shop) -> (Locked, Caught) {
     (late, caught)
 }
 
-async fn shop() -> Shop {
-    let dir = tempfile::tempdir().expect("a directory");
+async fn shop() -> Shop<Stripe> {
+    let dir = TestDir::new();
     let stripe = Stripe::start(dir.path()).await;
     Shop::start(dir, stripe).await
 }

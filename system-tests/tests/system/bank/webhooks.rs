@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::{Money, Shop, WEBHOOK_SECRET};
 use crate::support::people::Locked;
 use crate::support::stripe::Stripe;
-use crate::support::{TIMEOUT, http};
+use crate::support::{TIMEOUT, TestDir, http};
 
 fn now_s() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs()
@@ -40,7 +40,7 @@ async fn payment_of(locked: &Locked) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn repeated_late_and_forged_webhooks_are_harmless() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let bank = Stripe::bank(dir.path()).await;
     let shop = Shop::start(dir, bank).await;
     let url = shop.deployment.payments[0].url.clone();

@@ -4,7 +4,7 @@
 use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
-use super::{OPERATOR, Shop, pay, sign_in};
+use super::{OPERATOR, Storefront, pay, sign_in};
 use crate::support::browser::{Browser, DARK, DESK, Device, PHONE};
 
 async fn check(browser: &Browser, found: &mut Vec<String>) {
@@ -13,7 +13,7 @@ async fn check(browser: &Browser, found: &mut Vec<String>) {
 }
 
 async fn every_page(device: Device) {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let [free, held, bought] = ["Free seat", "Held seat", "Bought seat"].map(|title| shop.ticket(title, "20.00"));
     let (free, held, bought) = (free.await, held.await, bought.await);
     let other = shop.account("other@shop.example").await;

@@ -7,7 +7,7 @@ use reqwest::Method;
 use serde_json::json;
 
 use super::proxy::Proxy;
-use super::{PASSWORD, Shop, buy, pay};
+use super::{PASSWORD, Storefront, buy, pay};
 use crate::support::WAIT;
 use crate::support::browser::{Browser, DESK, NO_SCRIPTS};
 
@@ -20,7 +20,7 @@ const RESTORE: &str = "dispatchEvent(new PageTransitionEvent('pageshow', { persi
 const SLEEP: &str = "const now = Date.now; Date.now = () => now() + 3_600_000";
 
 /// Signs up at another address than that of the first node.
-async fn buyer_at(shop: &Shop, site: &str, email: &str) -> Browser {
+async fn buyer_at(shop: &Storefront, site: &str, email: &str) -> Browser {
     let mut browser = shop.visitor(DESK).await;
     browser.at(site);
     browser.go("/auth/signup").await;
@@ -33,7 +33,7 @@ async fn buyer_at(shop: &Shop, site: &str, email: &str) -> Browser {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rejected_stream_is_asked_for_again() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Busy proxy", "20.00").await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let browser = buyer_at(&shop, &proxy.site, "patient@shop.example").await;
@@ -48,7 +48,7 @@ async fn a_rejected_stream_is_asked_for_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn six_tabs_leave_connections_for_the_next_click() {
-    let shop = Shop::open(1).await.with_full_browser();
+    let shop = Storefront::open(1).await.with_full_browser();
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let browser = buyer_at(&shop, &proxy.site, "compares@shop.example").await;
     let first = shop.ticket("Seat 1", "20.00").await;
@@ -75,7 +75,7 @@ async fn six_tabs_leave_connections_for_the_next_click() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_tab_in_the_background_is_up_to_date() {
-    let shop = Shop::open(1).await.with_full_browser();
+    let shop = Storefront::open(1).await.with_full_browser();
     let ticket = shop.ticket("Row H, seat 1", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -91,7 +91,7 @@ async fn a_tab_in_the_background_is_up_to_date() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_price_that_changed_on_the_open_page_is_asked_about() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row N, seat 1", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -109,7 +109,7 @@ async fn a_price_that_changed_on_the_open_page_is_asked_about() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn focus_choice_and_opened_details_outlive_a_change() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row J, seat 1", "20.00").await;
     let (browser, email) = shop.buyer(DESK).await;
     buy(&browser, &ticket).await;
@@ -134,7 +134,7 @@ async fn focus_choice_and_opened_details_outlive_a_change() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_waits_through_an_outage_and_goes_on() {
-    let mut shop = Shop::open(1).await;
+    let mut shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row K, seat 1", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
     buy(&browser, &ticket).await;
@@ -157,7 +157,7 @@ async fn a_page_waits_through_an_outage_and_goes_on() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
     const WAITS: &str = "This page opens by itself";
-    let mut shop = Shop::open(3).await.with_full_browser();
+    let mut shop = Storefront::open(3).await.with_full_browser();
     let (browser, _) = shop.buyer(DESK).await;
     shop.cluster.kill(1);
     shop.cluster.kill(2);
@@ -185,7 +185,7 @@ async fn a_page_that_is_opened_in_an_outage_is_not_loaded_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_form_that_met_an_outage_is_sent_again_without_scripts() {
-    let mut shop = Shop::open(3).await;
+    let mut shop = Storefront::open(3).await;
     let (browser, _) = shop.buyer(NO_SCRIPTS).await;
     browser.go("/tickets/new").await;
     browser.fill("Title", "Typed once").await;
@@ -208,7 +208,7 @@ async fn a_form_that_met_an_outage_is_sent_again_without_scripts() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_gets_the_files_of_its_own_build() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row L, seat 1", "20.00").await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let mut browser = shop.visitor(DESK).await;
@@ -227,7 +227,7 @@ async fn a_page_gets_the_files_of_its_own_build() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_is_up_to_date_after_back_and_after_sleep() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let account = shop.account(&email).await;
     for returns in [RESTORE, SLEEP] {
@@ -244,7 +244,7 @@ async fn a_list_is_up_to_date_after_back_and_after_sleep() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_response_to_a_form_outlives_a_change() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let account = shop.account(&email).await;
     let ticket = shop.ticket("Row S, seat 2", "20.00").await;
@@ -263,7 +263,7 @@ async fn the_response_to_a_form_outlives_a_change() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_changed_list_holds_the_seat_that_it_names() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let event = shop.adjacent_seats().await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("{event}?tickets=1")).await;
@@ -282,7 +282,7 @@ async fn a_changed_list_holds_the_seat_that_it_names() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopped_form_can_be_sent_again() {
     const EMAIL: &str = "stops@shop.example";
-    let shop = Shop::open(1).await.with_full_browser();
+    let shop = Storefront::open(1).await.with_full_browser();
     shop.account(EMAIL).await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let mut browser = shop.visitor(DESK).await;
@@ -311,7 +311,7 @@ async fn a_stopped_form_can_be_sent_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_payment_without_a_response_is_sent_again() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row S, seat 3", "20.00").await;
     let proxy = Proxy::start(&shop.cluster.urls()[0]).await;
     let browser = buyer_at(&shop, &proxy.site, "tunnel@shop.example").await;

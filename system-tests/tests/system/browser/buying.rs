@@ -4,59 +4,12 @@ use holdfast_cli::client::ApiRequest;
 use reqwest::Method;
 use serde_json::json;
 
-use super::{Shop, buy, pay};
+use super::{Storefront, buy, pay};
 use crate::support::browser::{DESK, NO_SCRIPTS};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_newcomer_buys_without_an_account() {
-    let shop = Shop::open(1).await;
-    let ticket = shop.ticket("Row A, seat 7", "20.00").await;
-    let browser = shop.visitor(DESK).await;
-    browser.go("/").await;
-    browser.press("Row A, seat 7").await;
-    browser.wait_for_path(|path| path == format!("/tickets/{ticket}"), "the ticket").await;
-    browser.wait_for("$20.00").await;
-    browser.css("#buy").await.click().await.expect("a click");
-    browser.wait_for_path(|path| path.starts_with("/orders/"), "the order").await;
-    browser.wait_for("Time left to pay").await;
-    // The countdown counts.
-    let shown = browser.css("#countdown .count").await.text().await.expect("text");
-    browser.wait_until("the countdown counts", |output| !output.contains(&shown)).await;
-    browser.fill("Email", "newcomer@shop.example").await;
-    pay(&browser, "tok_visa").await;
-    browser.wait_for("The ticket is yours").await;
-    assert!(browser.css("img.qr").await.attr("src").await.expect("an attribute").is_some());
-    // The signed ticket can be saved.
-    browser.press("Show the ticket").await;
-    browser.wait_for("All my tickets").await;
-    let path = browser.run("return document.querySelector('details a[download]').getAttribute('href')").await;
-    assert!(path.as_str().is_some_and(|path| path.ends_with(".jws")), "{path}");
-    browser.go("/orders").await;
-    browser.wait_for("Row A, seat 7").await;
-    browser.close().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn the_last_declined_card_frees_the_ticket() {
-    let shop = Shop::open(1).await;
-    shop.rule(json!({ "payment_attempts_max": 1 })).await;
-    let ticket = shop.ticket("Row B, seat 1", "35.50").await;
-    let (browser, _) = shop.buyer(DESK).await;
-    buy(&browser, &ticket).await;
-    pay(&browser, "tok_chargeDeclined").await;
-    browser.wait_for("The payment was declined").await;
-    browser.wait_for("Nothing was charged").await;
-    browser.press("Back to Row B, seat 1").await;
-    browser.css("#buy").await.click().await.expect("a click");
-    browser.wait_for("Time left to pay").await;
-    pay(&browser, "tok_visa").await;
-    browser.wait_for("The ticket is yours").await;
-    browser.close().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn a_held_ticket_is_given_back_after_a_second_press() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row B, seat 2", "35.50").await;
     let (browser, _) = shop.buyer(DESK).await;
     buy(&browser, &ticket).await;
@@ -73,7 +26,7 @@ async fn a_held_ticket_is_given_back_after_a_second_press() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_price_that_changes_on_the_open_page_is_confirmed() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row C, seat 3", "20.00").await;
     let (browser, email) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -102,7 +55,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_price_changed_during_another_lock_is_confirmed() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row C, seat 4", "20.00").await;
     let other = shop.account("other@shop.example").await;
     let order = shop.lock(&ticket, &other).await;
@@ -122,7 +75,7 @@ async fn a_price_changed_during_another_lock_is_confirmed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_expired_lock_says_so_and_shows_no_card_field() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     shop.rule(json!({ "lock_ttl_ms": 4_000 })).await;
     let ticket = shop.ticket("Row D, seat 4", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
@@ -142,7 +95,7 @@ async fn an_expired_lock_says_so_and_shows_no_card_field() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     shop.rule(json!({ "lock_ttl_ms": 12_000, "lock_extension_ms": 16_000 })).await;
     let ticket = shop.ticket("Row E, seat 5", "20.00").await;
     let (browser, email) = shop.buyer(DESK).await;
@@ -171,7 +124,7 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_is_led_to_their_bank_and_comes_back() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let tickets = [shop.ticket("Row G, seat 7", "20.00").await, shop.ticket("Row G, seat 8", "30.00").await];
     let (browser, _) = shop.buyer(DESK).await;
     for (ticket, response) in tickets.iter().zip(["Yes, it is me", "No, it is not"]) {
@@ -196,7 +149,7 @@ async fn a_buyer_is_led_to_their_bank_and_comes_back() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_bank_that_takes_its_time_is_waited_for_on_the_page() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row F, seat 6", "20.00").await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -209,7 +162,7 @@ async fn a_bank_that_takes_its_time_is_waited_for_on_the_page() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn back_and_reload_after_a_declined_card_send_nothing_again() {
-    let shop = Shop::open(1).await.with_full_browser();
+    let shop = Storefront::open(1).await.with_full_browser();
     let tickets = [shop.ticket("Row M, seat 1", "20.00").await, shop.ticket("Row M, seat 2", "20.00").await];
     for (ticket, device) in tickets.iter().zip([DESK, NO_SCRIPTS]) {
         let (browser, email) = shop.buyer(device).await;
@@ -237,22 +190,4 @@ async fn back_and_reload_after_a_declined_card_send_nothing_again() {
         browser.wait_for("The ticket is yours").await;
         browser.close().await;
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn money_is_asked_back_at_the_order() {
-    let shop = Shop::open(1).await;
-    let ticket = shop.ticket("Row R, seat 1", "20.00").await;
-    let (browser, email) = shop.buyer(DESK).await;
-    buy(&browser, &ticket).await;
-    let order = browser.path().await;
-    pay(&browser, "tok_visa").await;
-    browser.wait_for("The ticket is yours").await;
-    browser.press("Ask for your money back").await;
-    browser.fill("Your reason", "I fell ill").await;
-    browser.css("#ask-refund").await.click().await.expect("a click");
-    browser.wait_for("You asked for your money back").await;
-    let shown = shop.ask(ApiRequest::get(format!("/api{order}")).by(&shop.account(&email).await), 200).await;
-    assert_eq!(shown["refundRequest"]["reason"], "I fell ill", "{shown}");
-    browser.close().await;
 }

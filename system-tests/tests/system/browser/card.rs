@@ -10,7 +10,7 @@ use holdfast_api::server;
 use serde_json::Value;
 use tokio::net::TcpListener;
 
-use super::{Shop, buy};
+use super::{Storefront, buy};
 use crate::support::WAIT;
 use crate::support::browser::{Browser, DESK};
 
@@ -76,10 +76,11 @@ async fn type_card(browser: &Browser, text: &str) -> String {
 }
 
 /// Opens a shop whose payments go through the provider's card form.
-async fn shop_with_provider() -> (Shop, String) {
+async fn shop_with_provider() -> (Storefront, String) {
     let origin = provider().await;
     let script = format!("{origin}/v3/");
-    let shop = Shop::open_with(1, &["--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &script]).await;
+    let shop =
+        Storefront::open_with(1, &["--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &script]).await;
     (shop, origin)
 }
 

@@ -3,7 +3,7 @@
 use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
-use super::Shop;
+use super::Storefront;
 use super::taps::{SCREENS, Taps};
 use crate::support::browser::Browser;
 
@@ -15,7 +15,7 @@ async fn assert_finished(browser: &Browser, words: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_event_is_moved_and_cancelled_with_one_form_each() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let buyers = [shop.account("bob@shop.example").await, shop.account("carol@shop.example").await];
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     for (screen, name) in SCREENS.into_iter().zip(["The Winter’s Tale", "The Tempest"]) {

@@ -5,7 +5,7 @@ use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
 use super::taps::{SCREENS, Taps};
-use super::{Shop, pay};
+use super::{Storefront, pay};
 use crate::support::browser::Browser;
 use crate::support::until;
 
@@ -49,7 +49,7 @@ async fn table(browser: &Browser, id: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_club_night_runs_from_the_presale_to_the_totals() {
-    let mut shop = Shop::open(1).await;
+    let mut shop = Storefront::open(1).await;
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("a clock after 1970");
     let [sale, starts] = [1, 2].map(|hours| rfc3339(now.as_millis() as u64 + hours * 3_600_000));
     let night = json!({

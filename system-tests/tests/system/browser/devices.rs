@@ -3,7 +3,7 @@
 use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
-use super::{PASSWORD, Shop, buy, pay};
+use super::{PASSWORD, Storefront, buy, pay};
 use crate::support::browser::{Browser, DESK, Device, NO_SCRIPTS, PHONE};
 
 /// A phone whose visitor has doubled the size of everything.
@@ -36,7 +36,7 @@ const RUNS_LEFTWARDS: &str = "const text = document.querySelector('h1').firstChi
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_whole_purchase_without_scripts() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("No scripts", "20.00").await;
     let browser = shop.visitor(NO_SCRIPTS).await;
     browser.go(&format!("/auth/signin?next=/tickets/{ticket}")).await;
@@ -59,7 +59,7 @@ async fn a_whole_purchase_without_scripts() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_whole_purchase_on_a_phone_without_scrolling_sideways() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let title = "A rather long title of a ticket for an evening that nobody who was there will ever forget";
     let ticket = shop.ticket(title, "1234.50").await;
     let (browser, _) = shop.buyer(PHONE).await;
@@ -89,7 +89,7 @@ async fn a_whole_purchase_on_a_phone_without_scrolling_sideways() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn links_stay_in_rows_where_no_menu_opens() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, _) = shop.buyer(PHONE).await;
     browser.go("/account").await;
     browser.run(NO_POPOVERS).await;
@@ -101,7 +101,7 @@ async fn links_stay_in_rows_where_no_menu_opens() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn long_words_and_large_text_are_not_cut_off() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let body = json!({
         "title": "Parkett", "price": "1234.50", "eventName": "Donaudampfschifffahrtsgesellschaftskapitänsgala",
         "startsAt": "2031-02-14T19:30:00Z",
@@ -122,7 +122,7 @@ async fn long_words_and_large_text_are_not_cut_off() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_newcomer_buys_two_adjacent_seats_on_a_phone_in_four_taps() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let event = shop.adjacent_seats().await;
     let browser = shop.visitor(PHONE).await;
     browser.go("/").await;
@@ -165,7 +165,7 @@ async fn assert_fits(browser: &Browser) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_whole_purchase_by_keyboard_alone() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Keys alone", "20.00").await;
     let browser = shop.visitor(DESK).await;
     browser.go("/auth/signup").await;
@@ -194,7 +194,7 @@ async fn a_whole_purchase_by_keyboard_alone() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_camera_reads_tickets_at_the_door() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Scanned seat", "20.00").await;
     let (browser, email) = shop.buyer(PHONE).await;
     buy(&browser, &ticket).await;
@@ -218,7 +218,7 @@ async fn a_camera_reads_tickets_at_the_door() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_title_runs_in_its_own_direction() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let browser = shop.visitor(DESK).await;
     for (title, is_leftwards) in [("ערב טוב 2031!", true), ("Good evening 2031!", false)] {
         browser.go(&format!("/tickets/{}", shop.ticket(title, "20.00").await)).await;

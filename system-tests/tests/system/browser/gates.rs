@@ -7,11 +7,12 @@ use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
 use super::taps::{SCREENS, Taps};
-use super::{Shop, sign_in};
+use super::{Storefront, sign_in};
+use crate::support::TestDir;
 use crate::support::browser::{Browser, Device};
 
 const FAN: &str = "anna.schmidt@shop.example";
-const READY: &str = "Works offline too";
+pub const READY: &str = "Works offline too";
 const ESCAPE: &str = "\u{e00c}";
 /// Records each result as it appears: its heading, its colour, whether it fills the screen, and the tones so far.
 const RECORD_RESULTS: &str = "window.results = []; let tones = 0; \
@@ -27,9 +28,9 @@ const RECORD_RESULTS: &str = "window.results = []; let tones = 0; \
       if (results.length === 3) document.querySelector('h1').append(' has three results'); \
     }).observe(document.getElementById('gate-result'), { childList: true })";
 
-impl Shop {
+impl Storefront {
     /// Publishes a show that starts in an hour, and lets a fan take free seats. Returns its id and their tickets.
-    pub(super) async fn show_tonight(&self, seats: u32) -> (String, Vec<Value>) {
+    pub async fn show_tonight(&self, seats: u32) -> (String, Vec<Value>) {
         let post = async |path: String, body: Value, by: &Account| {
             let reply = self.client.send(ApiRequest::post(path, body).by(by)).await.expect("a response");
             assert!((200..300).contains(&reply.status), "{}", reply.body);
@@ -54,14 +55,14 @@ impl Shop {
     }
 
     /// Creates a gate, and returns the path of its link.
-    pub(super) async fn gate(&self, show: &str, name: &str) -> String {
+    pub async fn gate(&self, show: &str, name: &str) -> String {
         let create = ApiRequest::post(format!("/api/shows/{show}/gates"), json!({ "name": name }));
         format!("/gates/{show}/{}", self.ask(create.by(&self.seller), 201).await["token"].as_str().expect("a token"))
     }
 }
 
 /// Enters a code as a handheld scanner does, and waits for the result.
-pub(super) async fn enter(browser: &Browser, code: &Value, then: &str) {
+pub async fn enter(browser: &Browser, code: &Value, then: &str) {
     browser.fill("Type or paste a code", &format!("{}\n", code.as_str().expect("a code"))).await;
     browser.wait_for(then).await;
 }
@@ -72,7 +73,7 @@ async fn assert_accessible(browser: &Browser) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (show, tickets) = shop.show_tonight(2).await;
     let organiser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     for (round, screen) in SCREENS.into_iter().enumerate() {
@@ -144,7 +145,7 @@ async fn photograph(browser: &Browser, ticket: &Value) -> Vec<u8> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_camera_stays_on_and_reads_codes_without_barcode_detector() {
-    let (shop, dir) = (Shop::open(1).await.with_full_browser(), tempfile::tempdir().expect("a directory"));
+    let (shop, dir) = (Storefront::open(1).await.with_full_browser(), TestDir::new());
     let (show, tickets) = shop.show_tonight(2).await;
     let film = dir.path().join("camera.mjpeg");
     let source = format!("--use-file-for-fake-video-capture={}", film.display());
@@ -175,7 +176,7 @@ const OLD_PHONE: &str = "delete AbortSignal.timeout; \
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_without_ed25519_scans_online_and_does_not_promise_to_work_offline() {
-    let mut shop = Shop::open(1).await;
+    let mut shop = Storefront::open(1).await;
     let (show, tickets) = shop.show_tonight(2).await;
     let browser = shop.visitor(SCREENS[0]).await;
     browser.tell("Page.addScriptToEvaluateOnNewDocument", json!({ "source": OLD_PHONE })).await;
@@ -192,7 +193,7 @@ async fn a_browser_without_ed25519_scans_online_and_does_not_promise_to_work_off
 
 #[tokio::test(flavor = "multi_thread")]
 async fn gates_scan_without_a_network_and_report_a_double_entry_afterwards() {
-    let mut shop = Shop::open(1).await;
+    let mut shop = Storefront::open(1).await;
     let (show, tickets) = shop.show_tonight(3).await;
     let (fan, friend) = (shop.account(FAN).await, shop.account("friend@shop.example").await);
     let offer = shop

@@ -7,7 +7,7 @@ mod card;
 mod changes;
 mod club_night;
 mod devices;
-mod gates;
+pub mod gates;
 mod office_jobs;
 mod prices;
 mod productions;
@@ -27,48 +27,47 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use crate::support::browser::{Browser, Device, Driver};
-use crate::support::{TIMEOUT, WAIT, http, plan};
+use crate::support::{TIMEOUT, TestDir, WAIT, http, plan};
 
 pub const PASSWORD: &str = "correct horse battery";
 
 /// A cluster that sells tickets, and a driver for browsers.
-struct Shop {
+pub struct Storefront {
     pub cluster: Cluster,
     pub client: Client,
     pub seller: Account,
     driver: Driver,
     visitors: AtomicU64,
-    _dir: TempDir,
+    _dir: TestDir,
 }
 
-impl Shop {
-    async fn open(nodes: usize) -> Shop {
-        Shop::open_with(nodes, &[]).await
+impl Storefront {
+    pub async fn open(nodes: usize) -> Storefront {
+        Storefront::open_with(nodes, &[]).await
     }
 
     /// Opens a shop whose nodes have these flags.
-    async fn open_with(nodes: usize, flags: &[&str]) -> Shop {
-        let dir = tempfile::tempdir().expect("a directory");
+    async fn open_with(nodes: usize, flags: &[&str]) -> Storefront {
+        let dir = TestDir::new();
         let mut plan = plan(dir.path(), nodes);
         plan.flags.extend(flags.iter().map(ToString::to_string));
         let cluster = Cluster::start(plan).await.expect("the cluster forms");
         let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
         let seller = client.account("seller@shop.example", PASSWORD, 0).await.expect("a seller");
         let driver = Driver::start(dir.path()).await;
-        Shop { cluster, client, seller, driver, visitors: AtomicU64::new(0), _dir: dir }
+        Storefront { cluster, client, seller, driver, visitors: AtomicU64::new(0), _dir: dir }
     }
 
     /// Gives visitors the full browser, with background tabs, a back/forward cache and a camera.
-    fn with_full_browser(mut self) -> Shop {
+    fn with_full_browser(mut self) -> Storefront {
         self.driver.is_full = true;
         self
     }
 
     /// Opens a browser at the first node.
-    async fn visitor(&self, device: Device) -> Browser {
+    pub async fn visitor(&self, device: Device) -> Browser {
         self.driver.open(&self.cluster.urls()[0], device).await
     }
 
@@ -96,7 +95,7 @@ impl Shop {
     }
 
     /// Puts a ticket on sale. Returns its id.
-    async fn ticket(&self, title: &str, price: &str) -> String {
+    pub async fn ticket(&self, title: &str, price: &str) -> String {
         let body =
             json!({ "title": title, "price": price, "eventName": "Opening night", "venue": "City Hall", "seat": "7" });
         let created = self.ask(ApiRequest::post("/api/tickets", body).by(&self.seller), 201).await;
@@ -175,7 +174,7 @@ async fn buy(browser: &Browser, ticket: &str) {
 }
 
 /// Chooses a card and pays.
-async fn pay(browser: &Browser, card: &str) {
+pub async fn pay(browser: &Browser, card: &str) {
     browser.click(&format!("input[name=token][value={card}]")).await;
     browser.css("#pay").await.click().await.expect("a click");
 }

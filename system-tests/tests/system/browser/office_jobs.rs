@@ -3,8 +3,9 @@
 use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::{Value, json};
 
-use super::Shop;
+use super::Storefront;
 use super::taps::{SCREENS, Taps};
+use crate::support::TestDir;
 use crate::support::browser::{Browser, Device};
 
 /// Begins a job with the one tap to `/sell` or `/operator`. A phone has a button for it outside of its menu.
@@ -37,12 +38,12 @@ async fn describe(taps: &mut Taps<'_>, name: &str) {
 }
 
 /// Returns the published shows of this name.
-async fn shows(shop: &Shop, name: &str) -> Vec<Value> {
+async fn shows(shop: &Storefront, name: &str) -> Vec<Value> {
     shop.ask(ApiRequest::get(format!("/api/shows?name={name}")), 200).await.as_array().expect("a list").clone()
 }
 
 /// Buys two tickets of a show. Returns the order's id.
-async fn buy_two(shop: &Shop, page: &str, buyer: &Account) -> String {
+async fn buy_two(shop: &Storefront, page: &str, buyer: &Account) -> String {
     let order = shop.ask(ApiRequest::post(format!("/api{page}/orders"), json!({ "quantity": 2 })).by(buyer), 201).await;
     shop.ask(ApiRequest::post("/api/payments", json!({ "orderId": order["id"], "token": "tok_visa" })).by(buyer), 201)
         .await;
@@ -51,7 +52,7 @@ async fn buy_two(shop: &Shop, page: &str, buyer: &Account) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     super::name_the_seller(&browser).await;
     for device in SCREENS {
@@ -89,7 +90,7 @@ async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_organiser_sees_the_earnings_and_changes_all_prices() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let page = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let order = buy_two(&shop, &page, &shop.account("ada@shop.example").await).await;
     let total = shop
@@ -122,7 +123,7 @@ async fn an_organiser_sees_the_earnings_and_changes_all_prices() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_seller_lists_two_seats_and_a_spreadsheet() {
-    let (shop, directory) = (Shop::open(1).await, tempfile::tempdir().expect("a directory"));
+    let (shop, directory) = (Storefront::open(1).await, TestDir::new());
     let page = shop.adjacent_seats().await;
     let (browser, _) = shop.buyer(SCREENS[0]).await;
     for (device, row) in SCREENS.into_iter().zip(["D", "E"]) {
@@ -158,7 +159,7 @@ async fn a_seller_lists_two_seats_and_a_spreadsheet() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_operator_sees_that_all_is_well_and_refunds_an_order_by_part_of_an_address() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let page = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     shop.make_operator(&shop.account("operator@shop.example").await).await;
     let operator = shop.account("operator@shop.example").await;

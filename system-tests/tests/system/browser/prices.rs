@@ -3,13 +3,13 @@
 use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
-use super::Shop;
+use super::Storefront;
 use super::taps::{SCREENS, Taps};
 use crate::support::browser::{DESK, NO_SCRIPTS};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_seat_on_the_map_has_its_own_price() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let stalls = shop.ask(ApiRequest::get(format!("/api{play}")), 200).await["categories"][0]["id"].clone();
     let path = format!("/api{play}/categories/{}", stalls.as_str().expect("an id"));

@@ -11,20 +11,20 @@ use tokio::process::{Child, ChildStdout, Command};
 use super::taps::{SCREENS, Taps};
 use super::{PASSWORD, sign_in};
 use crate::support::browser::Driver;
-use crate::support::{TIMEOUT, program, until};
+use crate::support::{TIMEOUT, TestDir, program, until};
 
 const ALL_DATES: &str = "input[name=allDates]";
 
 /// An empty shop on `holdfast dev`, which writes its emails into its directory.
-struct Shop {
+struct DevServer {
     url: String,
     client: Client,
     data: PathBuf,
     _process: (Child, Lines<BufReader<ChildStdout>>),
 }
 
-impl Shop {
-    async fn open(dir: &Path) -> Shop {
+impl DevServer {
+    async fn open(dir: &Path) -> DevServer {
         let (data, mut dev) = (dir.join("node"), Command::new(program()));
         dev.args(["dev", "--http", "127.0.0.1:0", "--data"]).arg(&data).stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = dev.kill_on_drop(true).spawn().expect("the program starts");
@@ -32,7 +32,7 @@ impl Shop {
         let line = output.next_line().await.expect("output").expect("a line");
         let url = line.strip_prefix("Holdfast is ready: ").expect("the URL").to_string();
         let client = Client::new(std::slice::from_ref(&url), TIMEOUT).expect("a client");
-        Shop { url, client, data, _process: (child, output) }
+        DevServer { url, client, data, _process: (child, output) }
     }
 
     async fn account(&self, email: &str) -> Account {
@@ -47,7 +47,7 @@ impl Shop {
 }
 
 /// Returns the published shows, each with its categories.
-async fn on_sale(shop: &Shop) -> Vec<Value> {
+async fn on_sale(shop: &DevServer) -> Vec<Value> {
     let mut shows = Vec::new();
     for show in shop.ask(ApiRequest::get("/api/shows"), 200).await.as_array().expect("a list") {
         shows.push(shop.ask(ApiRequest::get(format!("/api/shows/{}", show["id"].as_str().expect("an id"))), 200).await);
@@ -56,7 +56,7 @@ async fn on_sale(shop: &Shop) -> Vec<Value> {
 }
 
 /// Returns the templates of the emails that the node has written to an address, in alphabetical order.
-fn emails(shop: &Shop, to: &str) -> Vec<String> {
+fn emails(shop: &DevServer, to: &str) -> Vec<String> {
     let files = std::fs::read_dir(shop.data.join("mail")).into_iter().flatten().flatten();
     let files = files.filter(|file| std::fs::read_to_string(file.path()).is_ok_and(|email| email.contains(to)));
     let names = files.map(|file| file.file_name().to_string_lossy().into_owned()).filter(|name| name.ends_with(".eml"));
@@ -67,8 +67,8 @@ fn emails(shop: &Shop, to: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let (shop, driver) = (Shop::open(dir.path()).await, Driver::start(dir.path()).await);
+    let dir = TestDir::new();
+    let (shop, driver) = (DevServer::open(dir.path()).await, Driver::start(dir.path()).await);
     let (seller, browser) = (shop.account("seller@shop.example").await, driver.open(&shop.url, SCREENS[0]).await);
     sign_in(&browser, &seller.email).await;
     let mut taps = Taps::from_page(&browser, "/sell/shows/new").await;

@@ -4,12 +4,12 @@ use holdfast_cli::client::ApiRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::{Shop, pay};
+use super::{Storefront, pay};
 use crate::support::browser::{DESK, NO_SCRIPTS};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_loser_of_a_race_joins_the_line_and_gets_the_released_ticket() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("The last seat", "50.00").await;
     let faster = shop.account("faster@shop.example").await;
     let (browser, _) = shop.buyer(DESK).await;
@@ -34,7 +34,7 @@ async fn the_loser_of_a_race_joins_the_line_and_gets_the_released_ticket() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_click_that_comes_too_late_learns_that_another_was_faster() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("The last seat", "50.00").await;
     let faster = shop.account("faster@shop.example").await;
     let (browser, _) = shop.buyer(NO_SCRIPTS).await;
@@ -49,7 +49,7 @@ async fn a_click_that_comes_too_late_learns_that_another_was_faster() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_tabs_of_one_buyer_make_one_order() {
-    let shop = Shop::open(1).await.with_full_browser();
+    let shop = Storefront::open(1).await.with_full_browser();
     let ticket = shop.ticket("Two tabs", "12.00").await;
     let (browser, email) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -76,7 +76,7 @@ async fn two_tabs_of_one_buyer_make_one_order() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_banned_buyer_leaves_the_page_and_loses_the_lock() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Not for you", "50.00").await;
     let operator = shop.account("operator@shop.example").await;
     shop.make_operator(&operator).await;
@@ -96,7 +96,7 @@ async fn a_banned_buyer_leaves_the_page_and_loses_the_lock() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_leader_is_killed_between_lock_and_pay() {
-    let mut shop = Shop::open(3).await;
+    let mut shop = Storefront::open(3).await;
     let ticket = shop.ticket("Fail-over", "99.00").await;
     let leader = shop.cluster.wait_for_leader().await.expect("a leader");
     let other = (leader + 1) % 3;
@@ -141,7 +141,7 @@ async fn the_leader_is_killed_between_lock_and_pay() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_turn_appears_on_any_open_page() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let ticket = shop.ticket("The last seat", "50.00").await;
     let faster = shop.account("faster@shop.example").await;
     let order = shop.lock(&ticket, &faster).await;

@@ -3,12 +3,12 @@
 use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::json;
 
-use super::Shop;
+use super::Storefront;
 use super::taps::{SCREENS, Taps};
 
 const BUYER: &str = "ada@shop.example";
 
-impl Shop {
+impl Storefront {
     /// Buys two adjacent seats of a show, and returns the order's page.
     async fn two_seats(&self, show: &str, buyer: &Account) -> String {
         let order =
@@ -21,7 +21,7 @@ impl Shop {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_asks_for_one_tickets_money_in_five_taps_and_the_organiser_answers() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (show, buyer) = (shop.theatre("The Winter's Tale", "2031-02-14T19:30:00Z").await, shop.account(BUYER).await);
     let (browser, mut orders) = (shop.signed_in(SCREENS[0], BUYER).await, Vec::new());
     for screen in SCREENS {

@@ -5,7 +5,7 @@ use holdfast_cli::testbed::shows::STANDING;
 use serde_json::{Value, json};
 
 use super::taps::SCREENS;
-use super::{Shop, sign_in};
+use super::{Storefront, sign_in};
 use crate::room::set_sale_start;
 use crate::support::browser::{Browser, DARK};
 
@@ -20,7 +20,7 @@ async fn assert_accessible(browser: &Browser) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_waits_through_the_draw_and_is_let_in_without_a_tap() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let id = STANDING.publish(&shop.client, &shop.seller).await.expect("a show");
     let (url, page, show) = (&shop.cluster.urls()[0], format!("/shows/{id}"), format!("/api/shows/{id}"));
     set_sale_start(url, &shop.seller, &show, 1).await;

@@ -9,7 +9,7 @@ use holdfast_cli::testbed::showcase::PRODUCTIONS;
 use serde_json::json;
 
 use super::taps::SCREENS;
-use super::{OPERATOR, Shop, pay, sign_in};
+use super::{OPERATOR, Storefront, pay, sign_in};
 use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
@@ -48,7 +48,7 @@ async fn take(browser: &Browser, name: &str, shape: &str) {
 }
 
 /// Puts a seat of one evening on sale. Returns the ticket's id.
-async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str), price: &str) -> String {
+async fn seat(shop: &Storefront, by: &Account, (section, row, seat): (&str, &str, &str), price: &str) -> String {
     let body = json!({
         "title": format!("{section}, row {row}, seat {seat}"), "price": price, "eventName": "The Winter’s Tale",
         "venue": "City Hall", "section": section, "row": row, "seat": seat, "startsAt": "2031-03-07T19:30:00Z",
@@ -62,7 +62,7 @@ async fn seat(shop: &Shop, by: &Account, (section, row, seat): (&str, &str, &str
 async fn take_pictures_of_every_page() {
     for (shape, device) in [("light", DESK), ("dark", DARK), ("phone", SCREENS[0])] {
         take_shows(device, shape).await;
-        let shop = Shop::open(1).await;
+        let shop = Storefront::open(1).await;
         for number in ["1", "2", "3", "4"] {
             seat(&shop, &shop.seller, ("Stalls", "C", number), "45.00").await;
         }
@@ -78,7 +78,7 @@ async fn take_pictures_of_every_page() {
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_transfers_and_resales() {
     for (shape, device) in [("dark", DARK), ("phone", SCREENS[0])] {
-        let shop = Shop::open(1).await;
+        let shop = Storefront::open(1).await;
         let (holder, friend) = (shop.visitor(device).await, shop.visitor(device).await);
         super::transfers::tour(&shop, &holder, &friend, async |browser, name| take(browser, name, shape).await).await;
         holder.close().await;
@@ -88,7 +88,7 @@ async fn take_pictures_of_transfers_and_resales() {
 
 /// Takes the shop with the sample shows, from its front page to a paid order, and their organiser's pages.
 async fn take_shows(device: Device, shape: &str) {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let mut shows = Vec::new();
     for production in PRODUCTIONS {
         shows.push(shop.sample(production).await);
@@ -127,7 +127,7 @@ async fn take_shows(device: Device, shape: &str) {
     browser.close().await;
 }
 
-async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
+async fn take_buyers(shop: &Storefront, device: Device, shape: &str) {
     let free = seat(shop, &shop.seller, ("Gallery", "A", "12"), "28.50").await;
     let held = seat(shop, &shop.seller, ("Box", "B", "3"), "96.00").await;
     let [bought, declined, raised] =
@@ -193,7 +193,7 @@ async fn take_buyers(shop: &Shop, device: Device, shape: &str) {
 #[ignore = "writes the pictures; run by make screens"]
 async fn take_pictures_of_the_door() {
     use super::gates::enter;
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (show, tickets) = shop.show_tonight(4).await;
     let gates = [shop.gate(&show, "Door 1").await, shop.gate(&show, "Door 2").await];
     let browser = shop.signed_in(DESK, "seller@shop.example").await;
@@ -225,7 +225,7 @@ async fn take_pictures_of_the_door() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_the_box_office() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let page = shop.theatre("The Winter’s Tale", "2091-04-10T19:30").await;
     let sale = json!({ "quantity": 2, "method": "cash", "name": "Ada Lovelace", "email": "ada@shop.example" });
     let order = shop.ask(ApiRequest::post(format!("/api{page}/issue"), sale).by(&shop.seller), 201).await;
@@ -250,7 +250,7 @@ async fn take_pictures_of_the_box_office() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "writes pictures; run by make screens"]
 async fn take_pictures_of_changes() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let (buyer, organiser) = (shop.account(&email).await, shop.signed_in(DESK, "seller@shop.example").await);
     for (day, (shape, device)) in (10..).zip([("light", DESK), ("dark", DARK), ("phone", SCREENS[0])]) {
@@ -286,7 +286,7 @@ async fn take_pictures_of_changes() {
     organiser.close().await;
 }
 
-async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
+async fn take_sellers(shop: &Storefront, device: Device, shape: &str) {
     let (browser, email) = shop.buyer(device).await;
     for (name, path) in [
         ("listings-empty", "/sell"),
@@ -318,7 +318,7 @@ async fn take_sellers(shop: &Shop, device: Device, shape: &str) {
 }
 
 /// Takes the ends of a sale: a lock that expired, a ticket that is sold, and its seller's sales.
-async fn take_the_ends(shop: &Shop, device: Device, shape: &str) {
+async fn take_the_ends(shop: &Storefront, device: Device, shape: &str) {
     let (seller_sees, seller) = shop.buyer(device).await;
     let seller = shop.account(&seller).await;
     let [sold, late] = ["8", "9"].map(|number| seat(shop, &seller, ("Stalls", "B", number), "52.00"));
@@ -344,7 +344,7 @@ async fn take_the_ends(shop: &Shop, device: Device, shape: &str) {
 
 /// Takes pages while two of three nodes are down, so that nothing can be decided.
 async fn take_without_a_quorum(device: Device, shape: &str) {
-    let mut shop = Shop::open(3).await;
+    let mut shop = Storefront::open(3).await;
     let ticket = seat(&shop, &shop.seller, ("Stalls", "A", "5"), "64.00").await;
     let (browser, email) = shop.buyer(device).await;
     shop.make_operator(&shop.account(&email).await).await;
@@ -365,7 +365,7 @@ async fn take_without_a_quorum(device: Device, shape: &str) {
     browser.close().await;
 }
 
-async fn take_operators(shop: &Shop, device: Device, shape: &str) {
+async fn take_operators(shop: &Storefront, device: Device, shape: &str) {
     let (browser, email) = shop.buyer(device).await;
     shop.make_operator(&shop.account(&email).await).await;
     sign_in(&browser, &email).await;

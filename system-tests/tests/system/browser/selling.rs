@@ -5,13 +5,13 @@ use std::time::Duration;
 use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
-use super::Shop;
+use super::Storefront;
 use super::taps::Taps;
 use crate::support::browser::DESK;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_seller_creates_edits_and_withdraws() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.press("Sell tickets").await;
     browser.fill("Title", "<b>Bold</b> & \"quoted\"").await;
@@ -44,7 +44,7 @@ async fn a_seller_creates_edits_and_withdraws() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_file_is_checked_before_its_lines_go_on_sale() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, _) = shop.buyer(DESK).await;
     browser.go("/sell/import").await;
     let lines = "title,price\nGood seat,20.00\n,30.00\nFree seat,0\nOther seat,25.00\n";
@@ -65,7 +65,7 @@ async fn a_file_is_checked_before_its_lines_go_on_sale() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_locked_ticket_takes_its_next_price_at_release() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let owner = shop.account(&email).await;
     let body = json!({ "title": "Next price", "price": "20.00" });
@@ -90,7 +90,7 @@ async fn a_locked_ticket_takes_its_next_price_at_release() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_seller_changes_all_prices_of_an_event_in_five_taps() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
     let owner = shop.account(&email).await;
     for seat in ["1", "2"] {

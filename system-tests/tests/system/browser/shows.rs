@@ -6,7 +6,7 @@ use holdfast_cli::testbed::showcase::{CONCERT, GAME, Production};
 use serde_json::json;
 
 use super::taps::{SCREENS, Taps};
-use super::{Shop, pay};
+use super::{Storefront, pay};
 use crate::support::browser::{Browser, DARK, DESK, Device, NO_SCRIPTS};
 
 /// A window of 1,280 × 900 pixels at 200 % zoom.
@@ -15,7 +15,7 @@ const ENTER: &str = "\u{e007}";
 const RIGHT: &str = "\u{e014}";
 const DOWN: &str = "\u{e015}";
 
-/// Returns the selector of a seat in the stalls of [`Shop::theatre`].
+/// Returns the selector of a seat in the stalls of [`Storefront::theatre`].
 fn seat(row: &str, number: u32) -> String {
     format!("[data-section=Stalls] [data-row={row}] [aria-label^='Seat {number},']")
 }
@@ -36,7 +36,7 @@ async fn is_in_view(browser: &Browser, selector: &str) -> bool {
     browser.run(&script).await == true
 }
 
-impl Shop {
+impl Storefront {
     /// Publishes a sample production. Returns the page of its first day.
     pub(super) async fn sample(&self, production: &Production) -> String {
         format!("/shows/{}", production.publish(&self.client, &self.seller).await.expect("it is published")[0])
@@ -51,7 +51,7 @@ impl Shop {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     shop.sample(&GAME).await;
     shop.sample(&CONCERT).await;
     let browser = shop.visitor(DESK).await;
@@ -81,7 +81,7 @@ async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_seats_in_the_middle_of_row_c_are_held_in_five_taps() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     for (name, day) in [("Hamlet", 14), ("Macbeth", 15), ("Othello", 16)] {
         shop.theatre(name, &format!("2031-02-{day}T19:30")).await;
     }
@@ -108,7 +108,7 @@ async fn two_seats_in_the_middle_of_row_c_are_held_in_five_taps() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let concert = shop.sample(&CONCERT).await;
     let browser = shop.visitor(DESK).await;
     for device in SCREENS {
@@ -130,7 +130,7 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_loser_of_a_race_gets_the_next_best_seats_in_one_tap() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let browser = shop.visitor(DESK).await;
     // Without scripts the map is not live, so the buyer learns of the race from the response.
@@ -151,7 +151,7 @@ async fn the_loser_of_a_race_gets_the_next_best_seats_in_one_tap() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_seat_map_is_live_and_works_by_keyboard() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let browser = shop.visitor(DESK).await;
     browser.go(&format!("{play}/seats")).await;
@@ -171,7 +171,7 @@ async fn the_seat_map_is_live_and_works_by_keyboard() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (game, concert) = (shop.sample(&GAME).await, shop.sample(&CONCERT).await);
     let browser = shop.visitor(DESK).await;
     browser.go(&game).await;
@@ -193,7 +193,7 @@ async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_map_says_that_it_scrolls_sideways_only_where_it_does() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let browser = shop.visitor(DESK).await;
     for device in SCREENS {
@@ -208,7 +208,7 @@ async fn a_map_says_that_it_scrolls_sideways_only_where_it_does() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_named_price_has_no_gap_before_its_colon() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let browser = shop.visitor(SCREENS[0]).await;
     browser.go(&play).await;

@@ -1,6 +1,6 @@
 //! Counts the taps that a job takes. Pressing anything and entering a field are taps; typing is not.
 
-use super::Shop;
+use super::Storefront;
 use crate::support::browser::{Browser, DESK, Device, PHONE};
 
 /// The two screens at which every job is counted.
@@ -73,7 +73,7 @@ impl<'a> Taps<'a> {
     }
 }
 
-impl Shop {
+impl Storefront {
     /// Opens a browser in which the account with this address is signed in.
     pub(super) async fn signed_in(&self, device: Device, email: &str) -> Browser {
         let browser = self.visitor(device).await;

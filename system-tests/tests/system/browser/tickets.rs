@@ -8,7 +8,7 @@ use holdfast_intake::moment::rfc3339;
 use reqwest::Method;
 use serde_json::json;
 
-use super::Shop;
+use super::Storefront;
 use super::taps::{SCREENS, Taps};
 use crate::support::WAIT;
 
@@ -22,7 +22,7 @@ fn code_in_view(number: u32) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
-    let mut shop = Shop::open(1).await;
+    let mut shop = Storefront::open(1).await;
     let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_millis() as u64;
     let tonight = shop.theatre("The Winter’s Tale", &rfc3339(now_ms + 2 * 3_600_000).expect("a time")).await;
     let (browser, email) = shop.buyer(SCREENS[0]).await;
@@ -64,7 +64,7 @@ async fn the_ticket_is_shown_at_the_door_in_one_tap_without_a_network() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_turn_on_a_waiting_list_appears_on_any_open_page() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let holder = shop.account("holder@shop.example").await;
     let (browser, _) = shop.buyer(SCREENS[0]).await;
     // With a second show, the front page lists them.
@@ -107,7 +107,7 @@ async fn the_turn_on_a_waiting_list_appears_on_any_open_page() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_time_of_an_admission_stays_within_the_ticket_on_a_phone() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_millis() as u64;
     let tonight = shop.theatre("The Winter’s Tale", &rfc3339(now_ms + 3_600_000).expect("a time")).await;
     let (browser, email) = shop.buyer(SCREENS[0]).await;

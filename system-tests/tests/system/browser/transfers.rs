@@ -4,14 +4,14 @@ use holdfast_cli::client::{Account, ApiRequest};
 use serde_json::{Value, json};
 
 use super::taps::{SCREENS, Taps};
-use super::{Shop, pay};
+use super::{Storefront, pay};
 use crate::support::WAIT;
 use crate::support::browser::Browser;
 
 const PLAY: &str = "The Winter’s Tale";
 const HOLDER: &str = "holder@shop.example";
 
-impl Shop {
+impl Storefront {
     /// Buys the best seats of a show for an account, and waits for the capture. Returns the tickets with their codes.
     pub(super) async fn hold_paid(&self, show: &str, by: &Account, quantity: u32) -> Vec<Value> {
         let order =
@@ -67,7 +67,7 @@ async fn get_a_link(holder: &Browser) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_ticket_is_sent_taken_back_and_accepted_in_four_taps_each() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (play, account) = (shop.theatre(PLAY, "2031-02-14T19:30").await, shop.account(HOLDER).await);
     let (holder, friend) = (shop.signed_in(SCREENS[0], HOLDER).await, shop.visitor(SCREENS[0]).await);
     for screen in SCREENS {
@@ -108,7 +108,7 @@ async fn resell(holder: &Browser) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_ticket_is_listed_and_withdrawn_in_four_taps_each_and_its_sale_refunds_the_reseller() {
-    let shop = Shop::open(1).await;
+    let shop = Storefront::open(1).await;
     let (play, account) = (shop.theatre(PLAY, "2031-02-14T19:30").await, shop.account(HOLDER).await);
     let ticket = shop.hold_paid(&play, &account, 1).await.remove(0);
     let browser = shop.signed_in(SCREENS[0], HOLDER).await;
@@ -140,7 +140,7 @@ async fn a_ticket_is_listed_and_withdrawn_in_four_taps_each_and_its_sale_refunds
 }
 
 /// Opens each page of a transfer and a resale, and lets `take` make its picture.
-pub(super) async fn tour(shop: &Shop, holder: &Browser, friend: &Browser, take: impl AsyncFn(&Browser, &str)) {
+pub(super) async fn tour(shop: &Storefront, holder: &Browser, friend: &Browser, take: impl AsyncFn(&Browser, &str)) {
     let (play, account) = (shop.theatre("The Cherry Orchard", "2031-04-04T19:30").await, shop.account(HOLDER).await);
     let tickets = shop.hold_paid(&play, &account, 2).await;
     let page = |at: usize| format!("/my/tickets/{}", tickets[at]["ticketId"].as_str().expect("an id"));

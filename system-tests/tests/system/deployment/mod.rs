@@ -16,7 +16,7 @@ use holdfast_cli::variables;
 use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 use serde_json::Value;
 
-use crate::support::{program, text};
+use crate::support::{TestDir, program, text};
 
 const OVERLAYS: [&str; 2] = ["single", "production"];
 /// The oldest and the newest Kubernetes that the manifests are for.
@@ -81,7 +81,7 @@ pub fn examples() -> Vec<String> {
 
 /// Renders an overlay with these settings in place of those that it asks for. `None` without `kubectl`.
 fn render(overlay: &str, settings: &[String]) -> Option<Output> {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let copied = Command::new("cp").arg("-r").arg(deploy().join("kubernetes")).arg(dir.path()).status();
     assert!(copied.expect("cp").success());
     let overlays = dir.path().join("kubernetes/overlays");

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use holdfast_measure::ports::free_port;
 
 use super::{containers, documents, rendered, words};
-use crate::support::{WAIT, holdfast, program, text};
+use crate::support::{TestDir, WAIT, holdfast, program, text};
 use crate::tls::Authority;
 
 /// A node with the manifest's arguments. Its directory and addresses are this machine's, and there is no broker.
@@ -83,7 +83,7 @@ impl Drop for Pod {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn manifest_nodes_form_one_cluster_and_survive_restarts() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let authority = Authority::new(dir.path());
     let containers = containers(&documents(&rendered("production")));
     let (_, node) = containers.iter().find(|(name, _)| name == "holdfast").expect("the nodes");

@@ -8,7 +8,7 @@ use holdfast_cli::node::settings::Settings;
 use holdfast_cli::variables;
 
 use super::{assert_understood, deploy};
-use crate::support::{program, text};
+use crate::support::{TestDir, program, text};
 
 const UNITS: [&str; 3] = ["holdfast", "holdfast-payments", "holdfast-notifications"];
 
@@ -47,7 +47,7 @@ fn the_settings_beside_the_units_fit_them() {
     let node = Settings::read(&template).expect("the template").resolve().expect("settings that fit together");
     assert!(node.tls.is_some() && !node.bootstrap);
     // With everything that a shop in production needs.
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let whole = dir.path().join("node.toml");
     let uncommented = |line: &str| match line.strip_prefix('#') {
         Some(setting) if !setting.starts_with(' ') => format!("{setting}\n"),
@@ -87,7 +87,7 @@ fn the_services_variables_exist() {
 
 #[test]
 fn systemd_accepts_the_units() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let here = program().display().to_string();
     let units = UNITS.map(|name| {
         let path = dir.path().join(format!("{name}.service"));

@@ -6,12 +6,13 @@ use std::path::Path;
 use std::process::Command;
 
 use super::deploy;
+use crate::support::TestDir;
 use crate::support::text;
 
 /// Runs the update of pods that are old and ready or not. Returns the log of what happened to them, or the script's
 /// message.
 fn update(ready: [bool; 3], members: &str) -> Result<Vec<String>, String> {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let path = |name: &str| dir.path().join(name);
     for directory in ["pods", "bin"] {
         fs::create_dir(path(directory)).expect("a directory");

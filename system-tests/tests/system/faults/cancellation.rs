@@ -9,12 +9,11 @@ use holdfast_cli::client::{Account, ApiRequest, Client};
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan};
 use holdfast_cli::testbed::tools;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
 use super::{Drill, LOOK_INTERVAL, RECENT, client, name_of};
 use crate::support::mail::SmtpServer;
 use crate::support::stripe::{Moment, Step, Stripe};
-use crate::support::{TIMEOUT, WAIT, assert_verified, http, plan, program};
+use crate::support::{TIMEOUT, TestDir, WAIT, assert_verified, http, plan, program};
 
 const PRICE_MINOR: u64 = 20_00;
 /// The number of buyers who act at the same time.
@@ -37,12 +36,12 @@ struct Sale {
     show: String,
     /// The timeout of each wait, which grows with the number of orders.
     patience: Duration,
-    _dir: TempDir,
+    _dir: TestDir,
 }
 
 impl Sale {
     async fn open(orders: usize) -> Sale {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let (stripe, mail) = (Stripe::start(dir.path()).await, SmtpServer::start(dir.path(), 0, 0).await);
         let key = dir.path().join("stripe.key").display().to_string();
         std::fs::write(&key, "sk_test_holdfast").expect("written");

@@ -22,7 +22,6 @@ use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
 use holdfast_cli::testbed::stream_audit::{self, Scan};
 use holdfast_cli::testbed::tools;
 use serde_json::Value;
-use tempfile::TempDir;
 use tokio::sync::oneshot;
 
 use crate::support::follower::Follower;
@@ -30,7 +29,7 @@ use crate::support::gate::Gate;
 use crate::support::mail::SmtpServer;
 use crate::support::people::{PRICE_MINOR, People};
 use crate::support::stripe::{Caught, Moment, Step, Stripe};
-use crate::support::{Load, TIMEOUT, WAIT, holdfast_beside, plan, program, text};
+use crate::support::{Load, TIMEOUT, TestDir, WAIT, holdfast_beside, plan, program, text};
 
 pub const RECENT: &str = "nats-server";
 const BUYERS: usize = 4;
@@ -77,7 +76,7 @@ struct Drill {
     own: BTreeMap<String, Ending>,
     /// The gates in front of the broker, for payments and for notifications, if the setting has them.
     gates: Vec<Gate>,
-    dir: TempDir,
+    dir: TestDir,
 }
 
 /// The expected fate of an order's money.
@@ -105,7 +104,7 @@ const USUAL: Setting =
 
 impl Drill {
     async fn start(setting: Setting) -> Drill {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let stripe = Stripe::start(dir.path()).await;
         let mail = SmtpServer::start(dir.path(), setting.mails_refused, setting.mails_dropped).await;
         let secret = dir.path().join("stripe.key");

@@ -6,7 +6,7 @@ use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::tools;
 use serde_json::json;
 
-use crate::support::{WAIT, cluster, program, text};
+use crate::support::{TestDir, WAIT, cluster, program, text};
 
 const SEED: &str = "27";
 const CHECKS: &str = "not_a_server_error,status_code_conformance,content_type_conformance,\
@@ -19,7 +19,7 @@ const EXCLUDED: &str = "^(GET /api/(tickets|orders|operator/cluster|users/me/wai
 
 #[tokio::test(flavor = "multi_thread")]
 async fn generated_requests_get_the_described_responses() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let node = cluster(dir.path(), 1).await;
     let (url, client) = (node.urls().remove(0), Client::new(&node.urls(), WAIT).expect("a client"));
     let operator = client.account("operator@test.example", "password", 0).await.expect("an account");

@@ -4,11 +4,11 @@ use holdfast_cli::client::{ApiRequest, Client};
 use serde_json::{Value, json};
 
 use crate::members::{done, id};
-use crate::support::{WAIT, cluster, http};
+use crate::support::{TestDir, WAIT, cluster, http};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn streams_and_waiting_payments_end_when_their_node_is_removed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let leaving = (leader + 1) % 3;

@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use holdfast_cli::testbed::cluster::Cluster;
 
-use crate::support::{http, plan};
+use crate::support::{TestDir, http, plan};
 
 const UNFINISHED: &[u8] =
     b"POST /api/tickets/verify HTTP/1.1\r\nhost: a\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unfinished_bodies_give_way_to_another_visitor() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 1);
     // 400 open files leave the node 207 connections.
     let limited = dir.path().join("limited");

@@ -6,7 +6,7 @@ use std::path::Path;
 use holdfast_cli::testbed::cluster::Cluster;
 
 use super::{ask, refused};
-use crate::support::{cluster, holdfast, plan, small_disk, text};
+use crate::support::{TestDir, cluster, holdfast, plan, small_disk, text};
 
 /// Returns every file below a directory with its content.
 fn contents(dir: &Path) -> Vec<(String, Vec<u8>)> {
@@ -37,7 +37,7 @@ fn not_started(data: &Path, more: &[&str], code: i32, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_newer_or_missing_identity_ends_a_node_and_changes_nothing() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let data = cluster.members[0].data.clone();
@@ -61,7 +61,7 @@ async fn a_newer_or_missing_identity_ends_a_node_and_changes_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_of_two_clusters_do_not_mix() {
-    let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
+    let dirs = [(); 2].map(|()| TestDir::new());
     let one = Cluster::start(plan(dirs[0].path(), 1)).await.expect("one cluster");
     let other = Cluster::start(plan(dirs[1].path(), 1)).await.expect("another cluster");
     let operator = other.members[0].operator.to_string();
@@ -77,7 +77,7 @@ async fn nodes_of_two_clusters_do_not_mix() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_and_events_end_with_the_exit_codes_of_the_table() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let operator = cluster.members[0].operator.to_string();
     let (gone, nats) = ("127.0.0.1:1", "nats://127.0.0.1:1");
@@ -119,7 +119,7 @@ fn a_directory_that_cannot_be_written_is_named() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_only_disk_is_reported_in_one_line() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let Some(disk) = small_disk::SmallDisk::mount(dir.path()) else {
         crate::support::skip("mounting a small file system is not allowed here");
         return;
@@ -149,7 +149,7 @@ fn why_a_node_does_not_start_is_json_where_its_log_is() {
 
 #[test]
 fn the_doctor_reports_a_missing_broker_in_a_wrapped_table() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (data, any) = (dir.path().to_str().expect("a path of text"), "127.0.0.1:0");
     let closed = holdfast_measure::ports::free_port().and_then(|port| port.local_addr()).expect("a port");
     let nats = format!("nats://{closed}");

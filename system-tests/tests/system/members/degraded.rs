@@ -9,7 +9,7 @@ use holdfast_cli::testbed::sale::Seller;
 use serde_json::{Value, json};
 
 use super::{SlowSyncs, ask, has_problem, id, log, refused, until};
-use crate::support::{TIMEOUT, cluster, plan};
+use crate::support::{TIMEOUT, TestDir, cluster, plan};
 
 async fn seller(cluster: &Cluster, node: usize) -> Seller {
     let client = Client::new(&cluster.urls()[node..=node], TIMEOUT).expect("a client");
@@ -22,7 +22,7 @@ fn tickets(count: usize) -> Vec<Value> {
 }
 
 /// Starts three voters on a network that can fail, and returns them with the leader first.
-async fn on_a_network(dir: &tempfile::TempDir) -> (Cluster, [usize; 3]) {
+async fn on_a_network(dir: &TestDir) -> (Cluster, [usize; 3]) {
     let cluster = Cluster::start_on(Net::default(), plan(dir.path(), 3)).await.expect("the cluster forms");
     let leader = cluster.wait_for_leader().await.expect("a leader");
     (cluster, [0, 1, 2].map(|next| (leader + next) % 3))
@@ -30,7 +30,7 @@ async fn on_a_network(dir: &tempfile::TempDir) -> (Cluster, [usize; 3]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_is_elected_while_syncs_take_a_second() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let followers = [1, 2].map(|next| (leader + next) % 3);
@@ -48,7 +48,7 @@ async fn a_leader_is_elected_while_syncs_take_a_second() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_links_drop_large_packets_steps_down_and_is_no_spare() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (mut cluster, [old, near, far]) = on_a_network(&dir).await;
     let (seller, old_id) = (seller(&cluster, near).await, id(&cluster, old).await);
     for other in [near, far] {
@@ -74,7 +74,7 @@ async fn a_leader_whose_links_drop_large_packets_steps_down_and_is_no_spare() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_voter_on_a_slow_link_catches_up_and_cannot_lead_before() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (mut cluster, [leader, near, far]) = on_a_network(&dir).await;
     let (seller, far_id) = (seller(&cluster, leader).await, id(&cluster, far).await.to_string());
     cluster.kill(far);

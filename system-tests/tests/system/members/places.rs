@@ -6,11 +6,11 @@ use std::time::Duration;
 use holdfast_cli::node::operator::StatusView;
 
 use super::{ask, done, id, refused, voters, wait_for_voters};
-use crate::support::{Load, WAIT, assert_verified, cluster, holdfast, http, text};
+use crate::support::{Load, TestDir, WAIT, assert_verified, cluster, holdfast, http, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_wiped_node_gets_a_new_id_and_votes_only_in_the_dead_ones_place() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 4, 5_000).await;
     load.wait_for(5).await;
@@ -36,7 +36,7 @@ async fn a_wiped_node_gets_a_new_id_and_votes_only_in_the_dead_ones_place() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_nodes_are_added_in_a_dead_ones_place_and_as_learners() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let old = id(&cluster, 2).await;
     cluster.kill(2);
@@ -60,7 +60,7 @@ async fn waiting_nodes_are_added_in_a_dead_ones_place_and_as_learners() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 4, 5_000).await;
     load.wait_for(5).await;
@@ -113,7 +113,7 @@ async fn a_node_that_lost_its_log_takes_no_part_until_it_rejoins_under_a_new_id(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_learner_that_stays_one_serves_stale_reads_and_never_votes() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let first = cluster.members[0].operator.to_string();
     let learner = cluster.grow(vec!["--join".into(), first, "--learner".into()]).expect("starts");

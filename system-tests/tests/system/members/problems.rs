@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{SlowSyncs, ask, has_problem, id, log, readyz, until};
 use crate::support::small_disk::SmallDisk;
-use crate::support::{Load, TIMEOUT, WAIT, cluster, holdfast, http, text};
+use crate::support::{Load, TIMEOUT, TestDir, WAIT, cluster, holdfast, http, text};
 
 /// Waits until the node's metric counts this many problems of a kind.
 async fn until_counted(cluster: &Cluster, node: usize, kind: &str, count: u32) {
@@ -26,7 +26,7 @@ async fn until_counted(cluster: &Cluster, node: usize, kind: &str, count: u32) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_disk_hangs_transfers_leadership_and_counts_as_failed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let (other, leader_id) = ((leader + 1) % 3, id(&cluster, leader).await);
@@ -76,7 +76,7 @@ async fn restored(dir: &std::path::Path) -> Cluster {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_joining_node_without_room_for_the_snapshot_says_how_much_it_needs() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = dir.path().join("node-2");
     fs::create_dir(&data).expect("a directory");
     let disk = SmallDisk::mount(&data).expect("the right to mount");

@@ -12,7 +12,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use super::{ask, done, id, refused, wait_for_voters};
-use crate::support::{WAIT, cluster, holdfast, program, text};
+use crate::support::{TestDir, WAIT, cluster, holdfast, program, text};
 
 /// Returns the files below a directory with their lengths.
 fn files(dir: &Path) -> BTreeMap<PathBuf, u64> {
@@ -41,7 +41,7 @@ async fn wait_for_log(log: &Path, is_wanted: impl Fn(&str) -> bool) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_quorum_is_named_and_nothing_is_moved() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 2).await;
     wait_for_voters(&cluster, 0, 2).await;
     let operator = cluster.members[0].operator.to_string();
@@ -94,7 +94,7 @@ async fn a_missing_quorum_is_named_and_nothing_is_moved() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_first_operators_token_is_given_until_it_was_used() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 1).await;
     let printed = cluster.operator_token().await.expect("the node prints one");
     let given = done(&cluster, 0, &["claim-token"])["token"].as_str().expect("a token").to_string();

@@ -4,11 +4,11 @@ use holdfast_cli::testbed::cluster::Cluster;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{done, has_problem, id, readyz, refused, until, voters};
-use crate::support::{WAIT, holdfast_beside, http, plan, text};
+use crate::support::{TestDir, WAIT, holdfast_beside, http, plan, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_fails_its_readiness_check_and_still_serves_before_its_removal() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--drain-s", "4"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");
@@ -29,7 +29,7 @@ async fn a_member_fails_its_readiness_check_and_still_serves_before_its_removal(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopping_voter_is_shown_and_is_neither_a_spare_nor_a_successor() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut plan = plan(dir.path(), 3);
     plan.flags.extend(["--drain-s", "60"].map(str::to_string));
     let cluster = Cluster::start(plan).await.expect("the cluster forms");

@@ -5,11 +5,11 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
 use super::{ask, done, id, refused, voters, wait_for_voters};
-use crate::support::{Load, WAIT, assert_verified, cluster, http, plan};
+use crate::support::{Load, TestDir, WAIT, assert_verified, cluster, http, plan};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_three_five_three_under_load() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     load.wait_for(10).await;
@@ -66,7 +66,7 @@ async fn wait_until_waiting(cluster: &Cluster, node: usize) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn of_two_changes_at_once_one_is_made() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;
     let http = http(WAIT);
     let leader = cluster.leader().await.expect("a leader");
@@ -96,7 +96,7 @@ async fn of_two_changes_at_once_one_is_made() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn changes_that_lose_the_quorum_are_rejected() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let leader = cluster.leader().await.expect("a leader");
     let others: Vec<usize> = (0..3).filter(|node| *node != leader).collect();
@@ -117,7 +117,7 @@ async fn changes_that_lose_the_quorum_are_rejected() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_graceful_stop_hands_leadership_over_and_loses_no_request() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = Cluster::start(plan(dir.path(), 3)).await.expect("the cluster forms");
     let load = Load::start(&cluster, 6, 5_000).await;
     for _ in 0..2 {
@@ -144,7 +144,7 @@ async fn a_graceful_stop_hands_leadership_over_and_loses_no_request() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rolling_restart_fails_no_purchase() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let load = Load::start(&cluster, 6, 5_000).await;
     for node in 0..3 {

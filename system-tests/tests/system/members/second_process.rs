@@ -7,11 +7,11 @@ use holdfast_cli::node::operator::StatusView;
 use holdfast_cli::testbed::cluster::Cluster;
 
 use super::{ask, done, id, log, readyz, until};
-use crate::support::{Load, cluster, holdfast, holdfast_beside, text};
+use crate::support::{Load, TestDir, cluster, holdfast, holdfast_beside, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_copy_of_a_running_node_exits_and_names_both_addresses() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let copy = dir.path().join("copy");
     assert_eq!(cluster.stop(2).expect("stops"), Some(0));
@@ -43,7 +43,7 @@ async fn the_copy_of_a_running_node_exits_and_names_both_addresses() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bootstrap_on_an_emptied_disk_does_not_become_a_second_shop() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let old = id(&cluster, 0).await.to_string();
     cluster.kill(0);

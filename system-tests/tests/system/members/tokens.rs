@@ -3,11 +3,11 @@
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
 
 use super::{done, id};
-use crate::support::{plan, text};
+use crate::support::{TestDir, plan, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_join_token_outlives_a_change_of_the_leader_and_not_its_node() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let Plan { mut flags, .. } = plan(dir.path(), 1);
     flags.push("--require-join-token".into());
     let mut cluster = Cluster::start(Plan { flags, ..plan(dir.path(), 1) }).await.expect("the cluster forms");

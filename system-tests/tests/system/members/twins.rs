@@ -13,7 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use super::{ask, done, has_problem, id, log, until};
-use crate::support::{TIMEOUT, cluster, holdfast_beside, plan, text};
+use crate::support::{TIMEOUT, TestDir, cluster, holdfast_beside, plan, text};
 
 /// The index of the node that runs on the copy.
 const COPY: usize = 3;
@@ -82,7 +82,7 @@ async fn assert_exits(cluster: &mut Cluster, node: usize, reason: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_original_behind_a_partition_is_in_no_quorum_once_its_copy_has_taken_over() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = Cluster::start_on(Net::default(), plan(dir.path(), 3)).await.expect("the cluster forms");
     let leader = cluster.wait_for_leader().await.expect("a leader");
     let [third, original] = [1, 2].map(|next| (leader + next) % 3);
@@ -117,7 +117,7 @@ async fn an_original_behind_a_partition_is_in_no_quorum_once_its_copy_has_taken_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_halted_original_exits_when_it_resumes_after_its_copy_has_taken_over() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let original = (cluster.wait_for_leader().await.expect("a leader") + 1) % 3;
     wait_until_at_rest(&cluster).await;
@@ -131,7 +131,7 @@ async fn a_halted_original_exits_when_it_resumes_after_its_copy_has_taken_over()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_moves_while_another_is_lost_counts_on_an_operators_word() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let moved_id = id(&cluster, 1).await;
     wait_until_at_rest(&cluster).await;
@@ -155,7 +155,7 @@ async fn a_node_that_moves_while_another_is_lost_counts_on_an_operators_word() {
 /// Old copies of most data directories begin a second history, which no node can prevent.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_committed_log_contradicts_the_leaders_exits() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 3).await;
     let ids = [id(&cluster, 0).await, id(&cluster, 1).await].map(|id| id.to_string());
     let kept = [0, 1].map(|node| dir.path().join(format!("kept-{node}")));

@@ -8,7 +8,7 @@ use holdfast_cli::testbed::faulty_network::{End, Flow, Net};
 use serde_json::{Value, json};
 
 use super::{ask, done, id, refused, voters, wait_for_voters};
-use crate::support::{WAIT, http, plan};
+use crate::support::{TestDir, WAIT, http, plan};
 
 /// How often the leader may be quicker than the test.
 const TRIES_MAX: usize = 10;
@@ -61,7 +61,7 @@ async fn status(http: &reqwest::Client, url: &str) -> StatusView {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_that_was_left_half_way_is_undone_or_resumed() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = Cluster::start_on(Net::default(), plan(dir.path(), 3)).await.expect("the cluster forms");
     let first = cluster.members[0].operator.to_string();
     let newcomer = cluster.grow(vec!["--join".into(), first]).expect("starts");

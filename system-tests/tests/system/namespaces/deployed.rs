@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::bank::{self, Provider};
 use super::in_network_of;
-use super::shop::Shop;
+use super::shop::Traders;
 use super::site::Site;
 use crate::deployment::{deploy, documents, rendered};
 use crate::operating::blocks;
@@ -46,7 +46,7 @@ pub struct Deployed {
     pub stand_ins: Vec<(&'static str, String)>,
     pub mails: PathBuf,
     pub sold: usize,
-    pub shop: Option<Shop>,
+    pub shop: Option<Traders>,
     bank: Provider,
     _mail: Guarded,
 }

@@ -16,7 +16,7 @@ use super::units::{has_overlays, make_root, on_machine, succeeds};
 use crate::operating::blocks;
 use crate::packages::make_packages;
 use crate::support::s3::S3;
-use crate::support::{WAIT, program, skip};
+use crate::support::{TestDir, WAIT, program, skip};
 
 const MACHINE: &str = "shop";
 const DOMAIN: &str = "tickets.example.org";
@@ -40,7 +40,7 @@ async fn the_organisers_page_leads_to_a_paid_ticket() {
     if !has_overlays() {
         return skip("this kernel has no overlay file system");
     }
-    let built = tempfile::tempdir().expect("a directory");
+    let built = TestDir::new();
     let packages = make_packages(built.path());
     let Some(package) = packages.iter().find(|file| file.extension().is_some_and(|kind| kind == "deb")) else {
         return skip("this system makes no Debian package");

@@ -7,7 +7,6 @@
 
 mod bank;
 mod controllers;
-mod coverage;
 mod deployed;
 mod docker;
 mod first_sale;

@@ -104,6 +104,7 @@ impl Pod {
             .args([number("runAsUser"), number("runAsGroup"), number("fsGroup")]);
         let (program, at) = &plan.program;
         command.arg(program).args([at, "ro"]);
+        command.args(crate::support::prebuilt_libraries().into_iter().flat_map(|dir| [dir, dir, "ro"]));
         for mount in &plan.mounts {
             command.arg(&mount.from).args([mount.at.as_str(), if mount.read_only { "ro" } else { "rw" }]);
         }

@@ -16,7 +16,7 @@ use crate::support::{TIMEOUT, WAIT, text};
 const PRICE_MINOR: u64 = 20_00;
 
 /// The seller and the client of the service.
-pub struct Shop {
+pub struct Traders {
     client: Client,
     seller: Seller,
     tally: Tally,
@@ -31,7 +31,7 @@ impl Deployed {
                 let url = format!("http://{}", self.site.services["holdfast-ready"]);
                 let client = Client::new(&[url], TIMEOUT).expect("a client");
                 let seller = Seller::sign_up(&client, "seller@test.example", "password").await.expect("a seller");
-                Shop { client, seller, tally: Tally::default() }
+                Traders { client, seller, tally: Tally::default() }
             }
         };
         let (title, price_minor) = (format!("Seat {}", self.sold), PRICE_MINOR);

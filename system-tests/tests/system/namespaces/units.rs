@@ -11,7 +11,7 @@ use super::{in_network_of, inside};
 use crate::deployment::deploy;
 use crate::operating::run;
 use crate::packages::make_packages;
-use crate::support::{WAIT, program, text};
+use crate::support::{TestDir, WAIT, program, text};
 
 const MACHINES: [&str; 3] = ["node-1", "node-2", "node-3"];
 /// The machine with the archive.
@@ -19,7 +19,7 @@ const PACKAGED: &str = "node-3";
 /// The directory into which the guide copies the units. Those of the archive are elsewhere.
 const UNITS: &str = "/etc/systemd/system";
 /// Makes the root of a machine. Arguments: its directory, the desk, the directory `deploy`, the program, `systemctl`,
-/// the file of hosts.
+/// the file of hosts, and the program's own libraries if it has any. The units' account must be able to reach those.
 const MAKE_ROOT: &str = r#"
 set -e
 mkdir -p "$1/upper" "$1/work" "$1/root" "$2/deploy"
@@ -34,6 +34,11 @@ mount --bind "$3" desk/deploy
 mount --bind "$4" usr/local/bin/holdfast
 cp "$5" usr/local/bin/systemctl
 cp "$6" etc/hosts
+[ -n "${7-}" ] || exit 0
+mkdir -p ".$7"
+mount --bind "$7" ".$7"
+parent=.$7
+while parent=${parent%/*}; [ "$parent" != . ]; do chmod o+x "$parent"; done
 "#;
 /// Runs commands on a machine. Arguments: its name, its root, the commands.
 const RUN: &str = r#"hostname "$0" && cd "$1" && exec chroot . bash -euc "cd /desk; $2""#;
@@ -61,13 +66,13 @@ pub fn make_root(machine: &Path, desk: &Path, hosts: &Path) -> PathBuf {
     let systemctl = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/namespaces/systemctl.py");
     let mut make = Command::new("sh");
     make.args(["-c", MAKE_ROOT, "root"]).args([machine, desk]).arg(deploy()).arg(program()).arg(systemctl).arg(hosts);
-    succeeds(&mut make);
+    succeeds(make.args(crate::support::prebuilt_libraries()));
     machine.join("root")
 }
 
 /// Unpacks the archive on a machine, and returns the commands that are left to do there.
 fn unpack(root: &Path, guide: &str) -> String {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let packages = make_packages(dir.path());
     let archive = packages.iter().find(|package| package.extension().is_some_and(|kind| kind == "gz"));
     let mut unpack = Command::new("tar");

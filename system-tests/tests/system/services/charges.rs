@@ -6,11 +6,12 @@ use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::{Shop, agree, intent_of, until};
+use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_is_charged_for_an_order_that_ran_out() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &["--account-rate", "100"]).await;
     let address = stripe.address().to_string();
     let mut shop = Shop::closed(dir, stripe).await;
@@ -84,8 +85,8 @@ async fn a_rejected_capture_is_tried_again_under_a_new_key() {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_clusters_on_one_account_never_meet() {
     let one = Shop::open().await;
-    let dir = tempfile::tempdir().expect("a directory");
-    let log = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
+    let log = TestDir::new();
     let mut other = Shop::closed(dir, StandIn::start(log.path(), "stripe", &[]).await).await;
     // The second shop uses the first one's account.
     other.stripe.url.clone_from(&one.stripe.url);
@@ -108,7 +109,7 @@ async fn two_clusters_on_one_account_never_meet() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn our_own_mistakes_decline_no_payment() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     // A live key with a card of test mode: Stripe rejects the request, and not the card.

@@ -6,11 +6,12 @@ use holdfast_cli::testbed::stream_audit;
 use serde_json::json;
 
 use super::{Shop, until};
+use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_confirmation_has_the_codes_and_no_event_has_one() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let (outbox, stripe) = (dir.path().join("outbox"), StandIn::start(dir.path(), "stripe", &[]).await);
     let mut shop = Shop::closed(dir, stripe).await;
     let (nats, flags) = (shop.deployment.broker.url(), ["--outbox".to_string(), outbox.display().to_string()]);

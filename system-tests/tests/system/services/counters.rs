@@ -3,11 +3,11 @@
 use super::{Shop, until};
 use crate::observe::counter;
 use crate::support::stand_in::StandIn;
-use crate::support::{WAIT, http};
+use crate::support::{TestDir, WAIT, http};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_counters_of_new_services_are_at_zero() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     shop.pay_with(&["--public-url", "https://tickets.example"]).await;

@@ -7,6 +7,7 @@ use futures_util::{StreamExt, stream};
 use serde_json::{Value, json};
 
 use super::{Shop, metric, until};
+use crate::support::TestDir;
 use crate::support::people::Locked;
 use crate::support::stand_in::StandIn;
 
@@ -19,7 +20,7 @@ const AT_ONCE: usize = 100;
 impl Shop {
     /// Opens a shop with a live key and Stripe's own limits.
     async fn live(nodes: usize, instances: usize) -> Shop {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::with_nodes(dir, stripe, nodes, &[]).await;
         std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");

@@ -3,11 +3,12 @@
 use serde_json::json;
 
 use super::{Shop, agree, intent_of};
+use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
 
 /// Opens a shop without a payments service, whose key for Stripe is this one.
 async fn shop_with(secret_key: &str) -> Shop {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let shop = Shop::closed(dir, stripe).await;
     std::fs::write(shop.dir.path().join("stripe.key"), secret_key).expect("written");

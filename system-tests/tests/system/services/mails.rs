@@ -5,11 +5,11 @@ use serde_json::json;
 
 use super::{Shop, metric, until};
 use crate::support::stand_in::StandIn;
-use crate::support::{TIMEOUT, http};
+use crate::support::{TIMEOUT, TestDir, http};
 
 /// Starts a shop that sends its emails to the server at `smtp`.
 async fn shop(smtp: &StandIn, from: &str) -> Shop {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     let (nats, flags) = (shop.deployment.broker.url(), ["--smtp", &smtp.url, "--from", from].map(str::to_string));
@@ -29,7 +29,7 @@ async fn wait_for(smtp: &mut StandIn, words: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn emails_wait_until_the_server_accepts_them() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let dir = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir, "--only-from", "other.example"]).await;
     let address = smtp.address().to_string();
@@ -49,7 +49,7 @@ async fn emails_wait_until_the_server_accepts_them() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn domains_beyond_ascii_get_their_emails() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let dir = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &dir]).await;
     let shop = shop(&smtp, "tickets@shop.example").await;
@@ -62,10 +62,10 @@ async fn domains_beyond_ascii_get_their_emails() {
 /// The server takes longer for its reply than an event may stay unacknowledged, and two instances of the service run.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_server_gets_each_email_once() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let directory = log.path().join("mails").display().to_string();
     let mut smtp = StandIn::start(log.path(), "smtp", &["--folder", &directory, "--accept-after", "9"]).await;
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     let flags = ["--smtp", &smtp.url, "--from", "tickets@shop.example", "--ack-wait", "4"].map(str::to_string);

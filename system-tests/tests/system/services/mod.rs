@@ -23,36 +23,25 @@ mod restores;
 mod trading;
 
 use holdfast_cli::client::{ApiRequest, Reply};
-use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
-use holdfast_cli::testbed::tools;
+use holdfast_cli::testbed::deployment::Worker;
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
-use crate::support::people::{Locked, People};
+use crate::support::people::Locked;
+use crate::support::shop::Shop;
 use crate::support::stand_in::StandIn;
-use crate::support::{WAIT, holdfast_beside, http, plan, program, text, until};
+use crate::support::{TestDir, WAIT, http, until};
 
-const SECRET_KEY: &str = "sk_test_1";
-const WEBHOOK_SECRET: &str = "whsec_test";
 /// Long enough to begin a payment, and short enough to wait for its end.
 const SHORT_LOCK_MS: u64 = 8_000;
 
-/// A shop whose tickets are paid with Stripe. Dropping it ends all of it.
-struct Shop {
-    deployment: Deployment,
-    people: People,
-    stripe: StandIn,
-    dir: TempDir,
-}
-
 impl Shop {
     /// Opens a shop with one payments service, which receives Stripe's webhooks.
-    async fn open() -> Shop {
+    pub async fn open() -> Shop {
         Shop::open_with_nodes(1).await
     }
 
     async fn open_with_nodes(nodes: usize) -> Shop {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &["--account-rate", "100"]).await;
         let mut shop = Shop::with_nodes(dir, stripe, nodes, &[]).await;
         shop.pay_with(&["--public-url", "https://tickets.example"]).await;
@@ -60,41 +49,18 @@ impl Shop {
     }
 
     /// Opens a shop without a payments service.
-    async fn closed(dir: TempDir, stripe: StandIn) -> Shop {
+    async fn closed(dir: TestDir, stripe: StandIn) -> Shop {
         Shop::with_node_flags(dir, stripe, &[]).await
     }
 
     /// Opens a shop without a payments service, whose node has these further flags.
-    async fn with_node_flags(dir: TempDir, stripe: StandIn, flags: &[&str]) -> Shop {
+    async fn with_node_flags(dir: TestDir, stripe: StandIn, flags: &[&str]) -> Shop {
         Shop::with_nodes(dir, stripe, 1, flags).await
-    }
-
-    async fn with_nodes(dir: TempDir, stripe: StandIn, nodes: usize, flags: &[&str]) -> Shop {
-        for (name, secret) in [("stripe.key", SECRET_KEY), ("webhook.secret", WEBHOOK_SECRET)] {
-            std::fs::write(dir.path().join(name), secret).expect("written");
-        }
-        let mut nodes = plan(dir.path(), nodes);
-        nodes.flags.extend(flags.iter().map(|flag| flag.to_string()));
-        let broker = tools::find("nats-server", &program()).expect("the test tools");
-        let plan = DeploymentPlan { nodes, broker, payments: (0, Vec::new()), notifications: (0, Vec::new()) };
-        let deployment = Deployment::start(plan).await.expect("everything starts");
-        let people = People::sign_up(&deployment.cluster).await;
-        Shop { deployment, people, stripe, dir }
-    }
-
-    /// Returns the flags with which the service finds Stripe.
-    fn provider(&self) -> Vec<String> {
-        let path = |name: &str| self.dir.path().join(name).display().to_string();
-        let (key, secret) = (path("stripe.key"), path("webhook.secret"));
-        let flags = ["--provider", "stripe", "--stripe-url", &self.stripe.url, "--stripe-key-file", &key];
-        flags.into_iter().chain(["--webhook-secret-file", &secret]).map(str::to_string).collect()
     }
 
     /// Starts one more payments service. Stripe's webhooks go to the newest.
     async fn pay_with(&mut self, flags: &[&str]) {
-        let flags = [self.provider(), flags.iter().map(|flag| flag.to_string()).collect()].concat();
-        let nats = self.deployment.broker.url();
-        self.deployment.add_service("payments", 1, &nats, &flags).await.expect("the service starts");
+        self.add_payments(flags).await;
         let service = self.deployment.payments.last().expect("it was just started");
         let webhook = format!("{}/webhooks/stripe", service.url);
         self.stripe.control("webhook", &[("url", &webhook)]).await;
@@ -138,17 +104,6 @@ impl Shop {
     async fn requests(&self, matches: impl Fn(&Value) -> bool) -> Vec<Value> {
         let requests = self.stripe.control("requests", &[]).await;
         requests.as_array().expect("rows").iter().filter(|row| matches(row)).cloned().collect()
-    }
-
-    /// Runs `payments reconcile`. Returns whether it found nothing, and its report.
-    async fn reconcile(&self) -> (bool, Value) {
-        let path = |name: &str| self.dir.path().join(name).display().to_string();
-        let (api, service, key) = (self.deployment.cluster.urls().join(","), path("payments.key"), path("stripe.key"));
-        let whom = ["payments", "reconcile", "--json", "--api", &api, "--key", &service, "--provider", "stripe"];
-        let whose = ["--stripe-url", &self.stripe.url, "--stripe-key-file", &key];
-        let output = holdfast_beside(&[&whom[..], &whose[..]].concat()).await;
-        let report = serde_json::from_str(&text(&output.stdout));
-        (output.status.success(), report.unwrap_or_else(|_| panic!("no report: {}", text(&output.stderr))))
     }
 
     /// Returns the number of lines in the first payments service's log that contain `words`.

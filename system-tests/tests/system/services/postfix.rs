@@ -7,7 +7,7 @@ use serde_json::json;
 use super::{Shop, until};
 use crate::support::postfix::Postfix;
 use crate::support::stand_in::StandIn;
-use crate::support::{TIMEOUT, WAIT, http, program};
+use crate::support::{TIMEOUT, TestDir, WAIT, http, program};
 
 const SENDER: &str = "tickets@shop.example";
 
@@ -52,7 +52,7 @@ async fn each_setup_error_is_reported_and_its_emails_arrive_after_the_correction
     if !Postfix::is_available() {
         return;
     }
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     let nats = shop.deployment.broker.url();

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{Shop, until};
 use crate::support::stand_in::StandIn;
-use crate::support::{TIMEOUT, holdfast_beside, http, metric, program, skip, text};
+use crate::support::{TIMEOUT, TestDir, holdfast_beside, http, metric, program, skip, text};
 
 const PASSWORD: &str = "correct horse";
 
@@ -74,7 +74,7 @@ impl Calendar {
 impl Sale {
     /// `flags` are for the node and for the service.
     async fn open(flags: &[&str]) -> Sale {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let outbox = dir.path().join("outbox").display().to_string();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::with_node_flags(dir, stripe, flags).await;
@@ -151,7 +151,7 @@ impl Sale {
         [email.body("application/pdf"), self.download(&format!("/my/tickets/{show}/tickets.pdf")).await].map(|pdf| {
             let file = self.shop.dir.path().join("tickets.pdf");
             std::fs::write(&file, pdf).expect("written");
-            let read = Command::new("pdftotext").arg(file).arg("-").output().expect("`make tools-tests` installs it");
+            let read = Command::new("pdftotext").arg(file).arg("-").output().expect("`make tools` installs it");
             assert!(read.status.success() && read.stderr.is_empty(), "{}", text(&read.stderr));
             text(&read.stdout)
         })
@@ -252,7 +252,7 @@ async fn pdfs_print_every_script_with_the_fonts_of_the_system() {
 /// The built-in font lacks the bold mathematical A. The named font comes before those of the system that have it.
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_and_the_service_use_the_fonts_that_an_operator_names() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let path = dir.path().display().to_string();
     let data = dir.path().join("data").display().to_string();
     let rejected = holdfast_beside(&["serve", "--data", &data, "--fonts", &path]).await;

@@ -5,6 +5,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::json;
 
 use super::{Shop, metric, until};
+use crate::support::TestDir;
 use crate::support::people::People;
 use crate::support::plan;
 use crate::support::stand_in::StandIn;
@@ -16,7 +17,7 @@ async fn provider(shop: &Shop) -> serde_json::Value {
 /// The leader has the sandbox in its process, as a node without `--nats` has. So has a service without `--provider`.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::with_node_flags(dir, stripe, &["--payments", "beside"]).await;
     shop.pay_with(&["--public-url", "https://tickets.example"]).await;
@@ -46,7 +47,7 @@ async fn the_sandbox_completes_no_order_of_a_cluster_with_stripe() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_test_key_completes_no_order_of_a_live_cluster() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     for key in ["sk_live_1", "sk_test_1"] {
@@ -75,7 +76,7 @@ async fn a_token_that_stripe_does_not_know_is_declined() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_the_sandbox_completes_no_order_once_payments_are_elsewhere() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("the cluster forms");
     let people = People::sign_up(&cluster).await;
     let join = ["--join", &cluster.members[0].operator.to_string(), "--learner", "--payments", "elsewhere"];

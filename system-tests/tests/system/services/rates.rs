@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::{Shop, agree, intent_of, until};
 use crate::support::TIMEOUT;
+use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
 
 /// Number of buyers at the same time.
@@ -42,7 +43,7 @@ impl Drill {
     /// Lets all of them pay, and reconciles ledger and provider. Stripe must not reject a request because of its
     /// limits.
     async fn run(self) {
-        let dir = tempfile::tempdir().expect("a directory");
+        let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::closed(dir, stripe).await;
         std::fs::write(shop.dir.path().join("stripe.key"), self.secret_key).expect("written");
@@ -101,7 +102,7 @@ async fn five_hundred_buyers_with_3d_secure_stay_below_stripes_limits() {
 /// more.
 #[tokio::test(flavor = "multi_thread")]
 async fn buyers_are_seen_after_a_long_time_at_their_bank() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &["--updates-an-hour", "4"]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     for _ in 0..2 {

@@ -4,11 +4,12 @@ use holdfast_cli::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::{Shop, metric, until};
+use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
 
 /// Starts a shop that posts its events to a receiver, and returns it with the webhook and its secret.
 async fn shop(receiver: &str) -> (Shop, Value) {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
     let outbox = shop.dir.path().join("outbox").display().to_string();
@@ -26,7 +27,7 @@ async fn count(receiver: &mut StandIn, words: &str) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejected_events_do_not_delay_others() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let mut receiver = StandIn::start(log.path(), "receiver", &["--refuse", "ticket:created"]).await;
     let (shop, _) = shop(&receiver.url).await;
     for _ in 0..140 {
@@ -40,7 +41,7 @@ async fn rejected_events_do_not_delay_others() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_receiver_that_is_back_gets_all_waiting_events() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let mut receiver = StandIn::start(log.path(), "receiver", &["--say", "503", "--retry-after", "3600"]).await;
     let address = receiver.address().to_string();
     let (shop, _) = shop(&receiver.url).await;
@@ -64,7 +65,7 @@ async fn listed(shop: &Shop) -> Value {
 /// The first of the responses is wrong, as during a deployment.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_410_disables_the_webhook_until_an_operator_enables_it() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let mut receiver = StandIn::start(log.path(), "receiver", &["--say", "410,410,410,410,"]).await;
     let (shop, webhook) = shop(&receiver.url).await;
     shop.people.ticket("Seat").await;
@@ -85,7 +86,7 @@ async fn a_410_disables_the_webhook_until_an_operator_enables_it() {
 /// Receivers have 15 seconds to respond.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_receiver_gets_each_event_once() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let mut receiver = StandIn::start(log.path(), "receiver", &["--after", "12"]).await;
     let (shop, _) = shop(&receiver.url).await;
     shop.people.ticket("Seat").await;
@@ -97,7 +98,7 @@ async fn a_slow_receiver_gets_each_event_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replaced_secret_still_signs() {
-    let log = tempfile::tempdir().expect("a directory");
+    let log = TestDir::new();
     let first = StandIn::start(log.path(), "receiver", &[]).await;
     let address = first.address().to_string();
     let (shop, webhook) = shop(&first.url).await;

@@ -1,12 +1,14 @@
 //! The common parts of the process tests: the built binary, clusters of it, and load on them.
 
 pub mod browser;
+mod directory;
 pub mod follower;
 pub mod gate;
 pub mod mail;
 pub mod people;
 pub mod postfix;
 pub mod s3;
+pub mod shop;
 pub mod small_disk;
 pub mod stand_in;
 pub mod stripe;
@@ -26,13 +28,14 @@ use holdfast_cli::testbed::sale::{Attempt, Buyer, Offer, OrderView, Purchase, Se
 use holdfast_cli::testbed::tools;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_ledger::money::Currency;
+pub use holdfast_measure::wait::{WAIT, until};
 use serde_json::json;
 use tokio::task::JoinSet;
 
+pub use self::directory::TestDir;
+
 /// Time for which clients retry a request: longer than a node takes to come back.
 pub const TIMEOUT: Duration = Duration::from_secs(90);
-/// Timeout for every condition that a test waits for.
-pub const WAIT: Duration = Duration::from_secs(120);
 const PRICE_MINOR: u64 = 19_99;
 /// Maximum number of orders of one buyer that are read.
 const TICKETS_MAX: usize = 100_000;
@@ -43,6 +46,11 @@ pub fn program() -> PathBuf {
     let program = tests.ancestors().nth(2).expect("the profile's directory").join("holdfast");
     assert!(program.exists(), "{} is not built: run the tests with --workspace", program.display());
     program
+}
+
+/// Returns the directory of the shared libraries that the binary needs if it has the prebuilt RocksDB.
+pub fn prebuilt_libraries() -> Option<&'static str> {
+    option_env!("HOLDFAST_RUN_PATH")
 }
 
 /// The oldest supported broker, which Debian 12 has.
@@ -223,15 +231,6 @@ pub async fn metric(cluster: &Cluster, nodes: &[usize], series: &str) -> f64 {
         sum += samples.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum::<f64>();
     }
     sum
-}
-
-/// Polls until the condition holds, and fails the test after [`WAIT`].
-pub async fn until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
-    let started = Instant::now();
-    while !holds().await {
-        assert!(started.elapsed() < WAIT, "waited {WAIT:?} until {what}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
 }
 
 /// Opens a stream of server-sent events, and reads it until it has sent `wanted`.

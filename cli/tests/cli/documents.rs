@@ -1,16 +1,9 @@
-//! Checks that the pages name only tests, pages and headings that exist, and that the commands of `README.md` buy a
-//! ticket.
+//! Checks that the pages name only pages, headings and rows that exist.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
-use crate::operating::{blocks, run};
-use crate::support::program;
-
-/// Generated pages, which other tests check.
-const GENERATED: [&str; 2] = ["reference/API.md", "reference/METRICS.md"];
 /// The tests of the HTTP interface carry the number of a row in `COMPATIBILITY.md`.
 const NUMBERED: &str = "api/tests/api";
 
@@ -45,22 +38,10 @@ fn sources(dir: &Path) -> String {
     text
 }
 
-fn code() -> String {
-    let crates =
-        ["ledger", "raft", "events", "relay", "api", "web", "services", "cli", "sim", "intake", "fuzz", "system-tests"];
-    crates.iter().map(|name| sources(&root().join(name))).collect()
-}
-
 /// Returns the names of all functions in some sources.
 fn functions(code: &str) -> BTreeSet<&str> {
     let names = code.split("fn ").skip(1);
     names.filter_map(|rest| rest.split(|it: char| !it.is_alphanumeric() && it != '_').next()).collect()
-}
-
-/// Returns the texts in backticks, without blocks of code.
-fn quoted(text: &str) -> impl Iterator<Item = &str> {
-    let prose = text.split("\n```").step_by(2);
-    prose.flat_map(|prose| prose.lines()).flat_map(|line| line.split('`').skip(1).step_by(2))
 }
 
 /// Returns the anchors of a page's headings, as GitHub makes them.
@@ -79,20 +60,6 @@ fn rows_of(test: &str) -> impl Iterator<Item = String> {
         digits.is_some_and(|digits| !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit()))
     };
     test.split('_').take_while(is_row).map(str::to_uppercase)
-}
-
-#[test]
-fn tests_in_documents_exist() {
-    let code = code();
-    let functions = functions(&code);
-    for name in pages().into_iter().filter(|name| !GENERATED.contains(&name.as_str())) {
-        let text = page(&name);
-        // Names of tests are long; metrics, fields and codes are in the sources as strings.
-        for test in quoted(&text).filter(|text| text.matches('_').count() >= 3 && !text.contains([' ', '/', '.'])) {
-            let exists = functions.contains(test) || code.contains(&format!("\"{test}\""));
-            assert!(exists, "docs/{name} names {test}, which does not exist");
-        }
-    }
 }
 
 #[test]
@@ -123,23 +90,4 @@ fn links_between_documents_lead_somewhere() {
             assert!(anchor.is_empty() || has_heading(), "{name} links to {link}, which is no heading");
         }
     }
-}
-
-/// Runs the commands as they are, apart from the port, against a new `holdfast dev`.
-#[test]
-fn the_readmes_commands_buy_a_ticket() {
-    let readme = fs::read_to_string(root().join("README.md")).expect("README.md");
-    let commands = blocks(&readme).into_iter().find(|block| block.contains("/payments")).expect("a purchase");
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let address = listener.local_addr().expect("its address").to_string();
-    drop(listener);
-    let script = format!(
-        "holdfast dev --http {address} &\n\
-         until curl -fs http://{address}/livez; do sleep 0.2; done\n\
-         {}\
-         curl -fs -b $cookies/buyer $api/orders/$order | grep '\"status\":\"complete\"'\n",
-        commands.replace("127.0.0.1:3000", &address)
-    );
-    let dir = tempfile::tempdir().expect("a directory");
-    run(&script, dir.path(), program().parent().expect("a directory"), &[]);
 }

@@ -7,17 +7,21 @@
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use holdfast_cli::client::{ApiRequest, Client};
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
 use holdfast_cli::testbed::money;
 use holdfast_cli::testbed::sale::{Buyer, Offer, Seller, Tally};
 use holdfast_ledger::money::Currency;
+use holdfast_ledger::version::Versions;
+use holdfast_measure::wait::read_until;
 use serde_json::{Value, json};
 
+use crate::backups::{output_of, sell, str_of};
 use crate::members::{done, id};
-use crate::support::{Load, TIMEOUT, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until};
+use crate::support::{
+    Load, TIMEOUT, TestDir, WAIT, assert_verified, cluster, holdfast, http, plan, program, text, until,
+};
 
 const PRICE_MINOR: u64 = 12_50;
 
@@ -41,7 +45,7 @@ fn state_hash(data: &Path) -> String {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "makes the folder of this version: once, when it is released"]
 async fn make_the_directory() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let mut cluster = cluster(dir.path(), 1).await;
     let mut load = Load::start(&cluster, 3, 60).await;
     load.wait_for(12).await;
@@ -49,10 +53,10 @@ async fn make_the_directory() {
     assert_eq!(cluster.stop(0).expect("stops"), Some(0));
     let hash = state_hash(&cluster.members[0].data);
     // The archive leaves out the keys, whose machine no longer exists, and RocksDB's own logs, which are not read.
-    let archive = fixture("version-1.tar.gz").display().to_string();
+    let archive = fixture(&format!("version-{}.tar.gz", Versions::SHIPPED.max)).display().to_string();
     let from = dir.path().display().to_string();
     tar(&["-czf", &archive, "--exclude=LOG*", "--exclude=in-use", "--exclude=mail", "-C", &from, "node-1"]);
-    std::fs::write(fixture("version-1.hash"), hash + "\n").expect("written");
+    std::fs::write(fixture(&format!("version-{}.hash", Versions::SHIPPED.max)), hash + "\n").expect("written");
 }
 
 fn offer(ticket: String) -> Offer {
@@ -76,20 +80,15 @@ fn unpack(version: u8, dir: &Path) -> PathBuf {
 /// Raises the cluster's version, and returns the names of its shows once there are `count`.
 async fn shows_after_raise(cluster: &Cluster, count: usize) -> Vec<String> {
     done(cluster, 0, &["raise"]);
-    let (client, started) = (Client::new(&cluster.urls(), TIMEOUT).expect("a client"), Instant::now());
-    loop {
-        let shows = client.list("/api/shows", None, 100).await;
-        if let Some(shows) = shows.as_ref().ok().filter(|shows| shows.len() == count) {
-            return shows.iter().map(|show| show["name"].as_str().expect("a name").to_string()).collect();
-        }
-        assert!(started.elapsed() < WAIT, "{shows:?}");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
+    let list = async || client.list("/api/shows", None, 100).await;
+    let shows = read_until("all shows exist", list, |shows| shows.as_ref().is_ok_and(|it| it.len() == count)).await;
+    shows.iter().flatten().map(|show| show["name"].as_str().expect("a name").to_string()).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_events_of_a_version_5_directory_become_shows() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = unpack(5, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     assert_eq!(shows_after_raise(&cluster, 2).await, ["Król Lear", "Cubs at Dodgers"]);
@@ -102,7 +101,7 @@ async fn the_events_of_a_version_5_directory_become_shows() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_orders_of_a_version_5_directory_keep_their_sums_as_refunds() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = unpack(5, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
@@ -127,7 +126,7 @@ async fn the_orders_of_a_version_5_directory_keep_their_sums_as_refunds() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_dates_of_a_version_6_directory_become_productions() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = unpack(6, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
@@ -159,7 +158,7 @@ async fn the_dates_of_a_version_6_directory_become_productions() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_maps_of_a_version_6_directory_are_in_order_also_with_later_seats() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = unpack(6, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
@@ -193,7 +192,7 @@ async fn the_maps_of_a_version_6_directory_are_in_order_also_with_later_seats() 
 #[ignore = "needs the binary of the last release: make upgrade-test RELEASED=FILE"]
 async fn a_released_cluster_is_upgraded_under_load() {
     let released = std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary");
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let installed = dir.path().join("holdfast");
     symlink(released, &installed).expect("a link");
     let mut cluster =
@@ -234,7 +233,7 @@ async fn a_released_cluster_is_upgraded_under_load() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_directory_of_the_first_version_opens_and_continues() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let dir = TestDir::new();
     let data = unpack(1, dir.path());
     let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
     let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
@@ -249,6 +248,32 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
     let mut newcomer = Buyer::sign_up(&client, 0, "newcomer@test.example", "password").await.expect("a buyer");
     newcomer.buy(&offer, &tally).await.expect("a response");
     assert_eq!(Tally::read(&tally.bought), 1);
+    cluster.stop_all();
+    assert_verified(&data);
+}
+
+/// The archive of this version also has an early backup, and the log from there to the directory's last entry.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_log_of_version_7_decides_as_before_and_its_orders_survive_the_raise() {
+    let dir = TestDir::new();
+    let data = unpack(7, dir.path());
+    let replayed = output_of(&["backup", "drill", "--from", str_of(&dir.path().join("archived"))], 0);
+    assert_eq!(replayed["state_hash"], state_hash(&data), "{replayed}");
+
+    let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
+    let client = Client::new(&cluster.urls(), TIMEOUT).expect("a client");
+    let operator = client.account("operator@example.com", "correct horse", 0).await.expect("the operator");
+    let sums = async || {
+        let orders = client.list("/api/operator/orders", Some(&operator), 100).await.expect("orders");
+        Vec::from_iter(orders.iter().map(|order| ["id", "total", "refunded"].map(|field| order[field].clone())))
+    };
+    let before = sums().await;
+    assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
+    assert_eq!(done(&cluster, 0, &["version"])["version"], 7);
+    done(&cluster, 0, &["raise"]);
+    assert_eq!(done(&cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
+    assert_eq!(sums().await, before);
+    sell(&cluster, "newcomer").await;
     cluster.stop_all();
     assert_verified(&data);
 }

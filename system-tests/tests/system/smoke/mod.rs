@@ -1,0 +1,9 @@
+//! The process tests of `make test`: at most 30, of what only real processes show.
+//!
+//! They run one at a time. None asserts a duration, a rate, or that no election happens.
+
+mod browser;
+mod cluster;
+mod purchase;
+mod releases;
+mod restore;
