@@ -329,10 +329,13 @@ async fn the_public_keys_check_our_tokens() {
     let key = keys["keys"].as_array().unwrap().iter().find(|key| key["kid"] == json!(kid)).expect("the key is listed");
     assert_eq!((key["kty"].as_str(), key["crv"].as_str()), (Some("OKP"), Some("Ed25519")));
     let mut validation = Validation::new(Algorithm::EdDSA);
+    // The library would compare the expiry with the real clock, not with the test's.
+    validation.validate_exp = false;
     validation.set_audience(&["holdfast"]);
     validation.set_issuer(&["holdfast"]);
     let key = DecodingKey::from_ed_components(key["x"].as_str().unwrap()).unwrap();
     let claims = decode::<Value>(&token, &key, &validation).expect("anybody can check it").claims;
+    assert!(claims["exp"].as_u64().unwrap() > clock::now_s());
     assert!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap() <= 15 * 60);
     assert!(!token.contains("@") && claims.get("email").is_none(), "no personal data in a token");
 }
