@@ -162,10 +162,13 @@ async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
     // Each request outlasts the leader's lease, from the first step of the promotion on.
     let is_stalled = Arc::new(AtomicBool::new(false));
     let stalls = is_stalled.clone();
-    network.filter(move |_| {
+    network.filter(move |request| {
         let stalls = stalls.clone();
         let delay = async move {
-            tokio::time::sleep(Duration::from_millis(150)).await;
+            // An entry takes long enough for the test to see the first step.
+            if request.lane == Lane::Log {
+                tokio::time::sleep(Duration::from_millis(300)).await;
+            }
             if stalls.load(Ordering::Relaxed) {
                 tokio::time::sleep(Duration::from_millis(1_500)).await;
             }
@@ -174,8 +177,7 @@ async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
     });
     cluster.join().await;
     let plan = async || cluster.node(0).plan(None).await;
-    let is_joint = async || cluster.node(0).status().members.iter().filter(|(_, _, votes)| *votes).count() == 2;
-    until("the first step is written", is_joint).await;
+    until("the first step is written", async || plan().await.is_ok_and(|plan| plan.unfinished.is_some())).await;
     is_stalled.store(true, Ordering::Relaxed);
     tokio::time::sleep(Duration::from_secs(5)).await;
     network.heal();
