@@ -293,7 +293,7 @@ case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
     bench) beside etcd_server ;;
-    test) beside script_linters ;;
+    test) beside script_linters manifests ;;
     cluster) beside s3_server ;;
     payments) beside old_broker mail_server mirror ;;
     browser) beside axe ;;
