@@ -88,6 +88,20 @@ pub enum More {
         address: String,
         ends_ms: Option<u64>,
     },
+    /// The fields of `order:refunded`. Since version 8 of the cluster.
+    RefundedOrder {
+        refunded_minor: u64,
+        issued: Option<crate::entities::Issued>,
+        refund: NamedRefund,
+    },
+}
+
+/// The refund that has changed an order, as it was then.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedRefund {
+    pub id: crate::id::RefundId,
+    pub reason: crate::entities::RefundReason,
+    pub channel: crate::entities::RefundChannel,
 }
 
 /// The body of an event.

@@ -36,6 +36,7 @@ mod email;
 mod entry;
 mod event_type;
 mod folding;
+mod journal;
 mod listing;
 mod lottery;
 mod meta;

@@ -46,4 +46,5 @@ pub enum ProfileField {
     ContactEmail,
     TermsUrl,
     PrivacyUrl,
+    TaxNote,
 }

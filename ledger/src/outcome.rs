@@ -566,6 +566,13 @@ pub enum Refusal {
         zone: Option<String>,
         cause: Box<Refusal>,
     },
+    /// The payer's bank may still take the money back, so they must not be paid in another way.
+    DisputeOpen,
+    /// The provider has the refund, or may get it at any moment.
+    RefundSent,
+    NotOnInvoice,
+    /// The seller's buyers still wait for money.
+    RefundsOwed,
 }
 
 impl From<Unavailable> for Refusal {

@@ -157,6 +157,12 @@ bugs! {
     IssueSkipsLock = "issue-skips-lock",
     /// A cancellation refunds a cash order by card: the refund counts as paid by the provider.
     CashRefundedByCard = "cash-refunded-by-card",
+    /// A chargeback is recorded with at most what was left of the price, not with the provider's amount.
+    CapChargeback = "cap-chargeback",
+    /// An open request shrinks with its claim, although it may have been sent.
+    RequestFollowsClaim = "request-follows-claim",
+    /// A payer who has got more than the price is not listed for operators.
+    OverpaidNotListed = "overpaid-not-listed",
     /// An order for a ticket by its id needs no pass from the show's waiting room.
     OrderByIdSkipsRoom = "order-by-id-skips-room",
     /// A rank that was exchanged for a pass gives another user a pass too.

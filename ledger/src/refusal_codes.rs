@@ -140,6 +140,10 @@ refusal_codes! {
     CounterPriceChanged { .. } => "counter_price_changed", "A price differs from the one that the box office sent";
     AddressNotCorrectable => "address_not_correctable",
         "The buyer has an account or tickets of other sellers, so only they or an operator can change their address";
+    DisputeOpen => "dispute_open", "A disputed payment cannot be paid back in another way";
+    RefundSent => "refund_sent", "Only a refund that is owed or has failed can be withdrawn";
+    NotOnInvoice => "not_on_invoice", "Only an order on invoice can be ended as not paid";
+    RefundsOwed => "refunds_owed", "A seller cannot be erased while their buyers wait for refunds";
     RefundNotFailed => "refund_not_failed", "Only a failed refund can be paid in another way";
     NotOnSale { reason: Closed::Cancelled, .. }
     | Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ShowCancelled, .. }) => "show_cancelled",

@@ -151,6 +151,12 @@ features! {
     WeakMembers = 7,
     /// New and changed commands and rows end with [tagged, optional fields](crate::storage::tagged).
     TaggedFields = 8,
+    /// A charge has a journal of its money, claims can be withdrawn, and an order's event names its refund.
+    Journal = 8,
+    /// One command records an authorisation and its charge.
+    AuthorizedCharges = 8,
+    /// A profile has a note about tax for its receipts.
+    TaxNotes = 8,
 }
 
 impl Feature {

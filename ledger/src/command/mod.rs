@@ -25,6 +25,7 @@ use crate::entities::{
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
 use crate::money::{Currency, Decimal};
+use crate::storage::tagged::NoFields;
 use crate::version::{FIRST, Feature, Version};
 
 pub use crate::entities::Service;
@@ -36,7 +37,10 @@ pub use prices::{PriceTerms, PricedCategory};
 pub use productions::{DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
 pub use properties::{Properties, Target};
-pub use refunds::{LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState};
+pub use refunds::{
+    ChargeReport, Claims, ListedDispute, ListedRefund, LostChargeReport, RefundPart, RefundResult, Rejection,
+    ReportedRefund, ReportedState,
+};
 pub use seat_maps::{PlannedSegment, SegmentPoints};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
 
@@ -902,6 +906,50 @@ pub enum Command {
         show: ShowId,
         category: CategoryId,
         all_dates: bool,
+    },
+    /// `RecordIntent` and `RecordAuthorized` in one. Actor: the payments service, as for the next two commands.
+    RecordAuthorizedCharge {
+        payment: PaymentId,
+        fence: Fence,
+        intent_id: String,
+        tagged: NoFields,
+    },
+    /// Enters the refunds and disputes of a payment in its journal. Replies `Payment` or `Unchanged`.
+    RecordMovements {
+        payment: PaymentId,
+        /// The payment's version, as it was read before the provider.
+        version: u64,
+        report: Box<ChargeReport>,
+    },
+    /// The same for a lost charge. Replies `Done` or `Unchanged`.
+    RecordLostMovements {
+        intent_id: String,
+        /// The charge's order, amount in minor units and currency, if the ledger is to list it in case it is new.
+        found: Option<(OrderId, u64, Currency)>,
+        report: Box<ChargeReport>,
+    },
+    /// Ends claims without money. Replies `Done` or `Unchanged`. Actor: see [`Claims`].
+    WithdrawClaim {
+        order: OrderId,
+        claims: Claims,
+        reason: String,
+        tagged: NoFields,
+    },
+    /// Ends an order whose invoice was never paid. Replies `Done` or `Unchanged`. Actor: the show's staff.
+    RecordUnpaid {
+        show: ShowId,
+        order: OrderId,
+        tagged: NoFields,
+    },
+    /// Takes an overpaid order off the operators' list. Replies `Done` or `Unchanged`. Actor: operator-admin.
+    SettleOverpayment {
+        order: OrderId,
+        tagged: NoFields,
+    },
+    /// Like `PutProfile`. Tagged fields that are not set stay as they are.
+    PutTaggedProfile {
+        details: Box<crate::entities::ProfileDetails>,
+        tagged: crate::entities::ProfileFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

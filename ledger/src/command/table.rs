@@ -246,6 +246,19 @@ impl Command {
             PutCategoryOnDates { .. } => since(Feature::Productions),
             DeleteShow { show } => since(Feature::Productions).changes(Target::Show(*show)),
             DeleteCategory { .. } => since(Feature::Productions),
+            RecordAuthorizedCharge { .. } => since(Feature::AuthorizedCharges),
+            RecordMovements { .. } => since(Feature::Journal),
+            RecordLostMovements { .. } => since(Feature::Journal),
+            WithdrawClaim { order, .. } => {
+                since(Feature::Journal).changes(Target::Order(*order)).audited(Action::WithdrawClaim)
+            }
+            RecordUnpaid { order, .. } => {
+                since(Feature::Journal).audited_as(Action::RecordUnpaid, Subject::Order(*order))
+            }
+            SettleOverpayment { order, .. } => {
+                since(Feature::Journal).changes(Target::Order(*order)).audited(Action::SettleOverpayment)
+            }
+            PutTaggedProfile { .. } => since(Feature::TaxNotes).audited_by_reply(Action::PutProfile),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

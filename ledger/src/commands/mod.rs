@@ -285,7 +285,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RequestTestEmail => cluster::test_email::request(entry, caller),
         Command::RecordTestEmail { request, result } => cluster::test_email::record(entry, caller, *request, result),
-        Command::PutProfile(details) => organisers::put_profile::run(entry, caller, details),
+        Command::PutProfile(details) => organisers::put_profile::run(entry, caller, details, None),
         Command::ConfirmContact { organiser, request } => organisers::confirm_contact::run(entry, *organiser, *request),
         Command::InviteStaff { email, role } => organisers::invite_staff::run(entry, caller, email, *role),
         Command::AcceptInvitation { organiser, invitation } => {
@@ -332,6 +332,24 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::DeleteShow { show } => shows::delete_show::run(entry, caller, *show),
         Command::DeleteCategory { show, category, all_dates } => {
             shows::delete_category::run(entry, caller, *show, *category, *all_dates)
+        }
+        Command::RecordAuthorizedCharge { payment, fence, intent_id, .. } => {
+            payments::record_intent::run(entry, caller, *payment, intent_id)?;
+            payments::record_authorized::run(entry, caller, *payment, *fence)
+        }
+        Command::RecordMovements { payment, version, report } => {
+            refunds::record_movements::run(entry, caller, (*payment, *version), report)
+        }
+        Command::RecordLostMovements { intent_id, found, report } => {
+            payments::record_lost_movements::run(entry, caller, intent_id, *found, report)
+        }
+        Command::WithdrawClaim { order, claims, reason, .. } => {
+            refunds::withdraw_claim::run(entry, caller, *order, *claims, reason)
+        }
+        Command::RecordUnpaid { show, order, .. } => box_office::record_unpaid::run(entry, caller, (*show, *order)),
+        Command::SettleOverpayment { order, .. } => refunds::settle_overpayment::run(entry, caller, *order),
+        Command::PutTaggedProfile { details, tagged } => {
+            organisers::put_profile::run(entry, caller, details, tagged.tax_note.as_deref())
         }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),

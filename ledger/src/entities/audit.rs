@@ -92,6 +92,9 @@ pub enum AuditAction {
     JoinStaff,
     RemoveStaff,
     RenameShow,
+    WithdrawClaim,
+    RecordUnpaid,
+    SettleOverpayment,
 }
 
 impl Operation {
@@ -167,6 +170,9 @@ impl AuditAction {
             AuditAction::InviteStaff => "invite_staff",
             AuditAction::JoinStaff => "join_staff",
             AuditAction::RemoveStaff => "remove_staff",
+            AuditAction::WithdrawClaim => "withdraw_claim",
+            AuditAction::RecordUnpaid => "record_unpaid",
+            AuditAction::SettleOverpayment => "settle_overpayment",
         }
     }
 }

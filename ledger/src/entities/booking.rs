@@ -8,6 +8,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::organiser::ProfileFields;
 use super::sale::RefundCause;
 use super::tax_rate::TaxRate;
 use crate::id::{RefundId, TicketId, UserId};
@@ -36,6 +37,11 @@ impl BookingKind {
     /// Returns 1 if the seller gets the money, and -1 if they give it.
     pub fn sign(self) -> i64 {
         if matches!(self, BookingKind::Refund(_)) { -1 } else { 1 }
+    }
+
+    /// Returns whether the money is beyond the price, so that it changes no sale and no tax.
+    pub fn is_overpayment(self) -> bool {
+        self.cause() == Some(RefundCause::Overpayment)
     }
 
     /// Returns `None` for a sale.
@@ -113,6 +119,8 @@ pub struct Issuer {
     pub legal_name: String,
     pub address: String,
     pub tax_number: String,
+    #[serde(skip)]
+    pub tagged: ProfileFields,
 }
 
 /// A seller's last receipt.
@@ -135,9 +143,9 @@ pub struct Booking {
     pub lines: Vec<BookingLine>,
     /// `None` for a sale, and if the money is not that of exactly one refund.
     pub refund: Option<RefundId>,
-    /// The provider's id of a refund that was made there.
+    /// The provider's id of the refund or dispute. Below version 8, only a refund that was made there has it.
     pub reference: Option<String>,
-    /// `None` if the sale was free, or its seller had no profile.
+    /// `None` if the sale was free or its seller had no profile, and for an overpayment.
     pub receipt: Option<ReceiptNumber>,
     /// The revision of the [`Issuer`] on the receipt, or 0 without one.
     pub issuer: u32,
@@ -183,7 +191,7 @@ impl ResaleTotals {
     /// Returns a ticket's part, after these bookings of its order.
     pub(crate) fn of_ticket(bookings: &[Booking], ticket: TicketId) -> ResaleTotals {
         let (mut kept_minor, mut refunded_minor) = (0, 0);
-        for booking in bookings {
+        for booking in bookings.iter().filter(|booking| !booking.kind.is_overpayment()) {
             for line in booking.lines.iter().filter(|line| line.ticket == ticket) {
                 let amount_minor = booking.kind.sign() * line.gross_minor as i64;
                 kept_minor += amount_minor;

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::journal::{ChargeFields, Journal};
 use super::{Dispute, OrderRefund};
 use crate::id::{OrderId, RefundId};
 use crate::money::Currency;
@@ -49,13 +50,19 @@ pub struct LostCharge {
     pub refunds: Vec<(RefundId, OrderRefund)>,
     #[serde(skip)]
     pub dispute: Option<Dispute>,
+    #[serde(skip)]
+    pub tagged: ChargeFields,
 }
 
 impl LostCharge {
     /// Returns a charge about which nobody has decided.
     pub(crate) fn found(order: OrderId, amount_minor: u64, currency: Currency, found_ms: u64) -> LostCharge {
-        let status = LostChargeStatus::Open;
-        LostCharge { order, amount_minor, currency, found_ms, status, refunds: Vec::new(), dispute: None }
+        let (status, tagged) = (LostChargeStatus::Open, ChargeFields::default());
+        LostCharge { order, amount_minor, currency, found_ms, status, refunds: Vec::new(), dispute: None, tagged }
+    }
+
+    pub fn journal(&self) -> Option<&Journal> {
+        self.tagged.journal.as_deref()
     }
 }
 

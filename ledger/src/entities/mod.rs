@@ -17,6 +17,7 @@ mod category;
 mod change;
 mod deployment;
 mod door;
+mod journal;
 mod keys;
 mod money_back;
 mod order;
@@ -58,13 +59,17 @@ pub use category::{
 pub use change::Change;
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
+pub use journal::{
+    ChargeFields, Journal, Movement, MovementKind, NEVER_PAID, ProviderRequest, Repayment, RepaymentState,
+    WON_AFTER_ALL, awaits_decision,
+};
 pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use organiser::{
-    ContactRequest, Membership, OrganiserEmails, Permission, Profile, ProfileDetails, Sellers, StaffMember, StaffRole,
-    StaffStatus,
+    ContactRequest, Membership, OrganiserEmails, Permission, Profile, ProfileDetails, ProfileFields, Sellers,
+    StaffMember, StaffRole, StaffStatus,
 };
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
@@ -73,8 +78,8 @@ pub use price::{CategoryPrice, PriceAccess, PriceId, PriceRules};
 pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{
-    ChargeAccount, OrderRefund, OrderRefunds, RefundChannel, RefundCounts, RefundLine, RefundReason, RefundStatus,
-    RefundSum, RefundSums,
+    ChargeAccount, ClaimFields, OrderRefund, OrderRefunds, RefundChannel, RefundCounts, RefundHold, RefundLine,
+    RefundReason, RefundStatus, RefundSum, RefundSums, Withdrawal,
 };
 pub use resale::{Resale, ResaleOf, ResaleStatus};
 pub use room::{Advance, Pass, RankUse, Room, RoomCounts, RoomMode, RoomPace, RoomSecrets};

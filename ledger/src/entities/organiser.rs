@@ -5,6 +5,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::id::{RequestId, UserId};
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The accounts that may put tickets on sale.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,12 +31,22 @@ pub struct ProfileDetails {
     pub privacy_url: String,
 }
 
+tagged_fields! {
+    /// The tagged fields of a profile, which its receipts repeat.
+    pub struct ProfileFields {
+        /// A line for receipts, such as the reason for an exemption from tax.
+        1 => tax_note: String, since Feature::TaxNotes.since();
+    }
+}
+
 /// An organiser's profile. Erased with their account.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Profile {
     pub details: ProfileDetails,
     /// The emailed link that confirms the contact address. `None` if that is confirmed or empty.
     pub confirmation: Option<ContactRequest>,
+    #[serde(skip)]
+    pub tagged: ProfileFields,
 }
 
 impl Profile {

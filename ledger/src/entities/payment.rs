@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::change::Change;
+use super::journal::{ChargeFields, Journal};
 use super::money_back::{Dispute, Refund};
 use super::order::{Fence, Order};
 use crate::id::{OrderId, UserId};
@@ -88,6 +89,8 @@ pub struct Payment {
     /// The last changes, the oldest first. Since version 5 of the cluster; see `history.rs`.
     #[serde(skip)]
     pub last_changes: Vec<Change>,
+    #[serde(skip)]
+    pub tagged: ChargeFields,
 }
 
 impl Payment {
@@ -116,7 +119,20 @@ impl Payment {
             tries: 0,
             troubled: false,
             last_changes: Vec::new(),
+            tagged: ChargeFields::default(),
         }
+    }
+
+    pub fn journal(&self) -> Option<&Journal> {
+        self.tagged.journal.as_deref()
+    }
+
+    pub fn is_captured(&self) -> bool {
+        matches!(self.status, PaymentStatus::Captured | PaymentStatus::Refunded)
+    }
+
+    pub(crate) fn has_open_dispute(&self) -> bool {
+        self.dispute == Some(Dispute::Opened) || self.journal().is_some_and(|journal| journal.disputed_minor > 0)
     }
 
     /// Returns whether the buyer has all the money back, or a refund is pending. This says nothing about
@@ -126,11 +142,12 @@ impl Payment {
     }
 
     /// Returns whether an operator has to look at the payment. The reason is a fault on our side, a failed capture or
-    /// refund, or an open dispute.
+    /// refund, an open dispute, an overpayment, or a refund that waits for the shop's balance.
     pub(crate) fn is_troubled(&self) -> bool {
         self.fault.is_some()
             || self.status == PaymentStatus::CaptureFailed
             || matches!(self.refund, Some(Refund::Failed { .. }))
-            || self.dispute == Some(Dispute::Opened)
+            || self.has_open_dispute()
+            || self.journal().is_some_and(|it| it.overpaid_open_minor() > 0 || it.awaiting_balance_minor() > 0)
     }
 }

@@ -1,12 +1,14 @@
 //! Refunds of single tickets or of an amount. Since version 6 of the cluster.
 //!
-//! Since version 7, every movement of money back to a payer is a refund. Its reason says why the money goes back, and
-//! its channel how.
+//! Since version 7, all of a price that goes back to its payer belongs to a refund. Its reason says why the money goes
+//! back, and its channel how. Since version 8, the money itself is in the charge's [journal](super::Journal).
 
 use serde::{Deserialize, Serialize};
 
 use crate::id::{ShowId, TicketId};
 use crate::money::Currency;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// Why money goes back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,7 +100,35 @@ pub struct RefundLine {
     pub amount_minor: u64,
 }
 
-/// One refund of an order. Its amounts shrink if the money reaches the payer in another way first.
+/// What a refund waits for, other than its turn or the payer's bank.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RefundHold {
+    /// The provider has rejected it during a dispute. It is owed until that is decided.
+    Dispute,
+    /// It is pending until the shop adds money to its balance at the provider.
+    Balance,
+}
+
+/// The end of a claim without money.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Withdrawal {
+    pub amount_minor: u64,
+    /// The payer can read it. It is part of the books, so no erasure removes it.
+    pub reason: String,
+}
+
+tagged_fields! {
+    /// The tagged fields of an [`OrderRefund`].
+    pub struct ClaimFields {
+        1 => hold: RefundHold, since Feature::Journal.since();
+        /// With this, the refund is done without an amount, and takes no ticket back.
+        2 => withdrawal: Withdrawal, since Feature::Journal.since();
+        /// Present if the refund cancels an invoice that was never paid, so that no money has moved.
+        3 => unpaid: (), since Feature::Journal.since();
+    }
+}
+
+/// A claim of an order's payer. Its amounts shrink if the money reaches them in another way first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderRefund {
     pub version: u64,
@@ -125,6 +155,8 @@ pub struct OrderRefund {
     /// The provider's id of the refund that was made there for this one. It stays if that refund fails.
     #[serde(skip)]
     pub reference: Option<String>,
+    #[serde(skip)]
+    pub tagged: ClaimFields,
 }
 
 impl OrderRefund {
@@ -157,6 +189,8 @@ pub struct ChargeAccount {
     pub failed_minor: u64,
     /// The part of `returned_minor` that was paid in another way.
     pub manual_minor: u64,
+    /// The money that has reached the payer beyond the charge. It is no part of the amounts above.
+    pub overpaid_minor: u64,
 }
 
 impl ChargeAccount {
@@ -183,6 +217,14 @@ pub struct OrderRefunds {
 pub struct RefundSum {
     pub refunds: u64,
     pub amount_minor: u64,
+}
+
+impl RefundSum {
+    /// Adds a refund, or takes it away if `sign` is -1.
+    pub(crate) fn count(&mut self, sign: i64, amount_minor: u64) {
+        self.refunds = self.refunds.saturating_add_signed(sign);
+        self.amount_minor = self.amount_minor.saturating_add_signed(sign * amount_minor as i64);
+    }
 }
 
 /// The refunds of one show in one currency. Refunds without money are not counted.

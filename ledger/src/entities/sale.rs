@@ -31,12 +31,14 @@ pub enum RefundCause {
     Refund,
     /// The buyer's bank took the money back.
     Chargeback,
-    /// The authorisation ended before its capture, so the money never arrived.
+    /// The money never arrived: the authorisation ended before its capture, or an invoice was not paid.
     NotCaptured,
     /// An earlier refund failed, or a lost dispute was won after all. The amount is negative.
     Reversal,
     /// The ticket was resold. The new sale brings the same amount.
     Resale,
+    /// The payer has got this beyond the price. Only bookings have this cause, since version 8 of the cluster.
+    Overpayment,
 }
 
 /// One sale's share of a refund of its order. Never changed.

@@ -15,7 +15,7 @@ use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::{indexed_section, section_of};
 use crate::entry::shows::stock::Footprint;
 use crate::entry::transfers::custody::CustodyRows;
-use crate::event::{EventBody, EventType, More};
+use crate::event::{EventBody, EventType, More, NamedRefund};
 use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
 use crate::identity;
 use crate::planted::{Bug, at_work};
@@ -239,6 +239,18 @@ impl<S: Write> Entry<'_, S> {
         event_type: EventType,
         change: impl FnOnce(&mut Order),
     ) -> Result<(), StoreError> {
+        self.update_order_naming(id, order, event_type, None, change)
+    }
+
+    /// Like [`Entry::update_order`], with an event that names the refund which has caused the change.
+    pub fn update_order_naming(
+        &mut self,
+        id: OrderId,
+        order: &mut Order,
+        event_type: EventType,
+        refund: Option<NamedRefund>,
+        change: impl FnOnce(&mut Order),
+    ) -> Result<(), StoreError> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
         let payer = order.user;
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
@@ -267,7 +279,11 @@ impl<S: Write> Entry<'_, S> {
         let (complete, was_complete) = (order.status == OrderStatus::Complete, was == OrderStatus::Complete);
         let meta = self.meta();
         meta.orders_complete = meta.orders_complete + u64::from(complete) - u64::from(was_complete);
-        self.emit_before_row(order_event(event_type, id, order), None, &mut order.last_changes)?;
+        let mut event = order_event(event_type, id, order);
+        if let Some(refund) = refund {
+            event.more = More::RefundedOrder { refunded_minor: order.refunded_minor, issued: order.issued, refund };
+        }
+        self.emit_before_row(event, None, &mut order.last_changes)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
 

@@ -35,7 +35,7 @@ impl<S: Read> Scan<'_, S> {
             let key = keys::sale(ticket.seller, id, line.ticket);
             let Some(sale) = self.state.row::<Sale>(Table::Sales, &key)? else { continue };
             let (mut sales, mut kept_minor) = (0, 0);
-            for (at, booking) in bookings.iter().enumerate() {
+            for (at, booking) in bookings.iter().enumerate().filter(|(_, it)| !it.kind.is_overpayment()) {
                 let Some(booked) = booking.lines.iter().find(|it| it.ticket == line.ticket) else { continue };
                 sales += u32::from(booking.kind == BookingKind::Sale);
                 kept_minor += booking.kind.sign() * booked.gross_minor as i64;

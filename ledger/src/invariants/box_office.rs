@@ -43,8 +43,10 @@ impl<S: Read> Scan<'_, S> {
             format!("issued order {id} has {account:?}: {order:?}")
         });
         let Some(show) = order.shows.first() else { return Ok(()) };
-        let (tickets, taken_minor) = (order.lines.len() as u64, order.total_minor());
-        let till = Till { orders: 1, tickets, taken_minor, repaid_minor: account.returned_minor };
+        let unpaid_minor: u64 = refunds.iter().filter_map(|(_, it)| it.tagged.unpaid.map(|()| it.amount_minor())).sum();
+        let (tickets, taken_minor) = (order.lines.len() as u64, order.total_minor() - unpaid_minor);
+        let till =
+            Till { orders: 1, tickets, taken_minor, repaid_minor: account.returned_minor.saturating_sub(unpaid_minor) };
         self.tills.of_orders.entry((*show, issued.method)).or_default().add(&till);
         match refunds.iter().any(|(_, refund)| refund.status != RefundStatus::Done) {
             true => self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &()),

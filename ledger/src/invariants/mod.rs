@@ -157,6 +157,7 @@ const INDEXES: &[Table] = &[
     Table::ResoldTickets,
     Table::ShowsSuspended,
     Table::RefundSums,
+    Table::RefundsHeld,
     Table::Takings,
     Table::IdempotencyByAge,
     Table::History,

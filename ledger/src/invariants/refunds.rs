@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 
 use super::Scan;
 use crate::entities::{
-    Dispute, LostCharge, LostChargeStatus, Order, OrderRefund, OrderStatus, Payment, PaymentStatus, PaymentStep,
-    RefundChannel, RefundCounts, RefundStatus, RefundSums, Takings,
+    BookingMethod, Dispute, Journal, LostCharge, LostChargeStatus, MovementKind, Order, OrderRefund, OrderStatus,
+    Payment, PaymentStatus, PaymentStep, RefundChannel, RefundCounts, RefundHold, RefundStatus, RefundSum, RefundSums,
+    Takings,
 };
 use crate::entry::refunds::refund_queue::{amounts_by_show, lane, queue_key};
 use crate::id::{OrderId, RefundId};
@@ -26,6 +27,7 @@ use crate::version::Feature;
 pub(super) struct MoneyRecount {
     counts: RefundCounts,
     sums: BTreeMap<Vec<u8>, RefundSums>,
+    held: BTreeMap<String, RefundSum>,
     pub takings: BTreeMap<TakingsKey, Takings>,
 }
 
@@ -78,12 +80,24 @@ impl<S: Read> Scan<'_, S> {
         let at_provider_minor = account.returned_minor - account.manual_minor;
         // The bank returns all money after a lost dispute, and the payment counts the seller's refunds alone.
         let payment_agrees = match payment.dispute {
+            Some(Dispute::Lost) if payment.journal().is_some() => payment.refunded_minor <= at_provider_minor,
             Some(Dispute::Lost) => account.returned_minor == payment.amount_minor,
             _ => payment.refunded_minor == at_provider_minor,
         };
         self.holds(account.is_balanced() && account.returned_minor == order.refunded_minor && payment_agrees, || {
             format!("order {id} gave {} back, and has {account:?} with {payment:?}", order.refunded_minor)
         });
+        if let Some(journal) = payment.journal() {
+            self.check_journal(journal, &self.state.refund_book(id, order)?);
+            let by_card = self.state.bookings_of(id)?.into_iter().filter(|it| it.method == BookingMethod::Card);
+            let booked_minor =
+                by_card.map(|it| it.kind.sign() * it.gross_minor() as i64).reduce(|sum, minor| sum + minor);
+            let moved = journal.movements.iter().filter(|it| it.kind != MovementKind::BankTransfer);
+            let moved_minor: i64 = moved.map(|it| it.kind.sign() * it.amount_minor as i64).sum();
+            self.holds(booked_minor.is_none_or(|minor| minor == moved_minor), || {
+                format!("order {id} has booked {booked_minor:?} by card for {journal:?}")
+            });
+        }
         if self.has_records(id) {
             let refunds = self.state.refunds_of(id, order)?;
             let recorded_minor: u64 = refunds.iter().map(|(_, refund)| refund.amount_minor()).sum();
@@ -95,10 +109,19 @@ impl<S: Read> Scan<'_, S> {
         Ok(())
     }
 
+    /// Checks that the claims which are done add up to the money that the payer has, as far as the price goes.
+    fn check_journal(&mut self, journal: &Journal, book: &RefundBook) {
+        let kept_minor: i64 = journal.movements.iter().map(|it| it.kind.sign() * it.amount_minor as i64).sum();
+        self.holds(book.done_total() + kept_minor.max(0) as u64 == book.price_total(), || {
+            format!("{journal:?} does not fit {book:?}")
+        });
+    }
+
     pub(super) fn check_lost_charge(&mut self, key: &[u8], charge: &LostCharge) -> Result<(), StoreError> {
         let book = charge.book(&mut RefundId::default);
-        let follows =
-            charge.refunds.is_empty() || charge.status == book.lost_status(charge.status == LostChargeStatus::Kept);
+        charge.journal().into_iter().for_each(|journal| self.check_journal(journal, &book));
+        let follows = charge.refunds.is_empty()
+            || charge.status == charge.status_with(&book, charge.status == LostChargeStatus::Kept);
         self.holds(charge.account().is_balanced() && follows, || format!("a lost charge does not add up: {charge:?}"));
         if charge.status.is_settled() { Ok(()) } else { self.index(Table::LostChargesUnsettled, key, &()) }
     }
@@ -118,21 +141,26 @@ impl<S: Read> Scan<'_, S> {
         });
         *self.money.counts.of(refund.status) += 1;
         for (key, amount_minor) in amounts_by_show(refund) {
-            let sum = self.money.sums.entry(key).or_default().of(refund.status);
-            sum.refunds += 1;
-            sum.amount_minor += amount_minor;
+            self.money.sums.entry(key).or_default().of(refund.status).count(1, amount_minor);
+        }
+        if refund.tagged.hold == Some(RefundHold::Balance) {
+            self.money.held.entry(refund.currency.to_string()).or_default().count(1, refund.amount_minor());
         }
         Ok(())
     }
 
-    /// Checks that a payment has one refund at the provider at a time, and none before its capture.
+    /// Checks that a payment has one request at a time, and none before its capture.
     fn check_refunded_payment(&mut self, id: OrderId, order: &Order, book: &RefundBook) -> Result<(), StoreError> {
         let Some(payment) = order.payments.last() else { return Ok(()) };
         let payment: Payment = self.state.row_required(Table::Payments, payment.as_bytes())?;
         let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
         let at_provider = book.refunds.iter().filter(|(_, refund)| refund.is_current()).count();
         let is_next = payment.next == Some(PaymentStep::Refund);
-        let fits = at_provider == usize::from(is_next) && (is_captured || (!is_next && book.done_total() == 0));
+        // A journal can learn of further pending refunds after a restore.
+        let is_one = payment.journal().map_or(at_provider <= 1, |journal| {
+            book.with_status(RefundStatus::Requested).map(|(id, _)| id).eq(journal.request.iter().map(|it| it.claim))
+        });
+        let fits = is_one && (at_provider > 0) == is_next && (is_captured || (!is_next && book.done_total() == 0));
         self.holds(fits && book.done_by(RefundChannel::Ledger) <= payment.refunded_minor, || {
             format!("order {id} has refunds that do not fit its payment: {book:?}, {payment:?}")
         });
@@ -143,7 +171,7 @@ impl<S: Read> Scan<'_, S> {
 
     /// Compares the counters with their recount, after all orders were checked.
     pub(super) fn check_money_counters(&mut self) -> Result<(), StoreError> {
-        let (MoneyRecount { counts, sums, takings }, stored) =
+        let (MoneyRecount { counts, sums, held, takings }, stored) =
             (std::mem::take(&mut self.money), self.state.meta().shows.refunds);
         let is_paced = counts.requested <= REFUNDS_REQUESTED_MAX;
         let is_moving = counts.requested == REFUNDS_REQUESTED_MAX || counts.orders_queued == 0;
@@ -151,6 +179,7 @@ impl<S: Read> Scan<'_, S> {
             format!("refunds: the meta row has {stored:?}, a scan {counts:?}")
         });
         sums.iter().try_for_each(|(key, sums)| self.index(Table::RefundSums, key, sums))?;
+        held.iter().try_for_each(|(currency, sum)| self.index(Table::RefundsHeld, currency.as_bytes(), sum))?;
         takings.iter().try_for_each(|(key, takings)| self.index(Table::Takings, key, takings))
     }
 }

@@ -72,7 +72,7 @@ pub use productions::{admission_at, dates_of_production};
 pub use record::{Events, change, events, history};
 pub use refunds::{
     charge_account, is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines,
-    refunds_of_order, refunds_owed, shows_suspended,
+    refunds_held, refunds_of_order, refunds_owed, shows_suspended,
 };
 pub use rooms::{
     CeilingSource, RoomCeiling, Turn, authorizations_waiting, has_entered, has_old_passes, pass, provider_rate,

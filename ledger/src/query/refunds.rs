@@ -2,7 +2,8 @@
 
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::entities::{
-    ChargeAccount, Dispute, Order, OrderRefund, Payment, PaymentStatus, RefundRequest, RefundStatus, RefundSums, Show,
+    ChargeAccount, Dispute, Order, OrderRefund, Payment, PaymentStatus, RefundRequest, RefundStatus, RefundSum,
+    RefundSums, Show,
 };
 use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, TicketId, UserId};
 use crate::money::Currency;
@@ -36,6 +37,9 @@ pub fn charge_account<S: Read>(
         _ => return Ok(None),
     }
     let (mut book, mint) = (state.refund_book(payment.order, order)?, &mut RefundId::default);
+    if let Some(journal) = payment.journal() {
+        return Ok(Some(ChargeAccount { overpaid_minor: journal.overpaid_minor(), ..book.account(captured_minor) }));
+    }
     book.adopt_sums(mint, payment);
     book.adopt_flags(mint, order, payment, RefundStatus::Requested);
     if payment.dispute == Some(Dispute::Lost) {
@@ -55,6 +59,16 @@ pub fn refunds_owed<S: Read>(
         let order = OrderId(keys::id_at(key, 0).ok_or_else(|| corrupt(list.table, key, "short key"))?);
         Ok(Some((order, RefundId(id_at_end(list.table, key)?), state.row_required(Table::Refunds, key)?)))
     })
+}
+
+/// Returns the sums of the refunds that wait for the shop's balance at the provider, one for each currency.
+pub fn refunds_held<S: Read>(state: &State<S>) -> Result<Vec<(Currency, RefundSum)>, StoreError> {
+    let row = |key: &[u8]| {
+        let currency = std::str::from_utf8(key).ok().and_then(|code| code.parse().ok());
+        let currency = currency.ok_or_else(|| corrupt(Table::RefundsHeld, key, "malformed key"))?;
+        Ok((currency, state.row_required(Table::RefundsHeld, key)?))
+    };
+    state.keys(Table::RefundsHeld, &[], usize::MAX)?.iter().map(|key| row(key)).collect()
 }
 
 /// Returns the shows whose sale is suspended, because a restore has undone their cancellation.

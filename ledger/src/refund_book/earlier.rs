@@ -36,7 +36,7 @@ impl RefundBook {
         match (payment.status, payment.next, &payment.refund) {
             // Version 1 stored no amount.
             (PaymentStatus::Refunded, ..) => {
-                self.add_done(mint, u64::MAX, RefundChannel::Provider, &[super::outside::Source::Left]);
+                self.add_done(mint, u64::MAX, RefundChannel::Provider, &[super::sources::Source::Left]);
             }
             (_, Some(PaymentStep::Refund), refund) => {
                 let whole = self.add_whole(mint);

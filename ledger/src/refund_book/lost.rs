@@ -2,8 +2,10 @@
 //!
 //! The ledger has no tickets for such a charge, so its book has one line that stands for all of them.
 
-use super::outside::{FAILED, Source, UNSENT};
+use super::outside::UNSENT;
+use super::sources::{FAILED, Source};
 use super::{BookLine, Mint, RefundBook};
+use crate::entities::Journal;
 use crate::entities::{ChargeAccount, LostCharge, LostChargeStatus, RefundChannel, RefundReason, RefundStatus};
 use crate::id::{RefundId, TicketId};
 
@@ -25,7 +27,14 @@ impl LostCharge {
 
     /// Returns where the charge's money is. What nobody has decided about counts as kept.
     pub fn account(&self) -> ChargeAccount {
-        self.book(&mut RefundId::default).account(self.amount_minor)
+        let overpaid_minor = self.journal().map_or(0, Journal::overpaid_minor);
+        ChargeAccount { overpaid_minor, ..self.book(&mut RefundId::default).account(self.amount_minor) }
+    }
+
+    /// Returns the status that follows from `book`. `is_kept`: an operator has decided to keep what is left.
+    pub(crate) fn status_with(&self, book: &RefundBook, is_kept: bool) -> LostChargeStatus {
+        let is_overpaid = self.journal().is_some_and(|journal| journal.overpaid_open_minor() > 0);
+        if is_overpaid { LostChargeStatus::Open } else { book.lost_status(is_kept) }
     }
 
     /// Returns the refund that waits for the payments service.
@@ -55,8 +64,7 @@ impl RefundBook {
         self.take(u64::MAX, &[FAILED, UNSENT]);
     }
 
-    /// Returns the status of a lost charge with this book. `is_kept`: an operator has decided to keep what is left.
-    pub fn lost_status(&self, is_kept: bool) -> LostChargeStatus {
+    fn lost_status(&self, is_kept: bool) -> LostChargeStatus {
         let has = |status| self.with_status(status).next().is_some();
         if self.done_total() == self.price_total() {
             LostChargeStatus::Refunded

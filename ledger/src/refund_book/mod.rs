@@ -1,4 +1,4 @@
-//! The arithmetic of one charge's refunds.
+//! The arithmetic of the claims on one charge.
 //!
 //! The price of each line is divided into three parts: refunds that are done, refunds that are reserved (in progress or
 //! failed), and what is left. Every change keeps the first two within the price, so the refunds of a payment never
@@ -9,7 +9,8 @@
 
 mod earlier;
 mod lost;
-mod outside;
+pub(crate) mod outside;
+pub(crate) mod sources;
 
 pub(crate) use earlier::lags_behind;
 
@@ -121,6 +122,7 @@ impl RefundBook {
             owed_minor: self.total(|refund| refund.status != RefundStatus::Done),
             failed_minor: self.total(|refund| refund.status == RefundStatus::Failed),
             manual_minor: self.done_by(RefundChannel::Manual),
+            overpaid_minor: 0,
         }
     }
 
@@ -181,7 +183,8 @@ impl RefundBook {
     pub fn is_refunded(&self, line: &BookLine) -> bool {
         let is_all = self.done(line.ticket) + line.outside_minor == line.price_minor;
         let takes = |reason: RefundReason| reason.takes_tickets_back() || (reason == RefundReason::Resale && is_all);
-        self.with_status(RefundStatus::Done).any(|(_, it)| takes(it.reason) && it.amount_of(line.ticket).is_some())
+        let mut done = self.with_status(RefundStatus::Done).filter(|(_, it)| it.tagged.withdrawal.is_none());
+        done.any(|(_, it)| takes(it.reason) && it.amount_of(line.ticket).is_some())
     }
 
     /// Divides an amount among the lines, in proportion to what is left of each.
@@ -206,7 +209,7 @@ impl RefundBook {
         self.push(mint(), RefundReason::Operator, lines)
     }
 
-    fn push(&mut self, id: RefundId, reason: RefundReason, lines: Vec<RefundLine>) -> &mut OrderRefund {
+    pub fn push(&mut self, id: RefundId, reason: RefundReason, lines: Vec<RefundLine>) -> &mut OrderRefund {
         let refund = OrderRefund {
             version: 0,
             reason,
@@ -222,6 +225,7 @@ impl RefundBook {
             changed_ms: 0,
             channel: RefundChannel::Ledger,
             reference: None,
+            tagged: Default::default(),
         };
         assert!(!refund.lines.is_empty(), "a refund has a line");
         self.refunds.push((id, refund));
@@ -239,14 +243,7 @@ impl RefundBook {
         amounts: &[(TicketId, u64)],
         has_records: bool,
     ) {
-        let repeats = |(other, refund): &&mut (RefundId, OrderRefund)| {
-            let is_unsent = matches!(refund.status, RefundStatus::Owed | RefundStatus::Requested) && !refund.recovered;
-            let lines = refund.lines.iter().map(|line| (line.ticket, line.amount_minor));
-            other.0.lineage() > id.0.lineage() && is_unsent && refund.reason == reason && lines.eq(amounts.to_vec())
-        };
-        if let Some((_, repeated)) = self.refunds.iter_mut().find(repeats) {
-            repeated.lines.iter_mut().for_each(|line| line.amount_minor = 0);
-        }
+        self.clear_repeated(id, reason, amounts);
         self.add(id, reason, amounts).recovered = true;
         if has_records {
             return self.make_room();
@@ -258,6 +255,18 @@ impl RefundBook {
         }
         self.trim();
         self.set_outside(outside_minor);
+    }
+
+    /// Ends the unsent refund that repeats one which a restore has lost.
+    pub fn clear_repeated(&mut self, id: RefundId, reason: RefundReason, amounts: &[(TicketId, u64)]) {
+        let repeats = |(other, refund): &&mut (RefundId, OrderRefund)| {
+            let is_unsent = matches!(refund.status, RefundStatus::Owed | RefundStatus::Requested) && !refund.recovered;
+            let lines = refund.lines.iter().map(|line| (line.ticket, line.amount_minor));
+            other.0.lineage() > id.0.lineage() && is_unsent && refund.reason == reason && lines.eq(amounts.to_vec())
+        };
+        if let Some((_, repeated)) = self.refunds.iter_mut().find(repeats) {
+            repeated.clear();
+        }
     }
 
     /// Sets the amount that went back outside the ledger. An increase takes what is left first, and then what is
@@ -313,6 +322,11 @@ impl RefundBook {
 }
 
 impl OrderRefund {
+    /// Gives up the claim's money, which is then left of the prices again.
+    pub(crate) fn clear(&mut self) {
+        self.lines.iter_mut().for_each(|line| line.amount_minor = 0);
+    }
+
     pub(crate) fn fail(&mut self, failure: &str) {
         (self.status, self.failure) = (RefundStatus::Failed, Some(failure.to_string()));
         (self.recovered, self.untagged, self.channel) = (false, false, RefundChannel::Ledger);

@@ -1,4 +1,5 @@
-//! Records the money that goes back without a request of the ledger. Since version 7 of the cluster.
+//! Records the money that goes back without a request of the ledger. These are the frozen rules of version 7 of the
+//! cluster. They apply until a charge has a [journal](crate::journal).
 //!
 //! Such money names no tickets. It settles failed refunds first, because that is how an operator repays them. Then it
 //! takes what is left of the prices, and last the refunds that the provider does not have yet.
@@ -6,22 +7,15 @@
 //! A refund is *unnamed* while the ledger lacks the provider's id for it: it is older than version 7, or a payments
 //! service reported only a sum. The provider's refunds name these first, so that nothing counts twice.
 
-use super::{Mint, RefundBook, shares};
+use super::sources::{FAILED, Source};
+use super::{Mint, RefundBook};
 use crate::command::{ReportedRefund, ReportedState};
 use crate::entities::RefundStatus::{Done, Failed, Owed, Pending, Requested};
-use crate::entities::{OrderRefund, RefundChannel, RefundLine, RefundReason};
+use crate::entities::{OrderRefund, RefundChannel, RefundReason};
 
-/// A part of the price from which a new refund takes its amount.
-#[derive(Clone, Copy)]
-pub(super) enum Source {
-    Left,
-    Refunds(fn(&OrderRefund) -> bool),
-}
-
-pub(super) const FAILED: Source = Source::Refunds(|it| it.status == Failed);
 pub(super) const UNSENT: Source = Source::Refunds(|it| matches!(it.status, Owed | Requested) && !it.recovered);
 const IN_PROGRESS: Source = Source::Refunds(|it| it.status.is_in_progress());
-const UNNAMED: Source = Source::Refunds(is_unnamed_and_done);
+pub(crate) const UNNAMED: Source = Source::Refunds(is_unnamed_and_done);
 const DISPUTED: Source = Source::Refunds(|it| it.channel == RefundChannel::Dispute);
 const OUTSIDE: Source = Source::Refunds(|it| it.status == Done && it.channel.is_providers_own());
 
@@ -29,12 +23,12 @@ fn is_unnamed(refund: &OrderRefund) -> bool {
     refund.reference.is_none() && (refund.channel == RefundChannel::Provider || refund.untagged)
 }
 
-fn is_unnamed_and_done(refund: &OrderRefund) -> bool {
+pub(crate) fn is_unnamed_and_done(refund: &OrderRefund) -> bool {
     is_unnamed(refund) && refund.status == Done
 }
 
 /// Returns whether the refund repays one of the provider's that failed, without knowing which.
-fn repays_an_unnamed(refund: &OrderRefund) -> bool {
+pub(crate) fn repays_an_unnamed(refund: &OrderRefund) -> bool {
     let is_ours = matches!(refund.channel, RefundChannel::Ledger | RefundChannel::Manual);
     refund.reason == RefundReason::Provider && is_ours && refund.reference.is_none()
 }
@@ -183,47 +177,6 @@ impl RefundBook {
         if lines.iter().any(|line| line.amount_minor > 0) {
             self.push(mint(), RefundReason::Provider, lines).go_by(channel, Done);
         }
-    }
-
-    pub(super) fn add_from(&mut self, mint: Mint, amount_minor: u64, sources: &[Source]) -> &mut OrderRefund {
-        let lines = self.take(amount_minor, sources);
-        self.push(mint(), RefundReason::Provider, lines)
-    }
-
-    /// Takes up to `amount_minor` from the sources, in their order. Returns the lines of a refund of that money.
-    pub(super) fn take(&mut self, amount_minor: u64, sources: &[Source]) -> Vec<RefundLine> {
-        let left: Vec<u64> = self.lines.iter().map(|line| self.left(line)).collect();
-        let (step, mut taken) = (self.step, vec![0; left.len()]);
-        let mut take_from = |weights: &[u64]| {
-            let wanted_minor = (amount_minor - taken.iter().sum::<u64>()).min(weights.iter().sum());
-            let shares = shares(wanted_minor, weights, step);
-            taken.iter_mut().zip(&shares).for_each(|(sum, share)| *sum += share);
-            shares
-        };
-        for source in sources {
-            let Source::Refunds(has) = source else {
-                take_from(&left);
-                continue;
-            };
-            for (_, refund) in self.refunds.iter_mut().filter(|(_, refund)| has(refund)) {
-                let weights: Vec<u64> = self.lines.iter().map(|it| refund.amount_of(it.ticket).unwrap_or(0)).collect();
-                for (line, share) in self.lines.iter().zip(take_from(&weights)) {
-                    refund
-                        .lines
-                        .iter_mut()
-                        .filter(|it| it.ticket == line.ticket)
-                        .for_each(|it| it.amount_minor -= share);
-                }
-            }
-        }
-        self.lines_of(&taken)
-    }
-
-    /// Returns the lines with money, or the first one if none has any.
-    pub(super) fn lines_of(&self, amounts: &[u64]) -> Vec<RefundLine> {
-        let all = self.lines.iter().zip(amounts).map(|(line, amount_minor)| line.refunded(*amount_minor));
-        let lines: Vec<_> = all.filter(|line| line.amount_minor > 0).collect();
-        if lines.is_empty() { vec![self.lines[0].refunded(0)] } else { lines }
     }
 
     /// Moves the refunds that name no tickets to other lines, if a recovered refund needs their room.

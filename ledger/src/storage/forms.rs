@@ -10,10 +10,12 @@ use crate::entities::{
     OrderRefund, Organiser, Payment, Personal, Picture, Place, Quotas, RefundChannel, RefundRequest, Request, Sale,
     SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show, Stock, Ticket, User, WaitingParty, Webhook,
 };
+use crate::entities::{Issuer, Profile, RefundSum};
 use crate::event::Event;
 use crate::id::{PlaceId, RefundId, TicketId, UserId};
 use crate::meta::Meta;
 use crate::storage::codec::{self, CodecError};
+use crate::storage::tagged::{read_row, write_row};
 use crate::version::{Feature, Version};
 
 /// The first bytes of rows in the formats of these features.
@@ -88,6 +90,25 @@ macro_rules! as_shipped {
     )+};
 }
 
+/// Implements [`Versioned`] for rows that end with a field `tagged`, from the functions for their positional forms.
+macro_rules! with_tagged_fields {
+    ($($row:ident),+) => {
+        with_tagged_fields!($($row),+: Self::write_shipped, Self::read_shipped);
+    };
+    ($($row:ident),+: $write:expr, $read:expr) => {$(
+        impl Versioned for $row {
+            fn write(&self, version: Version, bytes: &mut Vec<u8>) {
+                let positional: fn(&$row, Version, &mut Vec<u8>) = $write;
+                write_row(bytes, &self.tagged, |bytes| positional(self, version, bytes));
+            }
+
+            fn read(bytes: &[u8]) -> Result<$row, CodecError> {
+                read_row(bytes, $read).map(|(row, tagged)| $row { tagged, ..row })
+            }
+        }
+    )+};
+}
+
 of_one_form!(
     (),
     Admission,
@@ -113,9 +134,9 @@ of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
-of_one_form!(crate::entities::Membership, crate::entities::Profile, crate::entities::StaffMember);
+of_one_form!(crate::entities::Membership, crate::entities::StaffMember);
 of_one_form!(crate::entities::OrganiserEmails, crate::entities::Sellers, crate::entities::TestEmail);
-of_one_form!(crate::entities::Booking, crate::entities::Issuer);
+of_one_form!(crate::entities::Booking, RefundSum);
 of_one_form!(crate::entities::ReceiptCounter, crate::entities::ResaleTotals);
 of_one_form!(crate::entities::InvitationCount, crate::entities::VisitorQuotas);
 of_one_form!(String, crate::entities::Till);
@@ -178,8 +199,10 @@ of_several_forms! {
         EXTENDED: disabled, previous;
     }
 }
-as_shipped!(Deployment, Event, Meta, Order, Payment, User, Webhook);
-as_shipped!(OrderRefund, RefundRequest, Show);
+as_shipped!(Deployment, Event, Meta, Order, User, Webhook);
+as_shipped!(RefundRequest, Show);
+with_tagged_fields!(LostCharge, OrderRefund, Payment);
+with_tagged_fields!(Issuer, Profile: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);
@@ -205,8 +228,8 @@ impl Versioned for SegmentSeats {
 /// A refund within another row, with the fields that its own first form leaves out.
 type InnerRefund = (RefundId, OrderRefund, RefundChannel, Option<String>);
 
-impl Versioned for LostCharge {
-    fn write(&self, version: Version, bytes: &mut Vec<u8>) {
+impl LostCharge {
+    fn write_shipped(&self, version: Version, bytes: &mut Vec<u8>) {
         if version < REFUND_RECORDS {
             return codec::encode_into(bytes, self);
         }
@@ -214,7 +237,7 @@ impl Versioned for LostCharge {
         codec::encode_as(bytes, REFUND_RECORDS, &(self, refunds, self.dispute));
     }
 
-    fn read(bytes: &[u8]) -> Result<LostCharge, CodecError> {
+    fn read_shipped(bytes: &[u8]) -> Result<LostCharge, CodecError> {
         if codec::form(bytes)? < REFUND_RECORDS {
             return codec::decode(bytes);
         }

@@ -224,6 +224,9 @@ tables! {
     ResoldTickets = 87,
     /// show → `()`, for shows whose sale is suspended.
     ShowsSuspended = 88,
+    /// currency → [`RefundSum`](crate::entities::RefundSum) of the refunds that wait for the shop's balance. Since
+    /// version 8 of the cluster.
+    RefundsHeld = 89,
     /// order, number → [`Booking`](crate::entities::Booking). Since version 7 of the cluster, like the next four.
     Bookings = 240,
     /// seller, time, series and number of the receipt, order, number → `()`.

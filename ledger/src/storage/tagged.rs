@@ -6,8 +6,8 @@
 //!
 //! An unknown tag is an error. A node that skipped the field would decide differently from one that knows it.
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
 use super::codec::{self, CodecError};
@@ -21,6 +21,13 @@ pub trait TaggedFields: Default + Serialize + DeserializeOwned {
     /// Returns the version of the newest field that is set, or `None` if no field is.
     fn needs(&self) -> Option<Version>;
 }
+
+/// The end of a command or row that has no tagged field yet. A declared struct can replace it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NoFields(Vec<NoField>);
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+enum NoField {}
 
 /// Declares a struct of optional fields, each as `tag => name: Type, since version;`. Tags ascend, and the tag and type
 /// of a released field never change.
@@ -74,6 +81,8 @@ macro_rules! tagged_fields {
         }
     };
 }
+
+pub(crate) use tagged_fields;
 
 /// Checks the tags and versions of a struct while it is compiled.
 pub const fn check_declaration(fields: &[(u16, Version)]) {
@@ -143,6 +152,12 @@ mod tests {
         let later = Later { count: Some(5), is_open: None };
         assert_eq!([row(&Earlier { count: Some(5) }), row(&later)], [stored; 2]);
         assert_eq!(read(stored), Ok((7, later)));
+    }
+
+    #[test]
+    fn a_declared_struct_can_replace_the_empty_list() {
+        assert_eq!(codec::encode(&NoFields::default()), codec::encode(&Earlier::default()));
+        assert!(codec::decode::<NoFields>(&codec::encode(&Earlier { count: Some(5) })).is_err());
     }
 
     #[test]

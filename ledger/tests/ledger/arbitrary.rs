@@ -756,7 +756,76 @@ fn about_refunds() -> BoxedStrategy<Command> {
                 Command::RecordOutsideRefunds { payment, version, outside_minor, failure }
             }),
         ];
-    prop_oneof![2 => since_version_6, 1 => since_version_7].boxed()
+    prop_oneof![2 => since_version_6, 1 => since_version_7, 1 => about_journals()].boxed()
+}
+
+fn about_journals() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{ChargeReport, Claims, ListedDispute, ListedRefund, Rejection, ReportedState};
+    use holdfast_ledger::entities::{ProfileDetails, ProfileFields, ProviderRequest, RefundReason};
+    use holdfast_ledger::id::RefundId;
+    use holdfast_ledger::storage::tagged::NoFields;
+
+    let state =
+        prop_oneof![Just(ReportedState::Pending), Just(ReportedState::Done), text().prop_map(ReportedState::Failed)];
+    let request = (id(), small(), vec(maybe(number()), 0..3)).prop_map(|(claim, attempt, amounts)| {
+        (ProviderRequest { claim: RefundId(claim), attempt, amounts }, RefundReason::Operator)
+    });
+    let refund = (name(), number(), state, any::<bool>(), maybe(request), number(), number()).prop_map(
+        |(id, amount_minor, state, awaits_balance, request, created_s, failed_s)| ListedRefund {
+            id,
+            amount_minor,
+            state,
+            awaits_balance,
+            request,
+            created_s,
+            failed_s,
+        },
+    );
+    let status = prop::sample::select(vec![Dispute::Opened, Dispute::Won, Dispute::Lost]);
+    let dispute =
+        (name(), number(), status).prop_map(|(id, amount_minor, status)| ListedDispute { id, amount_minor, status });
+    let rejection = (id(), small(), maybe(text())).prop_map(|(claim, attempt, failure)| Rejection {
+        claim: RefundId(claim),
+        attempt,
+        failure,
+    });
+    let report = (vec(refund, 0..3), maybe(vec(dispute, 0..2)), maybe(rejection))
+        .prop_map(|(refunds, disputes, rejected)| {
+            Box::new(ChargeReport { refunds, disputes, rejected, ..Default::default() })
+        })
+        .boxed();
+    let claims =
+        prop_oneof![id().prop_map(RefundId).prop_map(Claims::One), id().prop_map(ShowId).prop_map(Claims::OfBoxOffice)];
+    let none = || Just(NoFields::default());
+    prop_oneof![
+        (payment(), number(), small(), name(), none()).prop_map(|(payment, index, ordinal, intent_id, tagged)| {
+            Command::RecordAuthorizedCharge { payment, fence: Fence { index, ordinal }, intent_id, tagged }
+        }),
+        (payment(), 0..6u64, report.clone()).prop_map(|(payment, version, report)| Command::RecordMovements {
+            payment,
+            version,
+            report
+        }),
+        (name(), maybe((order(), number(), currency())), report)
+            .prop_map(|(intent_id, found, report)| Command::RecordLostMovements { intent_id, found, report }),
+        (order(), claims, text(), none()).prop_map(|(order, claims, reason, tagged)| Command::WithdrawClaim {
+            order,
+            claims,
+            reason,
+            tagged
+        }),
+        (id().prop_map(ShowId), order(), none()).prop_map(|(show, order, tagged)| Command::RecordUnpaid {
+            show,
+            order,
+            tagged
+        }),
+        (order(), none()).prop_map(|(order, tagged)| Command::SettleOverpayment { order, tagged }),
+        (name(), maybe(text())).prop_map(|(name, tax_note)| Command::PutTaggedProfile {
+            details: Box::new(ProfileDetails { name, ..Default::default() }),
+            tagged: ProfileFields { tax_note }
+        }),
+    ]
+    .boxed()
 }
 
 fn about_settings() -> BoxedStrategy<Command> {

@@ -6,6 +6,7 @@ mod batching;
 mod coverage;
 mod events;
 mod hash_store;
+mod journal;
 mod model;
 mod raising;
 mod refund_walks;

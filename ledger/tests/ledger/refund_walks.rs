@@ -18,20 +18,20 @@ use proptest::prelude::*;
 
 use crate::walk::NOON_MS;
 
-struct Ledger {
-    state: State<MemoryStore>,
+pub struct Ledger {
+    pub state: State<MemoryStore>,
     sellers: Vec<SignedIn>,
     buyer: Actor,
 }
 
-struct Purchase {
-    order: OrderId,
-    payment: PaymentId,
-    tickets: Vec<TicketId>,
+pub struct Purchase {
+    pub order: OrderId,
+    pub payment: PaymentId,
+    pub tickets: Vec<TicketId>,
 }
 
 impl Ledger {
-    fn at(version: Version) -> Ledger {
+    pub fn at(version: Version) -> Ledger {
         let state = State::open(MemoryStore::default()).unwrap();
         let mut ledger = Ledger { state, sellers: Vec::new(), buyer: Actor::Anonymous };
         ledger.system(Command::RaiseVersion { to: version, certificate: None }).unwrap();
@@ -45,7 +45,7 @@ impl Ledger {
         self.state.apply(self.state.meta().index + 1, &batch).unwrap().outcomes.remove(0).settled
     }
 
-    fn system(&mut self, command: Command) -> Settled {
+    pub fn system(&mut self, command: Command) -> Settled {
         self.apply(Actor::System, command)
     }
 
@@ -58,7 +58,7 @@ impl Ledger {
     }
 
     /// Buys tickets at these prices, of both sellers in turn. The payment is captured.
-    fn buy(&mut self, prices: &[u64]) -> Purchase {
+    pub fn buy(&mut self, prices: &[u64]) -> Purchase {
         let mut tickets = Vec::new();
         for (at, digits) in prices.iter().copied().enumerate() {
             let new = NewTicket {
@@ -83,7 +83,7 @@ impl Ledger {
         Purchase { order, payment, tickets }
     }
 
-    fn refunds(&self, id: OrderId) -> Vec<(RefundId, OrderRefund)> {
+    pub fn refunds(&self, id: OrderId) -> Vec<(RefundId, OrderRefund)> {
         query::refunds_of_order(&self.state, id, &query::order(&self.state, id).unwrap().unwrap()).unwrap()
     }
 

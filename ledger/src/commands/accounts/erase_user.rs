@@ -4,7 +4,7 @@
 //!   watches and places in lines end.
 //! - The names in their orders and the reasons of requests for a refund are deleted.
 //! - Since version 7, so are an organiser's profile and staff. An organiser with sold tickets for a coming show is not
-//!   erased before that show is cancelled.
+//!   erased before that show is cancelled. Since version 8, no seller is erased while they owe a refund.
 //! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
 //!   tickets, as with a banned seller.
 //!
@@ -27,6 +27,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
         return unchanged();
     }
     entry.check_no_sold_show(id)?;
+    entry.check_owes_nothing(id)?;
     erase(entry, id)
 }
 

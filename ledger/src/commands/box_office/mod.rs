@@ -3,6 +3,7 @@
 pub(super) mod correct_buyer_email;
 pub(super) mod issue_tickets;
 pub(super) mod record_repaid;
+pub(super) mod record_unpaid;
 pub(super) mod refund_show_order;
 pub(super) mod relist_refunded;
 pub(super) mod resend_order;

@@ -1,6 +1,6 @@
 //! `PutProfile`: replaces an organiser's profile. By the organiser or a manager. Since version 7 of the cluster.
 //!
-//! - Only the name is required.
+//! - Only the name is required. The note about tax stays, unless `PutTaggedProfile` names one.
 //! - A new contact address is confirmed by an emailed link, unless it is the caller's own verified one.
 //! - While it is not confirmed, a later command sends the link again, at most every ten minutes.
 //!
@@ -20,11 +20,23 @@ use crate::validate::{is_name, is_prose, is_text};
 /// The least time between two emails to one contact address.
 const RESEND_AFTER_MS: u64 = 600_000;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, details: &ProfileDetails) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    details: &ProfileDetails,
+    tax_note: Option<&str>,
+) -> Decided {
     let user = caller.seller()?;
     let organiser = entry.workplace(caller, Permission::Shows)?;
     check(details)?;
     let before = entry.state.profile(organiser)?;
+    let mut tagged = before.as_ref().map(|before| before.tagged.clone()).unwrap_or_default();
+    if let Some(note) = tax_note {
+        if !is_text(note, TEXT_CHARS_MAX) {
+            return Err(OrganiserRefusal::InvalidProfile(ProfileField::TaxNote).into());
+        }
+        tagged.tax_note = (!note.is_empty()).then(|| note.to_string());
+    }
     let contact = email::folded(&details.contact_email);
     let same_contact = before.as_ref().filter(|before| email::folded(&before.details.contact_email) == contact);
     let open = same_contact.and_then(|before| before.confirmation);
@@ -33,7 +45,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, details: &Pro
         || is_verified_address(entry, user, &contact)?;
     let now_ms = entry.now_ms();
     let sends = !is_confirmed && open.is_none_or(|open| now_ms >= open.sent_ms + RESEND_AFTER_MS);
-    let mut profile = Profile { details: details.clone(), confirmation: open.filter(|_| !is_confirmed) };
+    let mut profile = Profile { details: details.clone(), confirmation: open.filter(|_| !is_confirmed), tagged };
     if !sends && before.as_ref() == Some(&profile) {
         return unchanged();
     }

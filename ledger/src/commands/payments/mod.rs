@@ -10,6 +10,7 @@ pub(super) mod record_declined;
 pub(super) mod record_fault;
 pub(super) mod record_intent;
 pub(super) mod record_lost_charge;
+pub(super) mod record_lost_movements;
 pub(super) mod record_payments_elsewhere;
 pub(super) mod record_provider_rate;
 pub(super) mod record_reconciled;

@@ -8,11 +8,11 @@
 //! Story: "a lost charge has refunds like an order".
 
 use crate::command::LostChargeReport;
-use crate::commands::refunds::record_dispute::WON_AFTER_ALL;
-use crate::entities::{Dispute, LostCharge, LostChargeStatus, PaymentStatus, RefundStatus};
+use crate::entities::{Dispute, LostCharge, LostChargeStatus, PaymentStatus, RefundStatus, WON_AFTER_ALL};
 use crate::entry::refunds::outside_refunds::{check_reported, check_room};
-use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{OrderId, RefundId};
+use crate::money::Currency;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -28,15 +28,10 @@ pub(crate) fn run<S: Write>(
     check_provider_text(intent_id, Field::IntentId)?;
     check_reported(&report.refunds)?;
     report.rejected.iter().try_for_each(|(_, failure)| check_provider_text(failure, Field::Failure))?;
-    let stored: Option<LostCharge> = entry.state.row(Table::LostCharges, intent_id.as_bytes())?;
-    let mut charge = match (stored, report.found) {
-        (Some(stored), _) => stored,
-        (None, Some((order, ..))) if is_paid_by(entry, order, intent_id)? => return unchanged(),
-        (None, Some((order, amount_minor, currency))) => {
-            LostCharge::found(order, amount_minor, currency, entry.now_ms())
-        }
-        (None, None) => return Err(Refusal::PaymentNotFound.into()),
-    };
+    let Some(mut charge) = reported_charge(entry, intent_id, report.found)? else { return unchanged() };
+    if charge.journal().is_some() {
+        return Err(Refusal::PaymentConflict.into());
+    }
     let mint = &mut || RefundId(entry.mint());
     let mut book = charge.book(mint);
     book.record_reported(mint, &report.refunds);
@@ -55,6 +50,20 @@ pub(crate) fn run<S: Write>(
     check_room(&book)?;
     let is_kept = charge.status == LostChargeStatus::Kept;
     if entry.save_lost_charge(intent_id, charge, book, is_kept)? { Ok(Reply::Done) } else { unchanged() }
+}
+
+/// Returns the lost charge that a report is about, or `None` if it has paid for its order.
+pub(super) fn reported_charge<S: Write>(
+    entry: &Entry<S>,
+    intent_id: &str,
+    found: Option<(OrderId, u64, Currency)>,
+) -> Result<Option<LostCharge>, Stop> {
+    if let Some(stored) = entry.state.row(Table::LostCharges, intent_id.as_bytes())? {
+        return Ok(Some(stored));
+    }
+    let (order, amount_minor, currency) = found.ok_or(Refusal::PaymentNotFound)?;
+    Ok((!is_paid_by(entry, order, intent_id)?)
+        .then(|| LostCharge::found(order, amount_minor, currency, entry.now_ms())))
 }
 
 /// Returns whether a payment of the order accounts for the charge's money.

@@ -3,14 +3,16 @@
 //! An operator has it refunded, or keeps it. Only the payments service records that the money went back, which is final.
 //!
 //! Since version 7, a decision changes the charge's refunds, and the status follows from them. An operator can also
-//! record that the money of an open charge was paid back in another way.
+//! record that the money of an open charge was paid back in another way. Keeping an overpaid charge takes it off the
+//! list.
 //!
 //! Stories: "a restored ledger is reconciled", "a lost charge has refunds like an order".
 
-use crate::entities::{LostCharge, LostChargeStatus, RefundChannel};
+use crate::entities::{Dispute, LostCharge, LostChargeStatus, RefundChannel};
 use crate::entry::refunds::outside_refunds::check_room;
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::RefundId;
+use crate::journal::Bookkeeper;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -52,18 +54,38 @@ fn decide<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     intent_id: &str,
-    charge: LostCharge,
+    mut charge: LostCharge,
     status: LostChargeStatus,
 ) -> Decided {
+    let is_disputed = charge.dispute == Some(Dispute::Opened) && Feature::Journal.enabled(entry.state.meta.version);
     let mint = &mut || RefundId(entry.mint());
     let mut book = charge.book(mint);
+    if let Some(journal) = charge.tagged.journal.as_mut().filter(|journal| journal.overpaid_open_minor() > 0) {
+        if status != LostChargeStatus::Kept {
+            return Err(Refusal::PaymentConflict.into());
+        }
+        journal.overpaid_settled_minor = journal.overpaid_minor();
+        entry.save_lost_charge(intent_id, charge, book, false)?;
+        return Ok(Reply::Done);
+    }
     match (status, caller.payments()) {
+        (LostChargeStatus::Refunded, Ok(())) if charge.journal().is_some() => {
+            return Err(Refusal::PaymentConflict.into());
+        }
         (LostChargeStatus::Refunded, Ok(())) => book.return_rest(mint, RefundChannel::Provider),
         // The provider may be paying it.
         (LostChargeStatus::Refunded, _) if charge.status == LostChargeStatus::Refunding => {
             return Err(Refusal::RefundNotFailed.into());
         }
-        (LostChargeStatus::Refunded, _) => book.return_rest(mint, RefundChannel::Manual),
+        (LostChargeStatus::Refunded, _) if is_disputed => return Err(Refusal::DisputeOpen.into()),
+        (LostChargeStatus::Refunded, _) => match &mut charge.tagged.journal {
+            Some(journal) => {
+                let account = book.account(charge.amount_minor);
+                Bookkeeper::new(journal, &mut book, mint)
+                    .pay_by_transfer(None, account.kept_minor + account.failed_minor);
+            }
+            None => book.return_rest(mint, RefundChannel::Manual),
+        },
         (LostChargeStatus::Kept, _) => book.keep_rest(),
         (LostChargeStatus::Open | LostChargeStatus::Refunding, _) => book.request_rest(mint),
     }

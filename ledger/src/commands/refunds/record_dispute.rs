@@ -10,16 +10,13 @@
 //!
 //! Stories: "a dispute is opened and lost", "a lost dispute ends the order".
 
-use crate::entities::{Dispute, OrderStatus, Payment, PaymentStatus, Refund};
+use crate::entities::{Dispute, OrderStatus, Payment, PaymentStatus, Refund, WON_AFTER_ALL};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::version::Feature;
-
-/// The reason for the refund that is open after a dispute was lost and then won.
-pub(crate) const WON_AFTER_ALL: &str = "dispute_won";
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, status: Dispute) -> Decided {
     caller.payments()?;

@@ -9,13 +9,12 @@
 //! Stories: "a restored ledger refunds nothing twice", "a recovered cancellation suspends the sale", "a recovered
 //! resale retires its ticket".
 
-use crate::entities::{PaymentStatus, RefundReason};
+use crate::entities::RefundReason;
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::{PaymentId, RefundId};
 use crate::money::PRICE_MINOR_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
-use crate::storage::tables::Table;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -26,7 +25,7 @@ pub(crate) fn run<S: Write>(
 ) -> Decided {
     caller.payments()?;
     let row = entry.payment(payment)?.ok_or(Refusal::PaymentNotFound)?;
-    if !matches!(row.status, PaymentStatus::Captured | PaymentStatus::Refunded) {
+    if !row.is_captured() || row.journal().is_some() {
         return Err(Refusal::PaymentConflict.into());
     }
     let mut refunding = entry.open_refunds(row.order, entry.order_required(row.order)?)?;
@@ -36,9 +35,7 @@ pub(crate) fn run<S: Write>(
     if refunding.is_refunded_whole() {
         return Err(Refusal::PaymentConflict.into());
     }
-    // No entity of this ledger may have the id, now or later.
-    let versions = entry.state.keys(Table::History, id.as_bytes(), 1)?.len() + entry.state.changes_in_row(id.0)?.len();
-    if id.0.lineage() >= entry.state.meta.lineage || versions > 0 {
+    if !entry.is_lost_id(id)? {
         return Err(Refusal::Invalid { field: Field::Lineage }.into());
     }
     let lines = &refunding.order.lines;

@@ -9,9 +9,8 @@
 //!
 //! Stories: "a refund at the provider is a refund like any other", "sums and flags become refunds at version 7".
 
-use super::record_dispute::WON_AFTER_ALL;
 use crate::command::{ReportedRefund, ReportedState};
-use crate::entities::{OrderStatus, RefundChannel};
+use crate::entities::{OrderStatus, RefundChannel, WON_AFTER_ALL};
 use crate::entry::refunds::outside_refunds::{check_reported, check_room};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::{PaymentId, RefundId};

@@ -1,6 +1,7 @@
 //! `RetryRefund`: owes a failed refund again. By an operator or the cluster. Since version 6 of the cluster.
 //!
-//! It keeps its id, and gets a new idempotency key. A refund that has not failed stays as it is.
+//! It keeps its id, and gets a new idempotency key. A refund that waits for a dispute is requested at once. Any
+//! other stays as it is.
 //!
 //! Story: "a failed refund keeps its money reserved".
 
@@ -14,10 +15,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, order: OrderI
     caller.operator()?;
     let mut refunding = entry.open_refunds(order, entry.order(order)?.ok_or(Refusal::OrderNotFound)?)?;
     let refund = refunding.book.get_mut(id).ok_or(Refusal::RefundNotFound)?;
-    if refund.status != RefundStatus::Failed {
-        return unchanged();
+    match refund.status {
+        RefundStatus::Failed => refund.retry(),
+        RefundStatus::Owed if refund.tagged.hold.is_some() => refund.tagged.hold = None,
+        _ => return unchanged(),
     }
-    refund.retry();
     entry.save_refunds(refunding)?;
     Ok(Reply::Refund { refund: id, order })
 }

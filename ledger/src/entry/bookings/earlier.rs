@@ -2,7 +2,7 @@
 //!
 //! The migration of refunds reaches every order. One that is refunded before that is booked by that command.
 
-use super::{Journal, Movement};
+use super::{BookedOrder, Posting};
 use crate::entities::{Order, RefundCause, Sale, SaleRefund};
 use crate::entry::Entry;
 use crate::id::{OrderId, TicketId};
@@ -16,19 +16,19 @@ type EarlierRefund = ((u64, RefundCause), Vec<(TicketId, i64)>);
 impl<S: Write> Entry<'_, S> {
     /// Books what an order's sales have recorded, unless it has bookings.
     pub fn book_earlier(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
-        self.open_journal(id, order).map(drop)
+        self.open_bookings(id, order).map(drop)
     }
 
     /// Reads the bookings of an order, after it has written those that it lacks.
-    pub(super) fn open_journal(&mut self, id: OrderId, order: &Order) -> Result<Journal, StoreError> {
-        let mut journal = self.journal(id, order, self.state.bookings_of(id)?)?;
-        if !journal.bookings.is_empty() {
-            return Ok(journal);
+    pub(super) fn open_bookings(&mut self, id: OrderId, order: &Order) -> Result<BookedOrder, StoreError> {
+        let mut booked = self.booked_order(id, order, self.state.bookings_of(id)?)?;
+        if !booked.bookings.is_empty() {
+            return Ok(booked);
         }
         let (mut sold_ms, mut refunds) = (0, Vec::<EarlierRefund>::new());
-        for line in &journal.lines {
+        for line in &booked.lines {
             let key = keys::sale(line.seller, id, line.ticket);
-            let Some(sale) = self.state.row::<Sale>(Table::Sales, &key)? else { return Ok(journal) };
+            let Some(sale) = self.state.row::<Sale>(Table::Sales, &key)? else { return Ok(booked) };
             sold_ms = sale.sold_ms;
             // A reversal does not name its cause, so it takes that of the refund before it.
             let mut cause = RefundCause::Refund;
@@ -46,13 +46,13 @@ impl<S: Write> Entry<'_, S> {
                 }
             }
         }
-        for booking in journal.sales(sold_ms) {
-            self.write_booking(&mut journal, booking)?;
+        for booking in booked.sales(sold_ms) {
+            self.write_booking(&mut booked, booking)?;
         }
         refunds.sort_by_key(|((refunded_ms, _), _)| *refunded_ms);
         for ((refunded_ms, cause), amounts) in refunds {
-            self.book_movements(&mut journal, &[Movement::new(cause, amounts)], refunded_ms)?;
+            self.book_postings(&mut booked, &[Posting::new(cause, amounts)], refunded_ms)?;
         }
-        Ok(journal)
+        Ok(booked)
     }
 }

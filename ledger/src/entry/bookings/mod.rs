@@ -9,7 +9,7 @@ mod refunds;
 
 use std::collections::BTreeMap;
 
-pub(crate) use refunds::Movement;
+pub(crate) use refunds::Posting;
 
 use crate::entities::{
     Booking, BookingKind, BookingLine, BookingMethod, IssueMethod, LineTerms, Order, RefundCause, ResaleTotals, Sale,
@@ -26,16 +26,16 @@ use crate::takings::Scope;
 use crate::version::Feature;
 
 /// A paid order while it is booked.
-pub(crate) struct Journal {
+pub(crate) struct BookedOrder {
     id: OrderId,
     method: BookingMethod,
     currency: Currency,
-    lines: Vec<JournalLine>,
+    lines: Vec<BookedLine>,
     /// Oldest first.
     bookings: Vec<Booking>,
 }
 
-struct JournalLine {
+struct BookedLine {
     ticket: TicketId,
     seller: UserId,
     price_minor: u64,
@@ -43,7 +43,7 @@ struct JournalLine {
     is_listing: bool,
 }
 
-impl Journal {
+impl BookedOrder {
     /// Returns the sellers, in the order of their first lines.
     fn sellers(&self) -> Vec<UserId> {
         let is_first = |at: &usize| self.lines[..*at].iter().all(|line| line.seller != self.lines[*at].seller);
@@ -53,7 +53,8 @@ impl Journal {
     /// Returns the gross amount of each rate that a seller has refunded so far.
     fn credited(&self, seller: UserId) -> BTreeMap<TaxRate, u64> {
         let mut credited = BTreeMap::<TaxRate, u64>::new();
-        for booking in self.bookings.iter().filter(|it| it.seller == seller && it.kind != BookingKind::Sale) {
+        let is_credit = |kind: BookingKind| kind != BookingKind::Sale && !kind.is_overpayment();
+        for booking in self.bookings.iter().filter(|it| it.seller == seller && is_credit(it.kind)) {
             for line in &booking.lines {
                 let sum = credited.entry(line.tax_rate).or_default();
                 *sum = sum.saturating_add_signed(-booking.kind.sign() * line.gross_minor as i64);
@@ -67,7 +68,7 @@ impl Journal {
         &self,
         (seller, kind): (UserId, BookingKind),
         booked_ms: u64,
-        amount: impl Fn(&JournalLine) -> Option<u64>,
+        amount: impl Fn(&BookedLine) -> Option<u64>,
     ) -> Option<Booking> {
         let mut sums = if kind == BookingKind::Sale { BTreeMap::new() } else { self.credited(seller) };
         let mut lines = Vec::new();
@@ -112,7 +113,8 @@ impl<S: Write> Entry<'_, S> {
         Feature::Receipts.enabled(self.state.meta.version)
     }
 
-    /// Returns the terms of each ticket that is about to be locked, or none if all are loose.
+    /// Returns the terms of each ticket that is about to be locked, or none if all are loose. Since version 8, a
+    /// resold ticket keeps the name of its price.
     pub fn frozen_terms(&mut self, picks: &[Pick]) -> Result<Vec<LineTerms>, StoreError> {
         if !self.has_bookings() || picks.iter().all(|pick| pick.ticket.allocation.is_none()) {
             return Ok(Vec::new());
@@ -122,7 +124,14 @@ impl<S: Write> Entry<'_, S> {
             let category = self.category_required(allocation.category)?;
             let price = category.prices.iter().find(|price| Some(price.id) == pick.price_id);
             let price_name = price.map(|price| price.name.clone());
-            Ok(LineTerms { category: Some(category.name.clone()), price_name, tax_rate: category.tax_rate })
+            let mut terms =
+                LineTerms { category: Some(category.name.clone()), price_name, tax_rate: category.tax_rate };
+            if let Some(resold) = pick.ticket.resale_of.filter(|_| Feature::Journal.enabled(self.state.meta.version)) {
+                let order = self.order_required(self.resale_required(resold.resale)?.order)?;
+                let first = order.lines.iter().zip(order.terms).find(|(line, _)| line.ticket == resold.ticket);
+                terms.price_name = first.and_then(|(_, first)| first.price_name);
+            }
+            Ok(terms)
         };
         picks.iter().map(terms).collect()
     }
@@ -132,21 +141,21 @@ impl<S: Write> Entry<'_, S> {
         if !self.has_bookings() {
             return Ok(());
         }
-        let mut journal = self.journal(id, order, Vec::new())?;
-        for mut booking in journal.sales(self.now_ms()) {
+        let mut booked = self.booked_order(id, order, Vec::new())?;
+        for mut booking in booked.sales(self.now_ms()) {
             if booking.gross_minor() > 0 {
                 self.issue_receipt(&mut booking)?;
             }
-            self.write_booking(&mut journal, booking)?;
+            self.write_booking(&mut booked, booking)?;
         }
         Ok(())
     }
 
-    fn journal(&self, id: OrderId, order: &Order, bookings: Vec<Booking>) -> Result<Journal, StoreError> {
+    fn booked_order(&self, id: OrderId, order: &Order, bookings: Vec<Booking>) -> Result<BookedOrder, StoreError> {
         let mut lines = Vec::with_capacity(order.lines.len());
         for (at, line) in order.lines.iter().enumerate() {
             let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;
-            lines.push(JournalLine {
+            lines.push(BookedLine {
                 ticket: line.ticket,
                 seller: ticket.seller,
                 price_minor: line.price_minor,
@@ -154,24 +163,24 @@ impl<S: Write> Entry<'_, S> {
                 is_listing: ticket.resale_of.is_some(),
             });
         }
-        Ok(Journal { id, method: method_of(order), currency: order.currency, lines, bookings })
+        Ok(BookedOrder { id, method: method_of(order), currency: order.currency, lines, bookings })
     }
 
-    fn write_booking(&mut self, journal: &mut Journal, booking: Booking) -> Result<(), StoreError> {
-        let key = keys::booking(journal.id, journal.bookings.len() as u32);
+    fn write_booking(&mut self, booked: &mut BookedOrder, booking: Booking) -> Result<(), StoreError> {
+        let key = keys::booking(booked.id, booked.bookings.len() as u32);
         self.state.insert(Table::Bookings, &key, &booking)?;
         self.state.mark(Table::BookingsByTime, &keys::booking_by_time(&booking, &key))?;
-        journal.bookings.push(booking);
-        self.count_resales(journal)
+        booked.bookings.push(booking);
+        self.count_resales(booked)
     }
 
-    /// Adds the journal's last booking to the totals of resales.
-    fn count_resales(&mut self, journal: &Journal) -> Result<(), StoreError> {
-        let Some(booking) = journal.bookings.last().filter(|it| it.kind != BookingKind::Sale) else { return Ok(()) };
+    /// Adds the order's last booking to the totals of resales.
+    fn count_resales(&mut self, booked: &BookedOrder) -> Result<(), StoreError> {
+        let Some(booking) = booked.bookings.last().filter(|it| it.kind != BookingKind::Sale) else { return Ok(()) };
         for line in &booking.lines {
-            let Some(more) = ResaleTotals::of_last(&journal.bookings, line.ticket) else { continue };
+            let Some(more) = ResaleTotals::of_last(&booked.bookings, line.ticket) else { continue };
             let sale: Sale =
-                self.state.row_required(Table::Sales, &keys::sale(booking.seller, journal.id, line.ticket))?;
+                self.state.row_required(Table::Sales, &keys::sale(booking.seller, booked.id, line.ticket))?;
             for scope in Scope::all_of(booking.seller, &sale) {
                 let key = scope.key(booking.booked_ms, sale.currency);
                 let mut totals: ResaleTotals = self.state.row(Table::ResaleTotals, &key)?.unwrap_or_default();

@@ -33,6 +33,7 @@ impl<S: Write> Entry<'_, S> {
                 legal_name: details.legal_name,
                 address: details.address,
                 tax_number: details.tax_number,
+                tagged: profile.tagged,
             }
         }))
     }

@@ -2,18 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use super::Journal;
+use super::BookedOrder;
 use crate::entities::{
-    Booking, BookingKind, BookingMethod, Order, OrderRefund, RefundCause, RefundChannel, RefundReason, RefundStatus,
+    Booking, BookingKind, BookingLine, BookingMethod, MovementKind, Order, OrderRefund, RefundCause, RefundChannel,
+    RefundReason, RefundStatus, TaxRate,
 };
 use crate::entry::Entry;
 use crate::id::{OrderId, RefundId, TicketId};
+use crate::journal::DividedMovement;
 use crate::refund_book::RefundBook;
 use crate::storage::store::{StoreError, Write};
 
-/// Money that has moved for one cause.
+/// Money that changes the sales of an order, for one cause.
 #[derive(Debug, Clone)]
-pub(crate) struct Movement {
+pub(crate) struct Posting {
     cause: RefundCause,
     /// Whether it did not pass through the provider.
     is_manual: bool,
@@ -26,6 +28,7 @@ pub(crate) struct Movement {
 impl OrderRefund {
     pub(crate) fn cause(&self) -> RefundCause {
         match (self.channel, self.reason) {
+            _ if self.tagged.unpaid.is_some() => RefundCause::NotCaptured,
             (RefundChannel::Dispute, _) => RefundCause::Chargeback,
             (_, RefundReason::Resale) => RefundCause::Resale,
             _ => RefundCause::Refund,
@@ -33,35 +36,35 @@ impl OrderRefund {
     }
 }
 
-impl Movement {
-    /// Returns a movement that belongs to no refund.
-    pub fn new(cause: RefundCause, amounts: impl IntoIterator<Item = (TicketId, i64)>) -> Movement {
-        Movement { cause, is_manual: false, refund: None, reference: None, amounts: amounts.into_iter().collect() }
+impl Posting {
+    /// Returns a posting that belongs to no refund.
+    pub fn new(cause: RefundCause, amounts: impl IntoIterator<Item = (TicketId, i64)>) -> Posting {
+        Posting { cause, is_manual: false, refund: None, reference: None, amounts: amounts.into_iter().collect() }
     }
 
     /// Returns the money of a refund that is done, multiplied by `sign`.
-    fn of_refund((id, refund): &(RefundId, OrderRefund), sign: i64) -> Option<Movement> {
+    fn of_refund((id, refund): &(RefundId, OrderRefund), sign: i64) -> Option<Posting> {
         let amounts = refund.lines.iter().map(|line| (line.ticket, sign * line.amount_minor as i64));
-        (refund.status == RefundStatus::Done).then(|| Movement {
+        (refund.status == RefundStatus::Done).then(|| Posting {
             is_manual: refund.channel == RefundChannel::Manual,
             refund: Some(*id),
             reference: refund.reference.clone().filter(|_| refund.channel.is_providers_own()),
-            ..Movement::new(refund.cause(), amounts)
+            ..Posting::new(refund.cause(), amounts)
         })
     }
 
-    /// Returns the difference between two states of a book: a movement for each refund. Money that only passes from one
+    /// Returns the difference between two states of a book: a posting for each refund. Money that only passes from one
     /// refund to another of the same cause and method is left out.
-    pub fn between(was: &RefundBook, is: &RefundBook, outside_cause: RefundCause) -> Vec<Movement> {
-        let added = is.refunds.iter().filter_map(|refund| Movement::of_refund(refund, 1));
-        let undone = was.refunds.iter().filter_map(|refund| Movement::of_refund(refund, -1));
-        let mut movements = merged(added.chain(undone), |one, other| one.refund == other.refund);
+    pub fn between(was: &RefundBook, is: &RefundBook, outside_cause: RefundCause) -> Vec<Posting> {
+        let added = is.refunds.iter().filter_map(|refund| Posting::of_refund(refund, 1));
+        let undone = was.refunds.iter().filter_map(|refund| Posting::of_refund(refund, -1));
+        let mut postings = merged(added.chain(undone), |one, other| one.refund == other.refund);
         let lines = is.lines.iter().zip(&was.lines);
         let outside = lines.map(|(is, was)| (is.ticket, is.outside_minor as i64 - was.outside_minor as i64));
-        movements.push(Movement::new(outside_cause, outside));
-        movements.retain(Movement::has_money);
-        let has_reversal = movements.iter().any(|it| it.amounts.values().any(|amount_minor| *amount_minor < 0));
-        merged(movements.into_iter(), |_, _| has_reversal)
+        postings.push(Posting::new(outside_cause, outside));
+        postings.retain(Posting::has_money);
+        let has_reversal = postings.iter().any(|it| it.amounts.values().any(|amount_minor| *amount_minor < 0));
+        merged(postings.into_iter(), |_, _| has_reversal)
     }
 
     fn has_money(&self) -> bool {
@@ -69,26 +72,26 @@ impl Movement {
     }
 }
 
-/// Adds up the movements of one cause and method that `belong_together`, and drops those without money.
+/// Adds up the postings of one cause and method that `belong_together`, and drops those without money.
 fn merged(
-    movements: impl Iterator<Item = Movement>,
-    belong_together: impl Fn(&Movement, &Movement) -> bool,
-) -> Vec<Movement> {
-    let mut sums: Vec<Movement> = Vec::new();
-    for movement in movements {
-        let is_alike = |sum: &Movement| (sum.cause, sum.is_manual) == (movement.cause, movement.is_manual);
-        let Some(sum) = sums.iter_mut().find(|sum| is_alike(sum) && belong_together(sum, &movement)) else {
-            sums.push(movement);
+    postings: impl Iterator<Item = Posting>,
+    belong_together: impl Fn(&Posting, &Posting) -> bool,
+) -> Vec<Posting> {
+    let mut sums: Vec<Posting> = Vec::new();
+    for posting in postings {
+        let is_alike = |sum: &Posting| (sum.cause, sum.is_manual) == (posting.cause, posting.is_manual);
+        let Some(sum) = sums.iter_mut().find(|sum| is_alike(sum) && belong_together(sum, &posting)) else {
+            sums.push(posting);
             continue;
         };
-        if sum.refund != movement.refund {
+        if sum.refund != posting.refund {
             (sum.refund, sum.reference) = (None, None);
         }
-        for (ticket, amount_minor) in movement.amounts {
+        for (ticket, amount_minor) in posting.amounts {
             *sum.amounts.entry(ticket).or_default() += amount_minor;
         }
     }
-    sums.retain(Movement::has_money);
+    sums.retain(Posting::has_money);
     sums
 }
 
@@ -99,40 +102,79 @@ impl<S: Write> Entry<'_, S> {
         &mut self,
         id: OrderId,
         order: &Order,
-        movements: &[Movement],
+        postings: &[Posting],
         booked_ms: u64,
     ) -> Result<(), StoreError> {
-        if !self.has_bookings() || !movements.iter().any(Movement::has_money) {
+        if !self.has_bookings() || !postings.iter().any(Posting::has_money) {
             return Ok(());
         }
-        let mut journal = self.open_journal(id, order)?;
-        self.book_movements(&mut journal, movements, booked_ms)
+        let mut booked = self.open_bookings(id, order)?;
+        self.book_postings(&mut booked, postings, booked_ms)
     }
 
-    pub(super) fn book_movements(
+    /// Books a movement of a journal. What is beyond the price corrects no sale, so it has no tax and no credit note.
+    /// It is filed under the order's first ticket with a price.
+    pub fn book_movement(&mut self, id: OrderId, order: &Order, moved: &DividedMovement) -> Result<(), StoreError> {
+        let (reference, now_ms) = (moved.movement.reference.clone(), self.now_ms());
+        let posting = Posting {
+            is_manual: moved.movement.kind == MovementKind::BankTransfer,
+            refund: moved.claim,
+            reference: reference.clone(),
+            ..Posting::new(moved.cause, moved.amounts.iter().copied())
+        };
+        let mut booked = self.open_bookings(id, order)?;
+        self.book_postings(&mut booked, &[posting], now_ms)?;
+        if moved.overpaid_minor == 0 {
+            return Ok(());
+        }
+        let first = booked.lines.iter().find(|line| line.price_minor > 0).expect("a charge has a price");
+        let (ticket, gross_minor) = (first.ticket, moved.overpaid_minor.unsigned_abs());
+        let kind = if moved.overpaid_minor > 0 { BookingKind::Refund } else { BookingKind::Reversal };
+        let booking = Booking {
+            seller: first.seller,
+            kind: kind(RefundCause::Overpayment),
+            method: booked.method,
+            currency: booked.currency,
+            booked_ms: now_ms,
+            lines: vec![BookingLine {
+                ticket,
+                tax_rate: TaxRate::default(),
+                gross_minor,
+                tax_minor: 0,
+                is_resale: false,
+            }],
+            refund: None,
+            reference,
+            receipt: None,
+            issuer: 0,
+        };
+        self.write_booking(&mut booked, booking)
+    }
+
+    pub(super) fn book_postings(
         &mut self,
-        journal: &mut Journal,
-        movements: &[Movement],
+        booked: &mut BookedOrder,
+        postings: &[Posting],
         booked_ms: u64,
     ) -> Result<(), StoreError> {
         // Reversals come first, so that a sale never has more refunds than its price.
         for sign in [-1, 1] {
-            for movement in movements {
-                for seller in journal.sellers() {
-                    let cause = movement.cause;
+            for posting in postings {
+                for seller in booked.sellers() {
+                    let cause = posting.cause;
                     let kind = if sign < 0 { BookingKind::Reversal(cause) } else { BookingKind::Refund(cause) };
-                    let booking = journal.booking((seller, kind), booked_ms, |line| {
-                        u64::try_from(sign * movement.amounts.get(&line.ticket)?).ok().filter(|minor| *minor > 0)
+                    let booking = booked.booking((seller, kind), booked_ms, |line| {
+                        u64::try_from(sign * posting.amounts.get(&line.ticket)?).ok().filter(|minor| *minor > 0)
                     });
                     let Some(booking) = booking else { continue };
-                    let is_manual = movement.is_manual && booking.method == BookingMethod::Card;
+                    let is_manual = posting.is_manual && booking.method == BookingMethod::Card;
                     let method = if is_manual { BookingMethod::Manual } else { booking.method };
                     let mut booking =
-                        Booking { method, refund: movement.refund, reference: movement.reference.clone(), ..booking };
-                    if journal.bookings.iter().any(|sale| sale.seller == seller && sale.receipt.is_some()) {
+                        Booking { method, refund: posting.refund, reference: posting.reference.clone(), ..booking };
+                    if booked.bookings.iter().any(|sale| sale.seller == seller && sale.receipt.is_some()) {
                         self.issue_correction(&mut booking)?;
                     }
-                    self.write_booking(journal, booking)?;
+                    self.write_booking(booked, booking)?;
                 }
             }
         }

@@ -18,6 +18,10 @@ pub(crate) fn till_prefix(show: ShowId, time_ms: u64) -> Vec<u8> {
     [&show.as_bytes()[..], &(time_ms - time_ms % TILL_SPAN_MS).to_be_bytes()].concat()
 }
 
+fn till_key(show: ShowId, time_ms: u64, staff: UserId, method: IssueMethod) -> Vec<u8> {
+    [&till_prefix(show, time_ms)[..], staff.as_bytes(), &[method as u8]].concat()
+}
+
 /// Returns the member of staff and the method in the key of a till.
 pub(crate) fn till_parts(key: &[u8]) -> Option<(UserId, IssueMethod)> {
     Some((UserId(keys::id_at(key, ID_BYTES + 8)?), *IssueMethod::ALL.get(usize::from(*key.last()?))?))
@@ -27,10 +31,18 @@ impl<S: Write> Entry<'_, S> {
     /// Adds to the till of a member of staff, under the method of an issued order.
     pub fn count_in_till(&mut self, order: &Order, staff: UserId, more: Till) -> Result<(), StoreError> {
         let (Some(issued), Some(show)) = (order.issued, order.shows.first()) else { return Ok(()) };
-        let key = [&till_prefix(*show, self.now_ms())[..], staff.as_bytes(), &[issued.method as u8]].concat();
+        let key = till_key(*show, self.now_ms(), staff, issued.method);
         let mut till: Till = self.state.row(Table::Tills, &key)?.unwrap_or_default();
         till.add(&more);
         self.state.put(Table::Tills, &key, &till)
+    }
+
+    /// Takes money that never arrived out of the till in which its order was issued.
+    pub fn remove_from_till(&mut self, order: &Order, amount_minor: u64) -> Result<(), StoreError> {
+        let (Some(issued), Some(show)) = (order.issued, order.shows.first()) else { return Ok(()) };
+        let key = till_key(*show, order.created_ms, issued.staff, issued.method);
+        let till: Till = self.state.row_required(Table::Tills, &key)?;
+        self.state.put(Table::Tills, &key, &Till { taken_minor: till.taken_minor - amount_minor, ..till })
     }
 
     /// Leaves the owed refunds of an issued order to its box office, and lists the order while it has any.

@@ -106,23 +106,30 @@ impl<S: Write> Entry<'_, S> {
         Ok(())
     }
 
-    /// Rejects the erasure of an organiser whose buyers would be left with a show that nobody runs.
-    pub fn check_no_sold_show(&mut self, organiser: UserId) -> Result<(), Stop> {
+    /// Returns the shows of an organiser that an erasure looks at.
+    pub fn latest_shows_of(&self, organiser: UserId) -> Result<Vec<ShowId>, StoreError> {
         let row: Option<Organiser> = self.state.row(Table::Organisers, organiser.as_bytes())?;
         if row.is_none_or(|row| row.shows == 0) || !Feature::Organisers.enabled(self.state.meta.version) {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let (table, from, to) = (Table::ShowsBySeller, organiser.as_bytes(), prefix_end(organiser.as_bytes()));
+        let rows = self.state.store.range(table, from, to.as_deref(), Order::Descending, ERASURE_SHOWS_MAX)?;
+        let id =
+            |key: &[u8]| keys::id_at(key, ID_BYTES + size_of::<u64>()).ok_or_else(|| corrupt(table, key, "short key"));
+        rows.iter().map(|(key, _)| id(key).map(ShowId)).collect()
+    }
+
+    /// Rejects the erasure of an organiser whose buyers would be left with a show that nobody runs.
+    pub fn check_no_sold_show(&mut self, organiser: UserId) -> Result<(), Stop> {
         let now_ms = self.now_ms();
-        for (key, _) in self.state.store.range(table, from, to.as_deref(), Order::Descending, ERASURE_SHOWS_MAX)? {
-            let id = keys::id_at(&key, ID_BYTES + size_of::<u64>()).ok_or_else(|| corrupt(table, &key, "short key"))?;
-            let show = self.show_required(ShowId(id))?;
+        for id in self.latest_shows_of(organiser)? {
+            let show = self.show_required(id)?;
             if show.status != ShowStatus::Published || show.lasts_until_ms() <= now_ms {
                 continue;
             }
             for category in show.categories.clone() {
                 if self.category_required(category)?.stock.sold > 0 {
-                    return Err(OrganiserRefusal::HasSoldShow { show: ShowId(id) }.into());
+                    return Err(OrganiserRefusal::HasSoldShow { show: id }.into());
                 }
             }
         }

@@ -5,7 +5,7 @@
 
 use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings};
 use crate::entry::Entry;
-use crate::entry::bookings::Movement;
+use crate::entry::bookings::Posting;
 use crate::id::{OrderId, TicketId, UserId};
 use crate::refund_book::{shares, unit};
 use crate::storage::keys;
@@ -64,7 +64,7 @@ impl<S: Write> Entry<'_, S> {
         let weights: Vec<u64> = sales.iter().map(room).collect();
         let shares = shares(refunded_minor.abs_diff(was_minor), &weights, unit(order.currency));
         let amounts = order.lines.iter().zip(&shares).map(|(line, share)| (line.ticket, sign * *share as i64));
-        self.book_refunds(id, order, &[Movement::new(cause, amounts)], refunded_ms)?;
+        self.book_refunds(id, order, &[Posting::new(cause, amounts)], refunded_ms)?;
         for (line, share) in order.lines.iter().zip(shares).filter(|(_, share)| *share > 0) {
             self.record_sale_refund(id, line.ticket, (sign * share as i64, cause), refunded_ms)?;
         }

@@ -1,7 +1,7 @@
 //! The bounds on what the provider reports, and the rows of lost charges. Since version 7 of the cluster.
 
 use crate::command::{ReportedRefund, ReportedState};
-use crate::entities::{LostCharge, OrderRefund};
+use crate::entities::{Journal, LostCharge, OrderRefund};
 use crate::entry::Entry;
 use crate::id::RefundId;
 use crate::limits::REFUNDS_PER_CHARGE_MAX;
@@ -30,6 +30,10 @@ pub(crate) fn check_room(book: &RefundBook) -> Result<(), Refusal> {
     if book.refunds.len() > REFUNDS_PER_CHARGE_MAX { Err(TOO_MANY) } else { Ok(()) }
 }
 
+pub(crate) fn check_journal_room(journal: &Journal) -> Result<(), Refusal> {
+    if journal.repayments.len() > REFUNDS_PER_CHARGE_MAX { Err(TOO_MANY) } else { Ok(()) }
+}
+
 impl<S: Write> Entry<'_, S> {
     /// Writes a lost charge with the refunds of `book`, and the status that follows from them. Returns whether that has
     /// changed anything. `is_kept`: an operator has decided to keep what is left.
@@ -51,7 +55,7 @@ impl<S: Write> Entry<'_, S> {
                 self.stamp_refund(*id, stored, refund);
             }
         }
-        let charge = LostCharge { status: book.lost_status(is_kept), refunds: book.refunds, ..charge };
+        let charge = LostCharge { status: charge.status_with(&book, is_kept), refunds: book.refunds, ..charge };
         if self.state.row(Table::LostCharges, key)?.as_ref() == Some(&charge) {
             return Ok(false);
         }

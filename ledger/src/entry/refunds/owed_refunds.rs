@@ -9,6 +9,7 @@ use crate::entities::{
 };
 use crate::entry::{Entry, Stop};
 use crate::id::{OrderId, PaymentId, RefundId, TicketId};
+use crate::journal::DividedMovement;
 use crate::limits::REFUNDS_REQUESTED_MAX;
 use crate::outcome::{Refusal, Reply};
 use crate::refund_book::{Mint, RefundBook};
@@ -32,6 +33,8 @@ pub(crate) struct Refunding {
     pub failure_without_amount: Option<String>,
     /// Tickets that go back whatever becomes of their money.
     pub retired: Vec<TicketId>,
+    /// The movements that the payment's journal has got.
+    pub moved: Vec<DividedMovement>,
     pub(super) stored: RefundBook,
     /// The book as the sales count it.
     pub(super) counted: RefundBook,
@@ -39,8 +42,16 @@ pub(crate) struct Refunding {
 
 impl Refunding {
     pub fn is_captured(&self) -> bool {
-        let is = |payment: &Payment| matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
-        self.payment.as_ref().is_some_and(|(_, payment)| is(payment))
+        self.payment.as_ref().is_some_and(|(_, payment)| payment.is_captured())
+    }
+
+    pub(super) fn has_journal(&self) -> bool {
+        self.payment.as_ref().is_some_and(|(_, payment)| payment.journal().is_some())
+    }
+
+    /// Drops a refund of version 1 that only its payment's status describes, so that the provider's report books it.
+    pub fn forget_unbooked(&mut self) {
+        self.book.refunds.retain(|(id, it)| it.status != RefundStatus::Done || self.counted.get(*id).is_some());
     }
 
     pub fn is_charged_back(&self) -> bool {
@@ -81,7 +92,7 @@ impl Refunding {
     /// Brings the book in line with the money that went back outside the ledger.
     pub(super) fn balance(&mut self, mint: Mint) {
         if self.has_records && !self.is_unpaid() {
-            if self.is_charged_back() {
+            if self.is_charged_back() && !self.has_journal() {
                 self.book.charge_back(mint);
             }
             return;
@@ -233,11 +244,12 @@ impl<S: Write> Entry<'_, S> {
             has_records: Feature::RefundRecords.enabled(self.state.meta.version),
             failure_without_amount: None,
             retired: Vec::new(),
+            moved: Vec::new(),
             stored: book.clone(),
             counted: book.clone(),
             book,
         };
-        if refunding.has_records && refunding.is_captured() {
+        if refunding.has_records && refunding.is_captured() && !refunding.has_journal() {
             self.adopt_earlier(&mut refunding);
         }
         Ok(refunding)
@@ -259,16 +271,20 @@ impl<S: Write> Entry<'_, S> {
         refunding.outside_minor = refunding.refunded_minor() - refunding.own_minor();
     }
 
-    /// Reads the refunds of a captured payment's order. Returns `None` for any other payment, and below version 7 for
-    /// one whose order has none.
-    pub fn itemised_refunds(&mut self, payment: &Payment) -> Result<Option<Refunding>, StoreError> {
+    /// Reads the refunds of a captured payment's order, for a record of a payments service before version 8. Returns
+    /// `None` for any other payment, and below version 7 for one whose order has none.
+    ///
+    /// Such a record lacks the provider's id or amount, so a payment with a journal rejects it.
+    pub fn itemised_refunds(&mut self, payment: &Payment) -> Result<Option<Refunding>, Stop> {
+        if payment.journal().is_some() {
+            return Err(Refusal::PaymentConflict.into());
+        }
         let version = self.state.meta.version;
-        let is_captured = matches!(payment.status, PaymentStatus::Captured | PaymentStatus::Refunded);
-        if !is_captured || !Feature::LineRefunds.enabled(version) {
+        if !payment.is_captured() || !Feature::LineRefunds.enabled(version) {
             return Ok(None);
         }
         let order = self.order_required(payment.order)?;
         let is_itemised = order.refunds.count > 0 || Feature::RefundRecords.enabled(version);
-        is_itemised.then(|| self.open_refunds(payment.order, order)).transpose()
+        Ok(is_itemised.then(|| self.open_refunds(payment.order, order)).transpose()?)
     }
 }

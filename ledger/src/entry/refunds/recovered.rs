@@ -9,11 +9,18 @@ use super::owed_refunds::Refunding;
 use crate::entities::{Holding, Offer, Order, OrderStatus, RefundReason, ShowStatus, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
-use crate::id::{ShowId, TicketId};
+use crate::id::{RefundId, ShowId, TicketId};
 use crate::outcome::{Closed, Refusal};
 use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
 
 impl<S: Write> Entry<'_, S> {
+    /// Returns whether an id is from a lost history, so that no entity of this ledger has it, now or later.
+    pub fn is_lost_id(&self, RefundId(id): RefundId) -> Result<bool, StoreError> {
+        let versions = self.state.keys(Table::History, id.as_bytes(), 1)?.len() + self.state.changes_in_row(id)?.len();
+        Ok(id.lineage() < self.state.meta.lineage && versions == 0)
+    }
+
     /// Follows a recovered refund of these tickets. The caller saves `refunding`.
     pub fn follow_recovered(
         &mut self,

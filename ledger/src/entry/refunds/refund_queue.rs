@@ -6,7 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Order, OrderRefund, RefundChannel, RefundReason, RefundStatus, RefundSums};
+use crate::entities::{
+    Order, OrderRefund, RefundChannel, RefundHold, RefundReason, RefundStatus, RefundSum, RefundSums,
+};
 use crate::entry::Entry;
 use crate::entry::emit::Emitted;
 use crate::event::{EventBody, EventType, More};
@@ -31,7 +33,8 @@ pub(crate) fn queue_key(lane: u8, order: OrderId) -> Vec<u8> {
 pub(crate) fn lane(book: &RefundBook, is_captured: bool) -> Option<u8> {
     let lane = |reason| if reason == RefundReason::Cancellation { CANCELLATIONS } else { SINGLE };
     let first = book.with_status(RefundStatus::Owed).map(|(_, refund)| lane(refund.reason)).min();
-    first.filter(|_| is_captured && book.current().is_none())
+    let is_held = book.with_status(RefundStatus::Owed).any(|(_, refund)| refund.tagged.hold.is_some());
+    first.filter(|_| is_captured && !is_held && book.current().is_none())
 }
 
 pub(crate) fn sums_key(show: ShowId, currency: Currency) -> Vec<u8> {
@@ -96,11 +99,18 @@ impl<S: Write> Entry<'_, S> {
     fn count_refund(&mut self, refund: &OrderRefund, sign: i64) -> Result<(), StoreError> {
         let count = self.meta().shows.refunds.of(refund.status);
         *count = count.saturating_add_signed(sign);
+        if refund.tagged.hold == Some(RefundHold::Balance) {
+            let key = refund.currency.code().as_bytes();
+            let mut held: RefundSum = self.state.row(Table::RefundsHeld, key)?.unwrap_or_default();
+            held.count(sign, refund.amount_minor());
+            match held.refunds {
+                0 => self.state.remove(Table::RefundsHeld, key)?,
+                _ => self.state.put(Table::RefundsHeld, key, &held)?,
+            }
+        }
         for (key, amount_minor) in amounts_by_show(refund) {
             let mut sums: RefundSums = self.state.row(Table::RefundSums, &key)?.unwrap_or_default();
-            let sum = sums.of(refund.status);
-            sum.refunds = sum.refunds.saturating_add_signed(sign);
-            sum.amount_minor = sum.amount_minor.saturating_add_signed(sign * amount_minor as i64);
+            sums.of(refund.status).count(sign, amount_minor);
             match sums == RefundSums::default() {
                 true => self.state.remove(Table::RefundSums, &key)?,
                 false => self.state.put(Table::RefundSums, &key, &sums)?,

@@ -3,18 +3,35 @@
 
 use super::owed_refunds::Refunding;
 use crate::entities::{
-    OrderRefund, OrderRefunds, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundCause, RefundStatus,
+    OrderRefund, OrderRefunds, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundCause, RefundReason,
+    RefundStatus,
 };
 use crate::entry::Entry;
-use crate::entry::bookings::Movement;
+use crate::entry::bookings::Posting;
 use crate::event::EventType;
+use crate::event::NamedRefund;
 use crate::id::{RefundId, TicketId};
 use crate::refund_book::BookLine;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 impl Refunding {
+    /// Returns the refund that this change has completed or raised. Of several, one with money comes first, and then
+    /// one that we have requested.
+    fn completed(&self) -> Option<NamedRefund> {
+        let is_new = |(id, refund): &(RefundId, &OrderRefund)| {
+            self.stored
+                .get(*id)
+                .is_none_or(|it| it.status != RefundStatus::Done || it.amount_minor() < refund.amount_minor())
+        };
+        let began_outside = |it: &OrderRefund| it.reason == RefundReason::Provider && it.channel.is_providers_own();
+        let completed = self.book.with_status(RefundStatus::Done).filter(is_new);
+        let (id, refund) = completed.min_by_key(|(_, it)| (it.amount_minor() == 0, began_outside(it)))?;
+        Some(NamedRefund { id, reason: refund.reason, channel: refund.channel })
+    }
+
     /// Returns the tickets that go back because the last of the money has, in refunds that name no tickets.
     fn ended_tickets(&self) -> Vec<TicketId> {
         let Refunding { order, book, .. } = self;
@@ -38,7 +55,14 @@ impl<S: Write> Entry<'_, S> {
             let account = refunding.book.account(refunding.order.total_minor());
             assert!(account.is_balanced(), "the refunds of order {} fit its charge: {account:?}", refunding.id);
         }
-        self.save_refunded_sales(&refunding)?;
+        match refunding.payment.as_mut().and_then(|(_, payment)| payment.tagged.journal.as_mut()) {
+            Some(journal) => {
+                journal.follow_request(&refunding.book);
+                journal.update_holds(&mut refunding.book);
+                self.save_movements(&refunding)?;
+            }
+            None => self.save_refunded_sales(&refunding)?,
+        }
         self.save_refunded_payment(&mut refunding)?;
         self.save_refunded_order(&mut refunding)?;
         self.relist_returned(refunding.id, &mut refunding.order)?;
@@ -55,6 +79,17 @@ impl<S: Write> Entry<'_, S> {
         self.queue_refunds(refunding.id, &refunding.book, refunding.is_captured())
     }
 
+    fn save_movements(&mut self, Refunding { id, order, moved, .. }: &Refunding) -> Result<(), StoreError> {
+        for moved in moved {
+            self.book_movement(*id, order, moved)?;
+            for (ticket, amount_minor) in moved.amounts.iter().filter(|(_, minor)| *minor != 0) {
+                self.record_sale_refund(*id, *ticket, (*amount_minor, moved.cause), self.now_ms())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Books the changes of the claims, for an order without a journal.
     fn save_refunded_sales(&mut self, refunding: &Refunding) -> Result<(), StoreError> {
         let Refunding { id, book, counted, .. } = refunding;
         let outside_cause = match (refunding.is_unpaid(), refunding.is_charged_back()) {
@@ -62,7 +97,7 @@ impl<S: Write> Entry<'_, S> {
             (_, true) => RefundCause::Chargeback,
             _ => RefundCause::Refund,
         };
-        self.book_refunds(*id, &refunding.order, &Movement::between(counted, book, outside_cause), self.now_ms())?;
+        self.book_refunds(*id, &refunding.order, &Posting::between(counted, book, outside_cause), self.now_ms())?;
         for (line, was) in book.lines.iter().zip(&counted.lines) {
             let done = |refund: &OrderRefund| match refund.status {
                 RefundStatus::Done => refund.amount_of(line.ticket).unwrap_or(0) as i64,
@@ -127,6 +162,7 @@ impl<S: Write> Entry<'_, S> {
             return self.state.put(Table::Orders, refunding.id.as_bytes(), &refunding.order);
         }
         let (is_charged_back, ended) = (refunding.is_charged_back(), refunding.ended_tickets());
+        let completed = refunding.completed().filter(|_| Feature::Journal.enabled(self.state.meta.version));
         let Refunding { id, order, book, retired, .. } = refunding;
         let refunded_minor = book.done_total() + book.outside_total();
         let lines = book.lines.iter();
@@ -147,7 +183,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let more = refunded_minor > order.refunded_minor || taken.iter().any(|it| !retired.contains(it));
         let event_type = if more { EventType::OrderRefunded } else { EventType::OrderUpdated };
-        self.update_order(*id, order, event_type, |order| {
+        self.update_order_naming(*id, order, event_type, completed.filter(|_| more), |order| {
             if refunds.returned.len() == order.lines.len() {
                 order.status = OrderStatus::Refunded;
             }

@@ -5,12 +5,13 @@
 //! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
+//! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
 //! | `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1` | the buyer's email |
 //! | `find_orders s1 ["words"]`, `tills s1`, `repayments s1` | prints the state |
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::command::{Command, Issue, IssueItem, IssueStock, RefundPart};
+use holdfast_ledger::command::{Claims, Command, Issue, IssueItem, IssueStock, RefundPart};
 use holdfast_ledger::entities::{IssueMethod, Till};
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId};
 use holdfast_ledger::query;
@@ -20,8 +21,17 @@ use super::arguments::{Arguments, subject};
 use super::shows::text;
 use super::{Fallible, Story};
 
-pub const COMMANDS: &[&str] =
-    &["issue", "buyer_name", "refund_order", "repaid", "relist_refunded", "correct_buyer", "resend_order"];
+pub const COMMANDS: &[&str] = &[
+    "issue",
+    "buyer_name",
+    "refund_order",
+    "repaid",
+    "unpaid",
+    "withdraw_refunds",
+    "relist_refunded",
+    "correct_buyer",
+    "resend_order",
+];
 
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     if name == "buyer_name" {
@@ -43,6 +53,13 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             }
         }
         "repaid" => Command::RecordRepaid { show, order },
+        "unpaid" => Command::RecordUnpaid { show, order, tagged: Default::default() },
+        "withdraw_refunds" => Command::WithdrawClaim {
+            order,
+            claims: Claims::OfBoxOffice(show),
+            reason: text(arguments)?,
+            tagged: Default::default(),
+        },
         "relist_refunded" => Command::RelistRefunded { show, order, tickets: tickets(arguments, story)? },
         "correct_buyer" => Command::CorrectBuyerEmail { show, order, email: text(arguments)? },
         _ => Command::ResendOrder { show, order },

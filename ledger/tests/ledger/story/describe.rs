@@ -164,6 +164,7 @@ impl Names {
             OutboxFull | EntryTooLarge | BootstrapClaimed | BootstrapRefused => String::new(),
             RequestNotFound | KeyNotFound | WebhookNotFound | PlaceNotFound => String::new(),
             RefundAsked | RefundRefused | RefundNotAsked | RefundNotFailed => String::new(),
+            DisputeOpen | RefundSent | NotOnInvoice | RefundsOwed => String::new(),
             AddressNotCorrectable => String::new(),
             CounterPriceChanged { price_minor, currency } => format!("to {}", money(*price_minor, *currency)),
             RefundTooLarge { left_minor, currency } => format!("{} left", money(*left_minor, *currency)),
@@ -257,9 +258,10 @@ impl Names {
                 let refunded = if *refunded { ", refunded" } else { "" };
                 format!("{}{corrected}{refunded}", timing(rules))
             }
-            (More::Order { refunded_minor }, EventBody::Order { currency, .. }) => {
-                trouble(*refunded_minor, *currency, &None, None, &None)
-            }
+            (
+                More::Order { refunded_minor } | More::RefundedOrder { refunded_minor, .. },
+                EventBody::Order { currency, .. },
+            ) => trouble(*refunded_minor, *currency, &None, None, &None),
             (More::IssuedOrder { refunded_minor, issued }, EventBody::Order { currency, .. }) => {
                 format!(", {}{}", issued.method.name(), trouble(*refunded_minor, *currency, &None, None, &None))
             }

@@ -1,0 +1,21 @@
+//! `SettleOverpayment`: takes an overpaid order off the operators' list. By an operator or the cluster. Since version 8
+//! of the cluster.
+//!
+//! It moves no money, and the bookings stay. A further overpayment is listed again.
+//!
+//! Tests: `ledger/tests/ledger/journal/`.
+
+use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::id::OrderId;
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, order: OrderId) -> Decided {
+    caller.operator()?;
+    let mut refunding = entry.open_refunds(order, entry.order(order)?.ok_or(Refusal::OrderNotFound)?)?;
+    let journal = refunding.payment.as_mut().and_then(|(_, payment)| payment.tagged.journal.as_mut());
+    let Some(journal) = journal.filter(|journal| journal.overpaid_open_minor() > 0) else { return unchanged() };
+    journal.overpaid_settled_minor = journal.overpaid_minor();
+    entry.save_refunds(refunding)?;
+    Ok(Reply::Done)
+}

@@ -1,0 +1,137 @@
+//! The journal of a charge. Since version 8 of the cluster.
+//!
+//! Three records are kept apart. A *claim* is an [`OrderRefund`](super::OrderRefund): what the payer is to get back,
+//! and why. A [request](ProviderRequest) instructs the provider to pay one. A [`Movement`] is money that has moved.
+
+use serde::{Deserialize, Serialize};
+
+use super::refund::RefundChannel;
+use crate::id::RefundId;
+use crate::storage::tagged::{NoFields, tagged_fields};
+use crate::version::Feature;
+
+/// The failure of a claim whose chargeback was reversed.
+pub const WON_AFTER_ALL: &str = "dispute_won";
+/// The failure of a claim that a version below 8 has booked, and that the provider has not paid.
+pub const NEVER_PAID: &str = "never_paid";
+
+/// Returns whether a claim with this failure awaits an operator's decision. No refund was attempted, and none is
+/// promised to the payer.
+pub fn awaits_decision(failure: &str) -> bool {
+    [WON_AFTER_ALL, NEVER_PAID].contains(&failure)
+}
+
+tagged_fields! {
+    /// The tagged fields of a payment and of a lost charge.
+    pub struct ChargeFields {
+        /// Opened by the provider's first report of a refund or a dispute.
+        1 => journal: Box<Journal>, since Feature::Journal.since();
+    }
+}
+
+/// The money of one charge.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Journal {
+    /// Oldest first, beginning with the capture. None is ever changed or removed.
+    pub movements: Vec<Movement>,
+    /// The open request.
+    pub request: Option<ProviderRequest>,
+    pub repayments: Vec<Repayment>,
+    /// The amount of the open disputes.
+    pub disputed_minor: u64,
+    /// The part of the overpayment that an operator has dealt with.
+    pub overpaid_settled_minor: u64,
+    pub tagged: NoFields,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MovementKind {
+    Capture,
+    Refund,
+    /// A refund has failed after it was paid.
+    RefundReturned,
+    Chargeback,
+    ChargebackReversed,
+    /// An operator has paid a claim in another way. The provider still holds that money.
+    BankTransfer,
+}
+
+impl MovementKind {
+    /// Returns 1 if the payer gives the money, and -1 if they get it.
+    pub fn sign(self) -> i64 {
+        match self {
+            MovementKind::Capture | MovementKind::RefundReturned | MovementKind::ChargebackReversed => 1,
+            MovementKind::Refund | MovementKind::Chargeback | MovementKind::BankTransfer => -1,
+        }
+    }
+}
+
+/// Money that has moved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Movement {
+    pub kind: MovementKind,
+    /// The provider's id. `None` for a bank transfer, and for a booking from before the journal that matches nothing at
+    /// the provider.
+    pub reference: Option<String>,
+    pub amount_minor: u64,
+}
+
+/// An instruction to the provider. It may have been sent, so its amounts never change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderRequest {
+    pub claim: RefundId,
+    pub attempt: u32,
+    /// One for each line of the order; `None` for a line that it does not concern.
+    pub amounts: Vec<Option<u64>>,
+}
+
+impl ProviderRequest {
+    pub fn amount_minor(&self) -> u64 {
+        self.amounts.iter().flatten().sum()
+    }
+}
+
+/// The state of money on its way to the payer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RepaymentState {
+    Pending,
+    Done,
+    /// The refund has failed, or the chargeback was reversed.
+    Failed,
+}
+
+/// A refund at the provider, a chargeback or a bank transfer, with the claims that it pays.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Repayment {
+    pub channel: RefundChannel,
+    /// As in its movements.
+    pub reference: Option<String>,
+    pub amount_minor: u64,
+    pub state: RepaymentState,
+    /// Whether it is pending until the shop adds money to its balance at the provider.
+    pub awaits_balance: bool,
+    /// The request that it fulfils.
+    pub request: Option<ProviderRequest>,
+    /// Their amounts add up to less than `amount_minor` if the price is used up.
+    pub claims: Vec<RefundId>,
+    /// The part of `claims` that was promised to the payer before this repayment took it over.
+    pub promised_minor: u64,
+}
+
+impl Journal {
+    /// Returns the money that the payer has got beyond the price.
+    pub fn overpaid_minor(&self) -> u64 {
+        let kept_minor: i64 = self.movements.iter().map(|it| it.kind.sign() * it.amount_minor as i64).sum();
+        kept_minor.min(0).unsigned_abs()
+    }
+
+    /// Returns the overpayment that waits for an operator.
+    pub fn overpaid_open_minor(&self) -> u64 {
+        self.overpaid_minor().saturating_sub(self.overpaid_settled_minor)
+    }
+
+    /// Returns the amount of the refunds that wait for the shop's balance.
+    pub fn awaiting_balance_minor(&self) -> u64 {
+        self.repayments.iter().filter(|it| it.awaits_balance).map(|it| it.amount_minor).sum()
+    }
+}

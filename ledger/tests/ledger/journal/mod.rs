@@ -1,0 +1,46 @@
+//! The journal of one charge, against a model of the provider. The full scan checks every step.
+
+mod charge;
+mod histories;
+mod lost;
+
+use holdfast_ledger::entities::Dispute;
+use proptest::collection::vec;
+use proptest::prelude::*;
+
+use charge::{Charge, Step};
+
+fn step() -> impl Strategy<Value = Step> {
+    let amount =
+        || prop_oneof![3 => 1..=3_000u64, 1 => 1..=8_000u64, 1 => prop::sample::select(vec![300, 2_500, 7_800])];
+    let status = prop::sample::select(vec![Dispute::Opened, Dispute::Lost, Dispute::Won]);
+    let claims = prop::sample::select(vec![Step::RefundAll, Step::Retry, Step::PayByHand, Step::Withdraw]);
+    prop_oneof![
+        2 => (0..3usize).prop_map(Step::RefundTicket),
+        2 => amount().prop_map(Step::RefundAmount),
+        4 => claims,
+        5 => Just(Step::Send),
+        5 => any::<bool>().prop_map(|pending| Step::Receive { pending }),
+        4 => (amount(), any::<bool>()).prop_map(|(minor, pending)| Step::Dashboard { minor, pending }),
+        2 => (0..6usize).prop_map(Step::Arrive),
+        4 => (0..6usize).prop_map(Step::Fail),
+        2 => (amount(), status).prop_map(|(minor, status)| Step::Dispute(minor, status)),
+        7 => prop::sample::select(vec![Step::Report, Step::Report, Step::ReportLate, Step::Backup, Step::Restore]),
+    ]
+}
+
+proptest! {
+    #[test]
+    fn the_accountants_rows_equal_the_providers_movements(steps in vec(step(), 1..50)) {
+        let mut charge = Charge::new(&[50, 25, 3]);
+        charge.run(&steps).settle();
+        prop_assert_eq!(charge.booked_by_id(), charge.moved_by_id());
+    }
+
+    #[test]
+    fn a_journal_corrects_any_book_of_version_7(before in vec(step(), 1..30), after in vec(step(), 0..10)) {
+        let mut charge = Charge::at_version_7(&[50, 25, 3]);
+        charge.run(&before).upgrade().run(&after).settle();
+        prop_assert_eq!(charge.booked_minor(), charge.held_minor());
+    }
+}
