@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::State;
 use holdfast_ledger::entities::{
-    BookingKind, Holding, LostChargeStatus, OrderStatus, Payment, PaymentStatus, RefundAnswer, RefundChannel,
-    RefundRequest, Ticket,
+    BookingKind, Dispute, Holding, Journal, LostChargeStatus, OrderStatus, Payment, PaymentStatus, RefundAnswer,
+    RefundChannel, RefundHold, RefundRequest, RefundStatus, RepaymentState, Ticket,
 };
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
@@ -18,13 +18,15 @@ use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Feature;
 use holdfast_raft::node::Node;
 use holdfast_raft::state::StateStore;
+use holdfast_services::payments::provider::Refund;
 
 use crate::checks::evidence::{
-    CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, Receipt, RequestEnd, Row,
+    ChargeEnd, CopiedTicket, End, EventEvidence, Evidence, HeardEvent, ListingEnd, OrderEnd, Receipt, RequestEnd, Row,
     ShowEvidence, ShowTicket, Subject, TicketEnd, VenueEvidence,
 };
 use crate::clients::history::Call;
 use crate::clients::request::{Listing, Request};
+use crate::world::bank::Line;
 
 use crate::world::World;
 use crate::world::archive::{peek, rows};
@@ -59,7 +61,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
     let unheard = peek(node, |state| unheard_mishap(state, world))?;
     let is_migrated = peek(node, |state| Ok(query::sales_are_recorded(state)))?;
-    let for_staff = peek(node, refunds_for_staff)?;
+    let for_people = peek(node, refunds_for_people)?;
     let first_open = peek(node, first_open_payment)?;
     let (number, locks, payments) = (*number, meta.orders_live, meta.payments_open);
     drop(live);
@@ -67,7 +69,7 @@ pub fn work_in_progress(world: &World) -> Option<String> {
         return Some(format!("n{number} has {locks} live orders and {payments} open payments{first_open}"));
     }
     let (jobs, refunds) = (meta.shows.jobs_due, meta.shows.refunds);
-    if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > for_staff {
+    if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > for_people {
         return Some(format!("n{number} has {jobs} jobs of shows, and the refunds {refunds:?}"));
     }
     if !is_reconciled {
@@ -136,8 +138,22 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
     if !world.env.has_mishaps {
         return Ok(None);
     }
+    let has_journals = Feature::Journal.enabled(state.meta().version);
     for (intent, line) in world.env.bank.lines().into_iter().filter(|(_, line)| line.mishap_ns.is_some()) {
-        let Some(payment) = captured_payment(state, &intent, &line.order)? else { continue };
+        let Some(payment) = captured_payment(state, &intent, &line.order)? else {
+            match query::lost_charge(state, &intent)?.filter(|_| has_journals) {
+                Some(lost) if !has_heard(lost.journal(), lost.dispute, &line) => {
+                    return Ok(Some(format!("{intent}: {lost:?}")));
+                }
+                _ => continue,
+            }
+        };
+        if has_journals {
+            match has_heard(payment.journal(), payment.dispute, &line) {
+                true => continue,
+                false => return Ok(Some(format!("{intent}: {:?}", payment.journal()))),
+            }
+        }
         let Some(order) = query::order(state, payment.order)? else { continue };
         let refunds = query::refunds_of_order(state, payment.order, &order)?;
         let is_named = |at: usize| refunds.iter().any(|(_, it)| it.reference == Some(format!("re_{at}")));
@@ -152,6 +168,57 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
     Ok(None)
 }
 
+/// Returns whether the ledger has the last state of a charge's refunds and dispute. The checks compare the amounts.
+fn has_heard(journal: Option<&Journal>, dispute: Option<Dispute>, line: &Line) -> bool {
+    let knows_refunds = line.listed_refunds().into_iter().all(|refund| {
+        let state = match refund.state {
+            Refund::Pending => RepaymentState::Pending,
+            Refund::Arrived => RepaymentState::Done,
+            Refund::Failed(_) => RepaymentState::Failed,
+        };
+        journal
+            .iter()
+            .flat_map(|it| &it.repayments)
+            .any(|it| (it.reference.as_ref(), it.state) == (Some(&refund.id), state))
+    });
+    knows_refunds && dispute.map(holdfast_events::wire::convert::dispute_status) == line.dispute
+}
+
+/// Reads the ledger's record of each captured charge, and what the operators' lists say about it.
+fn read_books(state: &State<StateStore>, evidence: &mut Evidence) -> Result<(), StoreError> {
+    if !Feature::Journal.enabled(state.meta().version) {
+        return Ok(());
+    }
+    let owed = all(|after| query::refunds_owed(state, after, PAGE_ROWS_MAX))?;
+    let troubled = all(|after| query::payments_troubled(state, after, PAGE_ROWS_MAX))?;
+    for (intent, line) in evidence.charges.iter().filter(|(_, line)| line.captures > 0) {
+        let end = if let Some(payment) = captured_payment(state, intent, &line.order)? {
+            let order = query::order(state, payment.order)?.expect("a payment has an order");
+            let Some(account) = query::charge_account(state, &payment, &order)? else { continue };
+            let owed = owed.iter().filter(|(order, ..)| *order == payment.order);
+            let listed = troubled.iter().filter(|(_, it)| *it == payment).filter_map(|(_, it)| it.journal());
+            ChargeEnd {
+                journal: payment.journal().cloned(),
+                account,
+                listed_owed_minor: owed.map(|(.., refund)| refund.amount_minor()).sum(),
+                listed_overpaid_minor: listed.map(Journal::overpaid_open_minor).sum(),
+            }
+        } else {
+            let Some(lost) = query::lost_charge(state, intent)? else { continue };
+            let (journal, account) = (lost.journal().cloned(), lost.account());
+            let listed = Some(account).filter(|_| !lost.status.is_settled()).unwrap_or_default();
+            ChargeEnd {
+                journal,
+                account,
+                listed_owed_minor: listed.owed_minor,
+                listed_overpaid_minor: listed.overpaid_minor,
+            }
+        };
+        evidence.books.insert(intent.clone(), end);
+    }
+    Ok(())
+}
+
 /// Collects everything but the calls.
 pub async fn collect(world: &World) -> Evidence {
     let (charges, clocks_misled) = (world.env.bank.lines(), world.env.observed().clocks_misled);
@@ -159,6 +226,7 @@ pub async fn collect(world: &World) -> Evidence {
     world.archive_events(&world.statuses());
     let (archived, lost, clusters) = world.env.archive.all();
     evidence.shows.migrated_index = world.env.archive.migrated_index();
+    evidence.journals = world.env.archive.journals();
     evidence.probes = world.env.archive.probes();
     // If ledger time jumps ahead, events may be dropped before all consumers have received them.
     let may_be_dropped = clocks_misled && world.drops_events();
@@ -196,6 +264,7 @@ pub async fn collect(world: &World) -> Evidence {
             evidence.events.gone = world.env.broker.ended(evidence.events.lineage).min(first.min(streamed) - 1);
             let earlier = (0..evidence.events.lineage).flat_map(|lineage| world.env.broker.messages(lineage));
             evidence.events.earlier = earlier.map(|kept| HeardEvent::of(&kept.message).id).collect();
+            read_books(state, &mut evidence)?;
             read_ledger(state, &users, &mut evidence)
         });
         assert!(read.is_some(), "a state that was read a moment ago can be read");
@@ -335,8 +404,11 @@ fn all<T>(page: impl Fn(Option<&Cursor>) -> Result<Page<T>, StoreError>) -> Resu
     }
 }
 
-/// Returns the number of refunds that a box office owes. They wait for its staff, so a quiet cluster keeps them.
-fn refunds_for_staff(state: &State<StateStore>) -> Result<u64, StoreError> {
+/// Returns the number of refunds that wait for a box office or for a dispute. A quiet cluster keeps them.
+fn refunds_for_people(state: &State<StateStore>) -> Result<u64, StoreError> {
     let owed = all(|after| query::refunds_owed(state, after, PAGE_ROWS_MAX))?;
-    Ok(owed.iter().filter(|(.., refund)| refund.channel == RefundChannel::BoxOffice).count() as u64)
+    let is_disputed =
+        |order| owed.iter().any(|(other, _, it)| other == order && it.tagged.hold == Some(RefundHold::Dispute));
+    let waiting = owed.iter().filter(|(order, _, it)| it.channel == RefundChannel::BoxOffice || is_disputed(order));
+    Ok(waiting.filter(|(.., it)| it.status == RefundStatus::Owed).count() as u64)
 }

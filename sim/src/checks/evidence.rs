@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use holdfast_events::broker::Message;
+use holdfast_ledger::entities::{ChargeAccount, Journal};
 use serde_json::Value;
 
 use super::errands::ErrandEvidence;
@@ -79,6 +80,10 @@ pub struct Evidence {
     pub charges: BTreeMap<String, Line>,
     /// The intents that the ledger reports to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
+    /// What the ledger has of each captured charge at the end, by intent. Empty below version 8.
+    pub books: BTreeMap<String, ChargeEnd>,
+    /// The states through which the journal of each payment has gone in each lineage.
+    pub journals: Journals,
     pub shows: ShowEvidence,
     pub rooms: RoomEvidence,
     pub venue: VenueEvidence,
@@ -431,4 +436,16 @@ impl HeardEvent {
             body: serde_json::from_slice::<Value>(&message.body).map(|body| body.to_string()).unwrap_or_default(),
         }
     }
+}
+
+pub type Journals = BTreeMap<(String, u16), Vec<Journal>>;
+
+/// The ledger's last record of a charge.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ChargeEnd {
+    pub journal: Option<Journal>,
+    pub account: ChargeAccount,
+    /// The amounts that operators find in their lists.
+    pub listed_owed_minor: u64,
+    pub listed_overpaid_minor: u64,
 }

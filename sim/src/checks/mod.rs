@@ -14,6 +14,7 @@ pub mod errands;
 mod events;
 pub mod evidence;
 pub mod inside;
+mod journal;
 pub mod lineages;
 pub mod linearizability;
 mod listings;
@@ -104,6 +105,9 @@ pub const CHECKS: &[Check] = &[
     Check::safety("codes", trading::codes::codes),
     Check::safety("refunds", trading::refunds::refunds),
     Check::safety("balances", trading::balances::balances),
+    Check::safety("movements", journal::movements).in_every_run(),
+    Check::safety("journals", journal::journals).in_every_run(),
+    Check::safety("debts", journal::debts).in_every_run(),
     Check::safety("resales", trading::refunds::resales),
     Check::safety("cancellations", trading::cancellations::cancellations),
     Check::safety("prices", venue::prices),

@@ -15,6 +15,7 @@ use holdfast_raft::state::StateStore;
 
 use super::event_rows::row;
 use super::probe::Prober;
+use crate::checks::evidence::{Journals, Subject};
 use crate::checks::evidence::{Probe, Row};
 
 /// Reads the current state of a machine.
@@ -38,6 +39,7 @@ struct Archived {
     /// The cluster of each lineage, as events' ids name it.
     clusters: BTreeMap<u16, String>,
     prober: Prober,
+    journals: Journals,
 }
 
 impl Archive {
@@ -59,9 +61,14 @@ impl Archive {
             let migrated = peek(node, |state| Ok(query::shows_are_ready(state).then_some(state.meta().index)));
             archived.migrated_index = migrated.flatten();
         }
-        let Archived { clusters, prober, .. } = &mut *archived;
+        let Archived { clusters, prober, journals, .. } = &mut *archived;
         let read = |state: &State<StateStore>| {
             let rows = rows(state, after, clusters)?;
+            for row in rows.iter().filter(|row| matches!(row.subject, Subject::Payment { .. })) {
+                let payment = query::payment(state, row.entity.parse().expect("an event names an id"))?;
+                let states = journals.entry((row.entity.clone(), state.meta().lineage)).or_default();
+                states.extend(payment.and_then(|payment| payment.journal().cloned()));
+            }
             prober.follow(state, &rows).map(|()| rows)
         };
         if let Some(rows) = peek(node, read) {
@@ -80,6 +87,10 @@ impl Archive {
     pub fn end(&self) -> (u64, u64) {
         let archived = self.archived();
         (archived.index, archived.rows.last().map_or(0, |row| row.seq))
+    }
+
+    pub fn journals(&self) -> Journals {
+        self.archived().journals.clone()
     }
 
     pub fn probes(&self) -> Vec<Probe> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_ledger::entities::{
     CancelReason, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus, ResaleStatus,
-    ShowStatus, TransferStatus,
+    ShowStatus, TransferStatus, awaits_decision,
 };
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 
@@ -26,6 +26,9 @@ pub(super) fn row(event: Event, clusters: &BTreeMap<u16, String>) -> Row {
             (user.to_string(), if status == PaymentStatus::Refunded { "refunded" } else { "" })
         }
         EventBody::User { user, banned, .. } => (user.to_string(), if banned { "banned" } else { "" }),
+        EventBody::Refund { user, failure: Some(failure), .. } if awaits_decision(&failure) => {
+            (user.to_string(), "undecided")
+        }
         EventBody::UserRequest { user, .. }
         | EventBody::Place { user, .. }
         | EventBody::Refund { user, .. }
@@ -84,6 +87,7 @@ fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
             let (tickets, prices_minor) = tickets.iter().map(|(ticket, price)| (ticket.to_string(), *price)).unzip();
             let refunded_minor = match more {
                 More::Order { refunded_minor }
+                | More::RefundedOrder { refunded_minor, .. }
                 | More::IssuedOrder { refunded_minor, .. }
                 | More::RefundRequest { refunded_minor, .. } => *refunded_minor,
                 _ => 0,

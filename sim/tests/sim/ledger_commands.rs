@@ -22,6 +22,7 @@ const WITHOUT_EFFECT: &[&str] = &[
     // Only the payments service can report what the provider has done. Roamers send these about a declined payment.
     "RecordAction",
     "RecordAuthorizationCancelled",
+    "RecordAuthorized",
     "RecordCaptureFailed",
     "RecordDispute",
     "RecordExternalRefund",
@@ -31,12 +32,14 @@ const WITHOUT_EFFECT: &[&str] = &[
     "RecordProviderRefunds",
     "RecordRefundFailed",
     "RecordRefundPending",
+    "RecordRefundResult",
     "RecordRefunded",
     "RecordVoided",
-    // These need a failed capture or refund.
+    // These need a failed capture or refund, or an overpayment.
     "RecordManualRefund",
     "RetryCapture",
     "RetryRefund",
+    "SettleOverpayment",
     // These need a restore or an upgrade.
     "RaiseLineage",
     "RaiseVersion",

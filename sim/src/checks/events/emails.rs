@@ -13,7 +13,7 @@ pub(super) fn required(row: &Row) -> Vec<(&'static str, &str)> {
         ("order:completed" | "order:reinstated", ..) => "confirmed",
         ("order:cancelled", "expired", _) => "expired",
         ("payment:updated", "refunded", _) => "refunded",
-        ("refund:recorded", ..) => return Vec::new(),
+        ("refund:recorded", ..) | (_, "undecided", _) => return Vec::new(),
         (.., Subject::Refund(refund)) if refund.has_failed => "refund-failed",
         (.., Subject::Refund(refund)) if refund.is_done && refund.amount_minor() > 0 => match refund.cause {
             // The order's event reports it.

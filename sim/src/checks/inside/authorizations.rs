@@ -35,9 +35,10 @@ pub fn authorizations(evidence: &Evidence) -> Vec<String> {
 fn authorized(evidence: &Evidence) -> impl Iterator<Item = (String, u64)> {
     let decisions = final_log(evidence).flat_map(|entry| &entry.decisions);
     decisions.filter_map(|(submitted, outcome)| match (&submitted.command, &outcome.settled) {
-        (Command::RecordAuthorized { .. }, Ok(Reply::Payment { order, .. })) => {
-            Some((order.to_string(), outcome.decided_at))
-        }
+        (
+            Command::RecordAuthorized { .. } | Command::RecordAuthorizedCharge { .. },
+            Ok(Reply::Payment { order, .. }),
+        ) => Some((order.to_string(), outcome.decided_at)),
         _ => None,
     })
 }

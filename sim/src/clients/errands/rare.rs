@@ -64,6 +64,7 @@ payments propose {"RecordProviderRate": {"payments_per_s": 1000}}
 payments propose {"RecordReconciled": {"lineage": 0}} -> /rejected=*
 payments propose {"RecordLostCharge": {"intent_id": "pi_$n", "order": "$nothing", "amount_minor": 900, "currency": "USD"}}
 payments propose {"ReportLostCharge": {"intent_id": "pi_$n", "report": {"refunds": [], "dispute": "Opened", "disputed_minor": 0}}}
+payments propose {"RecordLostMovements": {"intent_id": "pi_$n", "report": {"refunds": [], "tagged": []}}}
 operator POST /operator/lost-charges/pi_$n/keep -> /status=kept /dispute=opened /balance/keptMinor=900
 
 # A loose ticket, its watchers and its line.
@@ -127,6 +128,9 @@ payments propose {"RecordOutsideRefunds": {"payment": "$payment", "version": 3, 
 payments propose {"RecordProviderRefunds": {"payment": "$payment", "version": 3, "refunds": []}} -> /rejected=payment_conflict
 operator POST /operator/orders/$order/refunds/$nothing/retry -> /rejected=refund_not_found
 operator POST /operator/orders/$order/refunds/$nothing/paid -> /rejected=refund_not_found
+operator POST /operator/orders/$order/settle-overpayment
+payments propose {"RecordAuthorized": {"payment": "$payment", "fence": {"index": 0, "ordinal": 0}}} -> /rejected=payment_conflict
+payments propose {"RecordRefundResult": {"payment": "$payment", "refund": "$nothing", "attempt": 0, "result": "Done"}} -> /rejected=refund_not_found
 
 # An organiser's profile, staff and webhooks.
 ann PUT /organisers/me {"name": "Ann $n", "contactEmail": "bob-$n@example.com"} -> /contactConfirmed=false
@@ -206,6 +210,10 @@ ann POST /shows/$show/orders/$order/repaid -> /refunded=18 /status=refunded
 ann POST /shows/$show/orders/$order/relist {"ticketIds": ["$ticket"]}
 ann GET /shows/$show -> /free=4 /sold=0
 ann POST /shows/$show/issue {"categoryId": "$category", "quantity": 1, "method": "complimentary"} -> /total=0
+ann POST /shows/$show/issue {"categoryId": "$category", "quantity": 1, "method": "invoice"} -> order=/id
+operator POST /operator/orders/$order/refund
+ann POST /shows/$show/orders/$order/withdraw-refunds {"reason": "Wrong"} -> /refunds/0/withdrawn/amountMinor=900
+ann POST /shows/$show/orders/$order/unpaid -> /status=refunded /refunds/1/unpaid=true
 ann PATCH /shows/$show {"startsAt": "2020-07-01T19:00:00Z"} -> /rejected=invalid
 
 # Guests with free tickets.
@@ -295,7 +303,7 @@ eve GET /orders -> /0/ticket/showId=$show
 bob POST /shows/$show/orders {"quantity": $party} -> /rejected=*
 
 # A sale with a tax, as its buyer and its organiser see it, and the refund of one ticket.
-ann PUT /organisers/me {"name": "Ann $n"}
+ann PUT /organisers/me {"name": "Ann $n", "taxNote": "Exempt"} -> /taxNote=Exempt
 ann POST /shows {"name": "Books $n", "venue": "Barn", "timeZone": "UTC", "startsAt": "2030-07-01T19:00:00Z", "currency": "USD"} -> show=/id
 ann POST /shows/$show/categories {"name": "Stalls", "price": "11.00", "taxRate": "10"} -> category=/id
 ann POST /shows/$show/seats {"segments": [{"categoryId": "$category", "section": "Left", "row": "A", "seats": ["1", "2", "3", "4"]}]} -> /added=4

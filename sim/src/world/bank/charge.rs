@@ -70,6 +70,8 @@ impl SimRefund {
 }
 
 impl Line {
+    pub const DISPUTE_ID: &str = "du_0";
+
     pub(super) fn new(charge: &Charge, asked_ns: u64) -> Line {
         Line {
             order: charge.order.to_string(),
@@ -113,7 +115,11 @@ impl Line {
 
     pub(super) fn money_back(&self) -> MoneyBack {
         let dispute = self.dispute.map(|status| Dispute { status, amount_minor: self.amount_minor });
-        MoneyBack::of(self.amount_minor, self.listed_refunds(), dispute.as_slice())
+        MoneyBack::of(
+            self.amount_minor,
+            self.listed_refunds(),
+            dispute.map(|dispute| (Line::DISPUTE_ID.into(), dispute)),
+        )
     }
 
     /// Makes a refund and returns its position, or the code of its rejection. As at Stripe, a charge takes any number of refunds until
@@ -137,12 +143,9 @@ impl Line {
     }
 
     /// Returns the refunds as the payments service reads them, the newest first.
-    pub(super) fn listed_refunds(&self) -> Vec<ProviderRefund> {
-        let listed = |(at, SimRefund { tag, amount_minor, state, .. }): (usize, &SimRefund)| ProviderRefund {
-            id: format!("re_{at}"),
-            tag: tag.clone(),
-            amount_minor: *amount_minor,
-            state: state.clone(),
+    pub fn listed_refunds(&self) -> Vec<ProviderRefund> {
+        let listed = |(at, SimRefund { tag, amount_minor, state, .. }): (usize, &SimRefund)| {
+            ProviderRefund::new(format!("re_{at}"), tag.clone(), *amount_minor, state.clone())
         };
         self.refunds.iter().enumerate().rev().map(listed).collect()
     }

@@ -172,10 +172,10 @@ impl SimProvider {
         .boxed()
     }
 
-    /// Returns the current state of a refund, as a client reads it after a repeated response.
-    fn state_of(&self, intent_id: &str, position: &str) -> Refund {
+    /// Returns a refund in its current state, as a client reads it after a repeated response.
+    fn read_refund(&self, intent_id: &str, position: &str) -> ProviderRefund {
         let at: usize = position.parse().expect("the response to a refund is its position");
-        self.accounts().lines[intent_id].refunds[at].state.clone()
+        self.accounts().lines[intent_id].listed_refunds().into_iter().nth_back(at).expect("refunds stay")
     }
 
     /// Returns the state in which the next refund begins.
@@ -278,7 +278,7 @@ impl PaymentProvider for SimProvider {
             let refund = SimRefund { tag: None, amount_minor, at_ns: now_ns(), state: Refund::Arrived };
             Ok(line.refund(refund, asked_ns)?.to_string())
         });
-        step.map(move |result| result.map(|position| self.state_of(intent_id, &position))).boxed()
+        step.map(move |result| result.map(|position| self.read_refund(intent_id, &position).state)).boxed()
     }
 
     fn refund_part<'a>(
@@ -294,7 +294,7 @@ impl PaymentProvider for SimProvider {
             Ok(format!("{amount_minor} {}", line.refund(paid, asked_ns)?))
         });
         let submission = move |paid: String| match paid.strip_prefix(&format!("{amount_minor} ")) {
-            Some(position) => Submission::Made(self.state_of(intent_id, position)),
+            Some(position) => Submission::Made(self.read_refund(intent_id, position)),
             None => Submission::KeyUsed,
         };
         step.map(move |result| result.map(submission)).boxed()
