@@ -23,6 +23,12 @@ pub struct Receipt {
     /// The public name, the legal name and the address, as far as they are known.
     pub seller: [String; 3],
     pub tax_number: String,
+    /// The seller's own line, such as the reason for an exemption.
+    pub tax_note: String,
+    /// Whether any rate is above 0.
+    pub has_tax: bool,
+    /// Empty unless the order is on invoice.
+    pub customer: String,
     pub date: String,
     pub order_number: String,
     /// The API's name, such as `card`.
@@ -31,6 +37,8 @@ pub struct Receipt {
     pub cause: String,
     /// The label of the sale's receipt. Empty for a sale.
     pub corrects: String,
+    /// The label of the credit note that a reversal cancels.
+    pub cancels: String,
     pub lines: Vec<Line>,
     /// The rate, and its net amount, tax and gross amount.
     pub rates: Vec<[String; 4]>,
@@ -76,24 +84,28 @@ impl Receipt {
         };
         let facts = [
             ("Tax number", self.tax_number.as_str()),
+            ("Customer", self.customer.as_str()),
             ("Date", self.date.as_str()),
             ("Order", self.order_number.as_str()),
             ("Method", method),
             ("Corrects receipt", self.corrects.as_str()),
+            ("Cancels credit note", self.cancels.as_str()),
         ];
         facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
     }
 
-    /// Returns the sentence that explains the document.
-    pub fn note(&self) -> &'static str {
-        match self.cause.as_str() {
-            "" => "All prices include tax.",
+    /// Returns the sentences that explain the document.
+    pub fn note(&self) -> String {
+        let cause = match self.cause.as_str() {
+            "" if self.has_tax => "All prices include tax.",
+            "" => "No tax is charged.",
             "chargeback" => "The buyer's bank has taken this amount back.",
             "not_captured" => "The payment was never collected, so the sale is cancelled.",
             "resale" => "The ticket was resold, and this amount is refunded.",
             "reversal" => "A refund of this amount did not take place. This cancels its credit note.",
             _ => "This amount is refunded.",
-        }
+        };
+        format!("{cause} {}", self.tax_note).trim_end().to_string()
     }
 }
 
@@ -170,7 +182,7 @@ impl<'a> Layout<'a> {
         }
         layout.columns("Total", &receipt.total.each_ref().map(String::as_str), true);
         layout.y += 14.0;
-        layout.line(receipt.note(), style(10.0, false, WIDTH, 2.0), GREY, 2.0);
+        layout.line(&receipt.note(), style(10.0, false, WIDTH, 6.0), GREY, 2.0);
         if layout.lacks_glyphs {
             let note = format!("{MISSING} marks a character that the shop's fonts lack.");
             layout.line(&note, style(10.0, false, WIDTH, 1.0), GREY, 0.0);
@@ -267,6 +279,10 @@ mod tests {
             label: "A-000001".into(),
             seller: [text(), text(), text()],
             tax_number: text(),
+            tax_note: text(),
+            has_tax: true,
+            customer: text(),
+            cancels: String::new(),
             date: "Sun 27 Dec 2026".into(),
             order_number: "000019".into(),
             method: "card".into(),

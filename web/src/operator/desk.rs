@@ -79,6 +79,7 @@ impl OperatorLayout {
             "paid" => "The refund is recorded as paid in another way.",
             "resume" => "The show is on sale again.",
             "keep" => "The money is kept.",
+            "settled" => "The overpayment is no longer listed.",
             "banned" => "The account is banned.",
             "unbanned" => "The account is no longer banned.",
             "roles" => "The roles are set.",

@@ -18,6 +18,7 @@ pub trait LostChargeExt {
     /// Returns what an operator decides about, or else what is on its way to the buyer.
     fn open_amount(&self) -> String;
     fn owed(&self) -> String;
+    fn overpaid(&self) -> Option<String>;
     fn is_disputed(&self) -> bool;
     fn order_number(&self) -> String;
     /// Returns whether nobody has decided about it.
@@ -35,6 +36,10 @@ impl LostChargeExt for LostCharge {
 
     fn owed(&self) -> String {
         money::of_minor(self.balance.owed_minor, self.currency.code())
+    }
+
+    fn overpaid(&self) -> Option<String> {
+        (self.balance.overpaid_minor > 0).then(|| money::of_minor(self.balance.overpaid_minor, self.currency.code()))
     }
 
     fn is_disputed(&self) -> bool {

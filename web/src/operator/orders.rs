@@ -98,6 +98,10 @@ struct OrderPage {
 }
 
 impl OrderPage {
+    fn is_disputed(&self) -> bool {
+        self.payment.as_ref().is_some_and(OpenPaymentExt::is_disputed)
+    }
+
     /// Returns the label of the refund button, or `None` if there is nothing to refund or a refund is in progress. If
     /// the payment cannot be read, the order decides.
     fn refund_offer(&self) -> Option<&'static str> {

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::refunds::HeldRefunds;
 use http::Uri;
 use serde::de::IgnoredAny;
 
@@ -66,6 +67,20 @@ fn requests(count: usize, has_more: bool) -> Option<String> {
     }
 }
 
+/// Describes the refunds that wait for the shop's balance.
+async fn held_refunds(api: &Api) -> Option<String> {
+    let held: Vec<HeldRefunds> =
+        api.get("/api/operator/refunds-held?consistency=stale").uncounted().json().await.ok()?;
+    let sums: Vec<String> =
+        held.iter().map(|it| crate::ui::money::of_minor(it.amount_minor, it.currency.code())).collect();
+    let refunds = match held.iter().map(|it| it.refunds).sum() {
+        0 => return None,
+        1 => "1 refund".into(),
+        count => format!("{} refunds", Count(count)),
+    };
+    Some(format!("Stripe holds {refunds} ({}) until you add money to your balance.", sums.join(", ")))
+}
+
 async fn tasks(api: &Api) -> Vec<Task> {
     let (asked, has_more) = count(api, "refund-requests?").await;
     let mut has_trouble = false;
@@ -78,6 +93,7 @@ async fn tasks(api: &Api) -> Vec<Task> {
     let outbox = api.get("/api/operator/outbox").uncounted().json::<Outbox>().await;
     let is_behind = outbox.is_ok_and(|outbox| outbox.is_behind());
     let tasks = [
+        ("/operator/payments#owed", held_refunds(api).await),
         ("/operator/refunds", requests(asked, has_more)),
         ("/operator/payments", has_trouble.then(|| "Some payments have failed or are stuck.".into())),
         ("/operator/payments#lost", has_lost.then(|| "A restore has left charges without an order.".into())),

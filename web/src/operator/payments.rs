@@ -6,6 +6,7 @@ use axum::response::Response;
 use holdfast_api::for_pages::PRICE_FAULTS;
 use holdfast_api::model::payments::OpenPaymentView;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
+use holdfast_ledger::entities::{NEVER_PAID, WON_AFTER_ALL};
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -34,19 +35,22 @@ pub struct PaymentProblem<'a> {
     pub reason: &'a str,
     pub advice: &'static str,
     /// The button that may help.
-    pub remedy: Option<RetryForm>,
+    pub remedy: Option<RemedyForm>,
 }
 
-/// A form that retries a step.
-pub struct RetryForm {
+/// A form that may end a problem.
+pub struct RemedyForm {
     pub action: String,
     pub words: &'static str,
+    pub moves_money: bool,
 }
 
 pub trait OpenPaymentExt {
     fn amount(&self) -> String;
     fn open_for(&self) -> String;
     fn has_failed_refund(&self) -> bool;
+    /// Returns whether a dispute is open.
+    fn is_disputed(&self) -> bool;
     /// Returns whether the seller has the money, so that it can be refunded.
     fn is_refundable(&self) -> bool;
     /// Returns the label of the refund button.
@@ -70,6 +74,10 @@ impl OpenPaymentExt for Payment {
         self.refund == Some(RefundStatus::Failed)
     }
 
+    fn is_disputed(&self) -> bool {
+        self.dispute == Some(DisputeStatus::Opened) || self.disputed_amount.is_some()
+    }
+
     fn is_refundable(&self) -> bool {
         let is_disputed = match self.dispute {
             Some(DisputeStatus::Opened | DisputeStatus::Lost) => true,
@@ -79,7 +87,11 @@ impl OpenPaymentExt for Payment {
     }
 
     fn refund_label(&self) -> &'static str {
-        if self.has_failed_refund() { "Refund again" } else { "Refund" }
+        if self.has_failed_refund() && self.refund_failure.as_deref() != Some(WON_AFTER_ALL) {
+            "Refund again"
+        } else {
+            "Refund"
+        }
     }
 
     fn label(&self) -> &'static str {
@@ -123,41 +135,86 @@ impl OpenPaymentExt for Payment {
                 amount: self.amount(),
                 reason: self.failure.as_deref().unwrap_or_default(),
                 advice: "The buyer has the tickets. We ask again by ourselves, more and more rarely, while the bank holds the money.",
-                remedy: Some(RetryForm { action, words: "Take the money now" }),
+                remedy: Some(RemedyForm { action, words: "Take the money now", moves_money: true }),
             });
         }
         if self.has_failed_refund() {
             let action = format!("/operator/orders/{}/retry-refunds", self.order_id);
-            let remedy = RetryForm { action, words: self.refund_label() };
-            let (amount, advice) = match &self.failed_amount {
-                Some(amount) => (
-                    amount.shown(self.currency.code()),
-                    "Refund again. If that fails too, the card may be closed: pay the buyer back in another way, and record that at the order.",
-                ),
-                None => (
-                    "An unknown part".into(),
-                    "The payment provider has the amount. Look up the charge there, and refund that amount again.",
-                ),
-            };
+            let remedy = RemedyForm { action, words: self.refund_label(), moves_money: true };
+            let (what, advice) = failure_advice(self);
             troubles.push(PaymentProblem {
-                what: "A refund did not reach the buyer",
-                amount,
+                what,
+                amount: self
+                    .failed_amount
+                    .map_or("An unknown part".into(), |amount| amount.shown(self.currency.code())),
                 reason: self.refund_failure.as_deref().unwrap_or_default(),
                 advice,
                 remedy: (self.is_refundable() && self.failed_amount.is_some()).then_some(remedy),
             });
         }
-        if self.dispute == Some(DisputeStatus::Opened) {
+        if let Some(amount) = self.held_amount {
+            troubles.push(PaymentProblem {
+                what: "A refund waits for your balance at Stripe",
+                amount: amount.shown(self.currency.code()),
+                reason: "",
+                advice: "Add money to your balance. Stripe then sends the refund by itself. It fails after 45 days.",
+                remedy: None,
+            });
+        }
+        if let Some(amount) = self.overpaid_amount {
+            let action = format!("/operator/orders/{}/settle-overpayment", self.order_id);
+            troubles.push(PaymentProblem {
+                what: "The buyer was paid twice",
+                amount: amount.shown(self.currency.code()),
+                reason: "",
+                advice: "They have got this much more than the price. Ask them for it, contest the dispute at the payment provider, or write it off.",
+                remedy: Some(RemedyForm { action, words: "Mark as settled", moves_money: false }),
+            });
+        }
+        if self.is_disputed() {
             troubles.push(PaymentProblem {
                 what: "The buyer disputes the payment at their bank",
-                amount: self.amount(),
+                amount: self.disputed_amount.unwrap_or(self.amount).shown(self.currency.code()),
                 reason: "",
-                advice: "Answer the dispute at the payment provider before its deadline. The tickets stay valid meanwhile.",
+                advice: "Answer the dispute at the payment provider before its deadline. Until it is decided, it changes no ticket, and refunds wait.",
                 remedy: None,
             });
         }
         troubles
     }
+}
+
+/// Returns the heading and the advice for a payment's failed refund.
+fn failure_advice(payment: &Payment) -> (&'static str, &'static str) {
+    let failure = payment.refund_failure.as_deref().unwrap_or_default();
+    let advice = match failure {
+        _ if payment.is_disputed() => {
+            "Wait for the decision of the dispute. If you paid now, the buyer could get the money twice."
+        }
+        _ if payment.failed_amount.is_none() => {
+            "The payment provider has the amount. Look up the charge there, and refund that amount again."
+        }
+        WON_AFTER_ALL => {
+            "The buyer's tickets have ended meanwhile. If they had used them, keep the money at the order. Otherwise refund it."
+        }
+        NEVER_PAID => {
+            "It was booked as returned, but the payment provider has not paid it. At the order, pay it or keep it."
+        }
+        "insufficient_funds" => "Add money to your balance at Stripe, and then refund again.",
+        _ if payment.dispute == Some(DisputeStatus::Lost) => {
+            "The chargeback has not covered it, and the card takes no more refunds. At the order, record a payment in another way, or keep it."
+        }
+        "charge_disputed" => {
+            "If the dispute was won, refund again. If a part was lost, the card takes no more refunds: record a payment in another way at the order."
+        }
+        _ => {
+            "Refund again. If that fails too, the card may be closed: pay the buyer back in another way, and record that at the order."
+        }
+    };
+    (
+        if failure == WON_AFTER_ALL { "A lost dispute was won after all" } else { "A refund did not reach the buyer" },
+        advice,
+    )
 }
 
 #[derive(Template)]

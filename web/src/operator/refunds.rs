@@ -24,6 +24,8 @@ pub fn routes() -> Router<Pages> {
         .route("/operator/orders/{id}/refund-amount", post(amount))
         .route("/operator/orders/{id}/retry-refunds", post(retry))
         .route("/operator/orders/{id}/refunds/{refund}/paid", post(paid))
+        .route("/operator/orders/{id}/refunds/{refund}/withdraw", post(withdraw))
+        .route("/operator/orders/{id}/settle-overpayment", post(settle_overpayment))
 }
 
 async fn tickets(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {
@@ -60,6 +62,24 @@ async fn paid(
     visit.signed_in()?;
     let path = format!("/api/operator/orders/{}/refunds/{}/paid", encoded(&id), encoded(&refund));
     show_result(&visit, &id, &uri, "paid", None, visit.api.post(path, json!({})).send().await.map(drop)).await
+}
+
+async fn withdraw(
+    visit: Visit,
+    Path((id, refund)): Path<(String, String)>,
+    uri: Uri,
+    form: Form,
+) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let path = format!("/api/operator/orders/{}/refunds/{}/withdraw", encoded(&id), encoded(&refund));
+    let withdrawn = visit.api.post(path, json!({ "reason": form.get("reason") })).send().await;
+    show_result(&visit, &id, &uri, "keep", None, withdrawn.map(drop)).await
+}
+
+async fn settle_overpayment(visit: Visit, Path(id): Path<String>, uri: Uri, _: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let path = format!("/api/operator/orders/{}/settle-overpayment", encoded(&id));
+    show_result(&visit, &id, &uri, "settled", None, visit.api.post(path, json!({})).send().await.map(drop)).await
 }
 
 async fn retry_failed(visit: &Visit, id: &str) -> Result<(), PageError> {

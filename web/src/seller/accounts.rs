@@ -47,13 +47,15 @@ struct Period {
 }
 
 impl TypedPeriod {
-    /// Reads the query. The default zone is that of the seller's newest show with sales.
+    /// Reads the query. The default zone is the commonest among the seller's shows with sales, or the oldest of these.
     async fn of(visit: &Visit, uri: &Uri) -> TypedPeriod {
         let mut typed: TypedPeriod = Query::try_from_uri(uri).map(|Query(typed)| typed).unwrap_or_default();
         if typed.zone.trim().is_empty() {
             let shows =
-                visit.api.get("/api/sales/shows?limit=1&consistency=stale").uncounted().json::<Vec<Seat>>().await;
-            typed.zone = shows.ok().and_then(|shows| shows.first()?.zone_name()).unwrap_or_else(|| "UTC".into());
+                visit.api.get("/api/sales/shows?limit=100&consistency=stale").uncounted().json::<Vec<Seat>>().await;
+            let zones: Vec<String> = shows.unwrap_or_default().iter().filter_map(|show| show.zone_name()).collect();
+            let commonest = zones.iter().max_by_key(|zone| zones.iter().filter(|other| other == zone).count());
+            typed.zone = commonest.map_or("UTC", String::as_str).into();
         }
         typed
     }

@@ -67,6 +67,14 @@ impl ClusterVersion {
         Feature::Organisers.enabled(self.0)
     }
 
+    pub fn has_journal(self) -> bool {
+        Feature::Journal.enabled(self.0)
+    }
+
+    pub fn has_tax_notes(self) -> bool {
+        Feature::TaxNotes.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

@@ -28,6 +28,8 @@ pub fn routes() -> Router<Pages> {
         .route("/sell/shows/{id}/orders/{order}/refund-amount", post(order::refund_amount))
         .route("/sell/shows/{id}/orders/{order}/relist", post(order::relist))
         .route("/sell/shows/{id}/orders/{order}/repaid", post(order::record_repaid))
+        .route("/sell/shows/{id}/orders/{order}/unpaid", post(order::record_unpaid))
+        .route("/sell/shows/{id}/orders/{order}/withdraw-refunds", post(order::withdraw_refunds))
         .route("/sell/shows/{id}/orders/{order}/email", post(order::correct_email))
         .route("/sell/shows/{id}/orders/{order}/resend", post(order::resend))
 }

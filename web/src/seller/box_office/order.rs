@@ -78,6 +78,8 @@ impl OrderPage {
             "amount" => "The refund is on its way.",
             "relist" => "The seat goes on sale again.",
             "repaid" => "The repayment is recorded.",
+            "unpaid" => "The invoice is cancelled.",
+            "withdrawn" => "The refund is withdrawn.",
             "email" | "resend" => "The tickets are on their way to the buyer’s address.",
             _ => "",
         }
@@ -161,6 +163,19 @@ pub async fn record_repaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Re
         return Ok(go(&format!("/sell/shows/{}/orders?repayment=due&done=repaid", encoded(&ids.0))));
     }
     settled(&visit, &ids, &form, done.map(|_| "repaid")).await
+}
+
+/// `POST /sell/shows/{id}/orders/{order}/unpaid`
+pub async fn record_unpaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
+    let done = visit.api.post(format!("/api{}/unpaid", path(&ids)), json!({})).send().await;
+    settled(&visit, &ids, &form, done.map(|_| "unpaid")).await
+}
+
+/// `POST /sell/shows/{id}/orders/{order}/withdraw-refunds`
+pub async fn withdraw_refunds(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
+    let body = json!({ "reason": form.get("reason") });
+    let done = visit.api.post(format!("/api{}/withdraw-refunds", path(&ids)), body).send().await;
+    settled(&visit, &ids, &form, done.map(|_| "withdrawn")).await
 }
 
 /// `POST /sell/shows/{id}/orders/{order}/email`

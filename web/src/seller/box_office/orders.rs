@@ -11,6 +11,7 @@ use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money;
+use crate::ui::views::OrderRefundsExt;
 use crate::ui::views::{IssuedExt, Order, OrderExt, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;

@@ -13,7 +13,8 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::visit::{Visit, go};
 
 const PATH: &str = "/api/organisers/me";
-const FIELDS: [&str; 7] = ["name", "legalName", "address", "taxNumber", "contactEmail", "termsUrl", "privacyUrl"];
+const FIELDS: [&str; 8] =
+    ["name", "legalName", "address", "taxNumber", "taxNote", "contactEmail", "termsUrl", "privacyUrl"];
 
 #[derive(Template)]
 #[template(path = "sell_profile.html")]
@@ -52,7 +53,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /sell/profile/save`
 pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let body: Map<String, Value> = FIELDS.iter().map(|field| (field.to_string(), json!(form.get(field)))).collect();
+    let fields = FIELDS.iter().filter(|field| **field != "taxNote" || visit.version.has_tax_notes());
+    let body: Map<String, Value> = fields.map(|field| (field.to_string(), json!(form.get(field)))).collect();
     match visit.api.put(PATH, Value::Object(body)).send().await {
         Ok(_) => Ok(go("/sell/profile?done=saved")),
         Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => page(

@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::organisers::ProfileView;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
@@ -35,6 +36,8 @@ struct ShowPage {
     stats: SalesStats,
     /// The number of seats kept back, in words. Empty if there are none.
     kept: String,
+    /// What the receipts need and the profile lacks.
+    receipts_lack: Option<&'static str>,
     notice: &'static str,
     alert: String,
 }
@@ -53,6 +56,18 @@ async fn count_kept(visit: &Visit, show: &Show) -> String {
     }
 }
 
+async fn receipts_lack(visit: &Visit, show: &Show) -> Option<&'static str> {
+    show.categories.iter().find(|category| !matches!(category.tax_rate.as_str(), "" | "0"))?;
+    let profile: ProfileView = visit.api.get("/api/organisers/me").uncounted().json().await.ok()?;
+    match (profile.address, profile.tax_number) {
+        _ if show.organiser_id.as_deref() != Some(&profile.id.to_string()) => None,
+        (None, None) => Some("address and tax number"),
+        (None, Some(_)) => Some("address"),
+        (Some(_), None) => Some("tax number"),
+        (Some(_), Some(_)) => None,
+    }
+}
+
 impl ShowPage {
     async fn read(visit: &Visit, id: &str, notice: &'static str, alert: String) -> Result<ShowPage, PageError> {
         let show = own(visit, id).await?;
@@ -61,6 +76,7 @@ impl ShowPage {
         let has_productions = visit.version.has_productions();
         let stats = SalesStats::read(&visit.api, &show).await;
         let kept = count_kept(visit, &show).await;
+        let receipts_lack = receipts_lack(visit, &show).await;
         Ok(ShowPage {
             chrome: Chrome::new(visit, "sell"),
             show,
@@ -69,6 +85,7 @@ impl ShowPage {
             has_productions,
             stats,
             kept,
+            receipts_lack,
             notice,
             alert,
         })

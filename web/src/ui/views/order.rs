@@ -276,6 +276,13 @@ impl OrderExt for Order {
     fn state(&self) -> &'static str {
         match self.status {
             _ if self.charged_back => "Refunded by the bank",
+            _ if self.refunds.iter().any(|refund| refund.unpaid) => "Not paid",
+            OrderStatus::Refunded
+                if self.refunded.is_none() && self.refunds.iter().any(|it| it.withdrawn.is_some()) =>
+            {
+                "Ended"
+            }
+            OrderStatus::Complete if self.awaits_capture => "Payment not collected yet",
             OrderStatus::Created if self.expires_in_seconds == 0 => "Ran out",
             OrderStatus::Created => "Waiting for payment",
             OrderStatus::AwaitingPayment => "Waiting for the bank",
@@ -306,6 +313,7 @@ impl OrderExt for Order {
     fn tone(&self) -> &'static str {
         match self.status {
             OrderStatus::Complete if self.charged_back => "off",
+            OrderStatus::Complete if self.awaits_capture => "wait",
             OrderStatus::Complete => "good",
             OrderStatus::Created | OrderStatus::AwaitingPayment if !self.is_over() => "wait",
             OrderStatus::Created | OrderStatus::AwaitingPayment | OrderStatus::Cancelled | OrderStatus::Refunded => {

@@ -1,7 +1,8 @@
 //! The refunds of an order, as the API returns them.
 
 use holdfast_api::model::refunds::RefundView;
-use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
+use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundHold, RefundReason, RefundState};
+use holdfast_ledger::entities::awaits_decision;
 use holdfast_ledger::id::TicketId;
 
 use super::order::{Line, Order};
@@ -13,6 +14,9 @@ pub type Refund = RefundView;
 
 pub trait RefundExt {
     fn has_failed(&self) -> bool;
+    /// Returns whether an operator has to decide if the buyer gets the money at all.
+    fn is_undecided(&self) -> bool;
+    fn can_be_withdrawn(&self) -> bool;
     fn amount(&self, order: &Order) -> String;
     fn state(&self) -> &'static str;
     /// Returns the state in words, as an operator reads it.
@@ -28,12 +32,25 @@ impl RefundExt for Refund {
         self.status == RefundState::Failed
     }
 
+    fn is_undecided(&self) -> bool {
+        self.failure.as_deref().is_some_and(awaits_decision)
+    }
+
+    fn can_be_withdrawn(&self) -> bool {
+        matches!(self.status, RefundState::Owed | RefundState::Failed)
+    }
+
     fn amount(&self, order: &Order) -> String {
-        money::of_minor(self.amount_minor, order.currency.code())
+        money::of_minor(self.withdrawn.as_ref().map_or(self.amount_minor, |it| it.amount_minor), order.currency.code())
     }
 
     fn state(&self) -> &'static str {
         match self.status {
+            _ if self.withdrawn.is_some() => "Withdrawn",
+            _ if self.unpaid => "Invoice cancelled",
+            _ if self.is_undecided() => "Under review",
+            _ if self.waits_for == Some(RefundHold::Dispute) => "Waits for the dispute",
+            _ if self.waits_for == Some(RefundHold::Balance) => "Delayed by the shop",
             RefundState::Owed if self.channel == RefundChannel::BoxOffice => "Owed by the box office",
             RefundState::Owed | RefundState::Requested | RefundState::Pending => "On its way",
             RefundState::Done if self.amount_minor == 0 => "Nothing to pay back",
@@ -47,7 +64,8 @@ impl RefundExt for Refund {
 
     fn state_at_desk(&self) -> &'static str {
         match self.status {
-            RefundState::Owed if self.channel == RefundChannel::BoxOffice => self.state(),
+            RefundState::Owed if self.channel == RefundChannel::BoxOffice || self.waits_for.is_some() => self.state(),
+            RefundState::Pending if self.waits_for.is_some() => "Waits for your balance at Stripe",
             RefundState::Owed => "Waits for its turn",
             RefundState::Requested => "Waits for the payments service",
             RefundState::Pending => "Pending at the bank",
@@ -58,6 +76,7 @@ impl RefundExt for Refund {
     fn tone(&self) -> &'static str {
         match self.status {
             RefundState::Owed | RefundState::Requested | RefundState::Pending => "wait",
+            RefundState::Done if self.withdrawn.is_some() || self.unpaid => "off",
             RefundState::Done => "good",
             RefundState::Failed => "bad",
         }
@@ -82,6 +101,11 @@ pub trait OrderRefundsExt {
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
     fn is_all_refunding(&self) -> bool;
     fn has_failed_refund(&self) -> bool;
+    /// Returns whether a refund was withdrawn, awaits a decision, or has cancelled an unpaid invoice.
+    fn has_unpromised_refund(&self) -> bool;
+    /// Tells the buyer when to expect the refunds that are in progress.
+    fn refund_outlook(&self) -> &'static str;
+    fn is_on_invoice(&self) -> bool;
     /// Returns whether an operator or the box office has paid a refund in another way than to a card.
     fn has_manual_refund(&self) -> bool;
     /// Returns the tickets that no refund has taken back or voided.
@@ -114,6 +138,26 @@ impl OrderRefundsExt for Order {
 
     fn has_failed_refund(&self) -> bool {
         self.refunds.iter().any(Refund::has_failed)
+    }
+
+    fn has_unpromised_refund(&self) -> bool {
+        self.refunds.iter().any(|refund| refund.withdrawn.is_some() || refund.is_undecided() || refund.unpaid)
+    }
+
+    fn refund_outlook(&self) -> &'static str {
+        match self.refunds.iter().find_map(|refund| refund.waits_for) {
+            Some(RefundHold::Dispute) => "It waits until your bank has decided your dispute.",
+            Some(RefundHold::Balance) => "It is delayed on our side, and has not reached your bank yet.",
+            None if self.is_on_invoice() => "If you have paid the invoice, please contact them with your order number.",
+            None if self.method.is_some() => {
+                "You bought at the box office, so please contact them with your order number."
+            }
+            None => "It may take your bank a few days to show it.",
+        }
+    }
+
+    fn is_on_invoice(&self) -> bool {
+        self.method == Some(IssueMethod::Invoice)
     }
 
     fn has_manual_refund(&self) -> bool {

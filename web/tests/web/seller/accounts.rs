@@ -124,3 +124,53 @@ async fn an_organiser_adds_and_removes_a_webhook() {
     browser.submit(PAGE, &format!("{path}/remove"), &[]).await.is(303);
     browser.get(PAGE).await.is(200).has_not(&url);
 }
+
+#[tokio::test(start_paused = true)]
+async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
+    let (browser, mut organiser) = person().await;
+    let (mut show, _) = taxed_show(&mut organiser, "School Play").await;
+    let page = format!("/sell/shows/{}", show.id);
+    browser.get(&page).await.has("your receipts need your address.");
+    let profile =
+        [("name", "Riverside"), ("address", "1 Quay"), ("taxNumber", "CHE-1"), ("taxNote", "Exempt as a school.")];
+    browser.submit("/sell/profile", "/sell/profile/save", &profile).await.is(303);
+    browser.get(&page).await.has_not("your receipts need");
+    // A program that does not know the note leaves it alone.
+    organiser.put("/api/organisers/me", json!({"name": "Riverside"})).await.is(200);
+    browser.get(&page).await.has("your receipts need your address and tax number.");
+
+    let exempt = show.category(json!({"name": "Class", "price": 5, "capacity": 9})).await;
+    let invoice = json!({"categoryId": exempt, "quantity": 2, "method": "invoice", "name": "Hill School"});
+    let order = show.send("POST", "/issue", invoice).await.is(201).id();
+    let receipt = browser.get(&format!("/orders/{order}/receipts")).await.is(200).has("Hill School");
+    receipt.has("No tax is charged. Exempt as a school.").has_not("include tax");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_resold_ticket_keeps_the_name_of_its_price() {
+    let ((_, mut organiser), mut reseller, mut buyer) = (person().await, Client::new().await, Client::new().await);
+    let (show, [floor, _]) = taxed_show(&mut organiser, "Reduced Night").await;
+    let order = show
+        .order(&reseller, json!({"categoryId": floor, "quantity": 1, "priceNames": ["-Reduced"]}))
+        .await
+        .is(201)
+        .body;
+    capture(&mut reseller, order["id"].as_str().unwrap()).await;
+    let resale = format!("/api/tickets/{}/resale", order["tickets"][0]["id"].as_str().unwrap());
+    let resold = buyer.order(&reseller.post(&resale, json!({"price": 20})).await.is(201).id()).await;
+    capture(&mut buyer, &resold).await;
+    let line = &organiser.get("/api/sales/bookings").await.body[1]["lines"][0];
+    assert_eq!((&line["resale"], &line["priceName"]), (&json!(true), &json!("-Reduced")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_show_abroad_does_not_change_the_zone_of_the_accounts() {
+    let (browser, organiser) = person().await;
+    for zone in ["Europe/Zurich", "Asia/Tokyo"] {
+        let mut show = Show::draft(&organiser, json!({"name": zone, "timeZone": zone})).await;
+        let floor = show.category(json!({"name": "Floor", "price": 5, "capacity": 9})).await;
+        show.publish().await;
+        show.send("POST", "/issue", json!({"categoryId": floor, "quantity": 1, "method": "cash"})).await.is(201);
+    }
+    browser.get("/sell/accounts").await.is(200).has("zone=Europe%2FZurich");
+}

@@ -219,3 +219,32 @@ async fn the_checkout_asks_for_a_name_and_the_door_says_each_fact_once() {
         assert_eq!((screen.matches(&place[..5]).count(), screen.contains("Concert")), (1, false), "{screen}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn staff_end_an_unpaid_invoice_and_withdraw_a_repayment() {
+    let mut theatre = Theatre::open().await;
+    let invoice = theatre.issue(json!({"quantity": 2, "categoryId": theatre.floor, "method": "invoice"})).await;
+    let cash = theatre.issue(json!({"quantity": 1, "categoryId": theatre.floor, "method": "cash"})).await;
+    theatre.get("/cancel").await.has("in the shop’s balance at the payment provider");
+    theatre.show.send("POST", "/cancel", Value::Null).await.is(202);
+    let due = theatre.show.path("/orders?repayment=due");
+    theatre.show.organiser.until(&due, |list| list.body[1].is_object()).await;
+    theatre.get("/orders?repayment=due").await.has("To repay if it was paid");
+
+    for (order, action, fields, state) in
+        [(invoice, "unpaid", &[][..], ">Not paid<"), (cash, "withdraw-refunds", &[("reason", "<i>Donated")], "Donated")]
+    {
+        let page = theatre.page(&format!("/orders/{order}"));
+        let done = theatre.organiser.submit(&page, &format!("{page}/{action}"), fields).await;
+        theatre.follow(done).await.has(state).has_not("<i>").has_not("Repaid").has_not("Mark as repaid");
+    }
+    theatre.get("/orders?repayment=due").await.has("Nobody is owed anything");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_order_whose_capture_is_retried_is_not_shown_as_paid() {
+    let (theatre, mut buyer) = (Theatre::open().await, person("okafor").await);
+    let order = buyer.order(&theatre.seats[0]).await;
+    buyer.post("/api/payments", json!({"orderId": order, "token": "tok_captureFails"})).await.is(201);
+    theatre.get(&format!("/orders/{order}")).await.has("Payment not collected yet").has_not("Refund tickets");
+}

@@ -1,6 +1,9 @@
 //! Money that went back, as the pages for its buyer, for operators and for the door show it.
 
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{ChargeReport, Command, ListedDispute};
+use holdfast_ledger::entities::Dispute;
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::world::World;
 use serde_json::json;
@@ -121,4 +124,43 @@ async fn an_operator_refunds_a_ticket_and_an_amount_on_the_orders_page() {
     }
     assert_eq!(sale.refunded(62).await["refunds"].as_array().unwrap().len(), 2);
     operator.get(&desk).await.is(200).has("A part of the price").has("$12.00").has("$28.00 is left");
+}
+
+/// Reports a dispute about an order's charge, as the payments service does.
+async fn dispute(order: &str, amount_minor: u64, status: Dispute) {
+    let world = World::shared().await;
+    let read = world.node.read(Consistency::Linearizable, |state| {
+        let payment = query::order(state, order.parse().unwrap())?.unwrap().payments[0];
+        Ok((payment, query::payment(state, payment)?.unwrap().version))
+    });
+    let (payment, version) = read.await.unwrap();
+    let disputes = Some(vec![ListedDispute { id: "du_1".into(), amount_minor, status }]);
+    let report = Box::new(ChargeReport { disputes, ..ChargeReport::default() });
+    world.as_system(Command::RecordMovements { payment, version, report }).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_operator_follows_a_dispute_and_keeps_the_money_when_it_is_won_after_all() {
+    let (mut seller, mut buyer, operator) = (Client::new().await, Client::new().await, Browser::operator().await);
+    seller.put("/api/organisers/me", json!({"name": "Corn Hall"})).await.is(200);
+    let order =
+        buyer.order(&seller.post("/api/tickets", json!({"title": "Seat", "price": 80})).await.is(201).id()).await;
+    holdfast_testkit::refunds::capture(&mut buyer, &order).await;
+    let desk = format!("/operator/orders/{order}");
+
+    dispute(&order, 8_300, Dispute::Opened).await;
+    operator.get("/operator/payments").await.has("<strong>$83.00</strong>").has("refunds wait").has_not("stay valid");
+    dispute(&order, 8_300, Dispute::Lost).await;
+    let listed = operator.get("/operator/payments").await.has("paid twice").has("<strong>$3.00</strong>");
+    operator.answer(listed, &format!("{desk}/settle-overpayment"), &[]).await.is(303);
+    operator.get("/operator/payments").await.has("All is well");
+
+    dispute(&order, 8_300, Dispute::Won).await;
+    operator.get("/operator/payments").await.has("won after all").has_not("Refund again");
+    let documents = buyer.get(&format!("/api/orders/{order}/receipts")).await.body;
+    assert_eq!((&documents[1]["gross"], &documents[2]["cancels"]), (&json!(80), &documents[1]["label"]));
+    let withdraw = format!("{desk}/refunds/{}/withdraw", documents[1]["refundId"].as_str().unwrap());
+    operator.submit(&desk, &withdraw, &[("reason", "You saw the show")]).await.is(303);
+    operator.get(&desk).await.has("Withdrawn").has("You saw the show");
+    operator.get("/operator/payments").await.has("All is well");
 }
