@@ -79,3 +79,8 @@ pub fn has_unsubscribe_links(version: Version) -> bool {
 pub fn has_guest_addresses(version: Version) -> bool {
     Feature::GuestAddresses.enabled(version)
 }
+
+/// Without them, an authorisation and its charge take two commands.
+pub fn has_authorized_charges(version: Version) -> bool {
+    Feature::AuthorizedCharges.enabled(version)
+}

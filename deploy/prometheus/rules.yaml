@@ -193,6 +193,12 @@ groups:
         annotations:
           summary: After a restore, buyers have paid for orders that the ledger does not have.
           action: Refund or keep each charge at /operator/payments. `holdfast payments reconcile` lists them too.
+      - alert: HoldfastRefundsHeld
+        expr: max(holdfast_payments_refunds_held) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Stripe holds refunds, because the shop's balance is too low.
+          action: Add the sum that /operator names to your balance at Stripe. The refunds then go out by themselves.
       - alert: HoldfastReconciliationStuck
         expr: holdfast_payments_reconciling == 1
         for: 5m

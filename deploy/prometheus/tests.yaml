@@ -216,6 +216,7 @@ tests:
     input_series:
       - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
       - { series: 'holdfast_payments_lost_charges{job="holdfast-services", instance="p"}', values: '2x20' }
+      - { series: 'holdfast_payments_refunds_held{job="holdfast-services", instance="p"}', values: '2x20' }
       - { series: 'holdfast_payments_reconciling{job="holdfast-services", instance="p"}', values: '1x20' }
       - { series: 'holdfast_payments_wrong_provider{job="holdfast", instance="a"}', values: '1x20' }
       - { series: 'holdfast_payments_unknown_tokens_total{job="holdfast-services", instance="p"}', values: '0+1x20' }
@@ -226,6 +227,7 @@ tests:
         eval_time: 15m
         exp_samples:
           - { labels: '{alertname="HoldfastLostCharges"}', value: 1 }
+          - { labels: '{alertname="HoldfastRefundsHeld"}', value: 1 }
           - { labels: '{alertname="HoldfastReconciliationStuck"}', value: 1 }
           - { labels: '{alertname="HoldfastWrongProvider"}', value: 1 }
           - { labels: '{alertname="HoldfastUnknownTokens"}', value: 1 }

@@ -70,6 +70,14 @@ export interface OrderCreated {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */
@@ -105,6 +113,14 @@ export interface OrderCancelled {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */
@@ -177,6 +193,14 @@ export interface OrderUpdated {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */
@@ -212,6 +236,14 @@ export interface OrderCompleted {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */
@@ -247,6 +279,14 @@ export interface OrderReinstated {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */
@@ -500,6 +540,14 @@ export interface OrderRefunded {
   method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
   /** Present if this event is the buyer's request for a refund, or the decision on it. */
   refundRequest?: {
     /** The decision on a buyer's refund request. */

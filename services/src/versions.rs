@@ -21,3 +21,8 @@ pub fn has_deployment(version: Version) -> bool {
 pub fn has_refund_records(version: Version) -> bool {
     Feature::RefundRecords.enabled(version)
 }
+
+/// Without it, the ledger takes no amounts of our own refunds, and no ids of disputes.
+pub fn has_journal(version: Version) -> bool {
+    Feature::Journal.enabled(version)
+}

@@ -39,6 +39,12 @@ pub struct ReceiptView {
     /// The label of the sale's receipt, in all later documents of its order and seller.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub corrects: Option<String>,
+    /// The label of the credit note that a `reversal` cancels.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cancels: Option<String>,
+    /// The customer's name, for an order on invoice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub refund_id: Option<RefundId>,
@@ -72,6 +78,9 @@ pub struct IssuerView {
     pub legal_name: String,
     pub address: String,
     pub tax_number: String,
+    /// A line such as the reason for an exemption from tax.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tax_note: Option<String>,
 }
 
 /// The sums of one tax rate.
@@ -153,7 +162,7 @@ pub struct BookingView {
     /// The provider's id of the order's charge.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_id: Option<String>,
-    /// The provider's id of a refund that was made in its dashboard.
+    /// The provider's id of the refund or dispute. Below cluster version 8, only a refund from its dashboard has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider_refund_id: Option<String>,
     #[schema(value_type = CurrencyCode)]

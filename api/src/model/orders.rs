@@ -107,6 +107,10 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub charged_back: bool,
+    /// For the show's staff: present and true while the card's money is not captured, so that it cannot be refunded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub awaits_capture: bool,
     /// Present and true while the order is live, if the ledger has placed it for a party on a waiting list.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]

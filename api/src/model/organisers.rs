@@ -25,6 +25,8 @@ pub struct ProfileView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_number: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub tax_note: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
     /// Whether `contactEmail` is confirmed. Only then do buyers see it, and do replies to emails go to it.
     pub contact_confirmed: bool,

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use holdfast_events::wire::journal::Journal;
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_events::wire::{Price, types};
@@ -102,6 +103,23 @@ pub struct OpenPaymentView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub failed_amount: Option<Price>,
+    /// What the buyer has got beyond the price, until an operator settles it. Requires cluster version 8, like the next two.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub overpaid_amount: Option<Price>,
+    /// The sum of the open disputes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub disputed_amount: Option<Price>,
+    /// The sum of the refunds that wait for the shop's balance at the provider.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub held_amount: Option<Price>,
+    /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
+    /// Present from the first refund or dispute on. Requires cluster version 8.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    pub journal: Option<Journal>,
     /// `opened`, `won` or `lost`, from the seller's point of view.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
@@ -126,6 +144,9 @@ pub struct ChargeBalance {
     pub owed_minor: u64,
     /// The part of `returnedMinor` that was paid in another way, and that the provider still holds.
     pub manual_minor: u64,
+    /// The money that the payer has got beyond the charge. It is no part of the amounts above.
+    #[serde(default)]
+    pub overpaid_minor: u64,
 }
 
 /// The status of a lost charge. It is `open` until an operator decides.
@@ -174,4 +195,9 @@ pub struct LostChargeView<'a> {
     pub awaits_provider: Option<bool>,
     #[schema(value_type = Time)]
     pub found_at: Rfc3339,
+    /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
+    /// Present from the first refund or dispute on. Requires cluster version 8.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    pub journal: Option<Journal>,
 }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use holdfast_events::wire::Price;
-use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
+use holdfast_events::wire::refunds::{RefundChannel, RefundHold, RefundReason, RefundState};
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_ledger::id::{OrderId, RefundId, ShowId, TicketId};
 use holdfast_ledger::money::Currency;
@@ -41,11 +41,43 @@ pub struct RefundView {
     /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
+    /// `dispute` while the provider rejects it because of one, and `balance` while the shop's balance there is too low.
+    /// Requires cluster version 8, like the next two.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub waits_for: Option<RefundHold>,
+    /// Present if it was withdrawn. It is then done, with an amount of 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub withdrawn: Option<WithdrawalView>,
+    /// Present and true if it cancels an invoice that was never paid, so that no money has moved.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub unpaid: bool,
     /// The version of the order whose event reported it as done.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub order_version: Option<u64>,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
+}
+
+/// The end of a refund without money.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = RefundWithdrawal)]
+#[serde(rename_all = "camelCase")]
+pub struct WithdrawalView {
+    /// What was owed until then.
+    pub amount_minor: u64,
+    pub reason: String,
+}
+
+/// The refunds in one currency that wait for the shop's balance at the provider.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HeldRefunds {
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub refunds: u64,
+    pub amount_minor: u64,
 }
 
 /// The part of a refund that concerns one ticket.

@@ -84,8 +84,9 @@ pub struct RefundView {
     pub refunded_at: Rfc3339,
 }
 
-/// `not_captured`: the payment was never captured. `reversal`: a refund failed, or a lost dispute was won after all.
-/// `resale`: the buyer has resold the ticket, and the new sale brings the same amount.
+/// `not_captured`: the money never arrived. `reversal`: a refund failed, or a lost dispute was won after all.
+/// `resale`: the buyer has resold the ticket, and the new sale brings the same amount. `overpayment`, only in bookings:
+/// money beyond the price.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = RefundCause)]
 #[serde(rename_all = "snake_case")]
@@ -95,4 +96,5 @@ pub enum CauseView {
     NotCaptured,
     Reversal,
     Resale,
+    Overpayment,
 }

@@ -48,6 +48,7 @@ fn find(state: &Ledger, id: PaymentId) -> Result<Option<Found>, StoreError> {
 impl<'a> OpenPaymentView<'a> {
     fn new(id: PaymentId, (payment, failed_minor): &'a Found, now_ms: u64) -> OpenPaymentView<'a> {
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
+        let amount = |minor: u64| (minor > 0).then(|| Price::new(minor, payment.currency));
         OpenPaymentView {
             id,
             order_id: payment.order,
@@ -61,7 +62,11 @@ impl<'a> OpenPaymentView<'a> {
             failure: payment.failure.as_deref().map(Cow::from),
             refund,
             refund_failure: refund_failure.map(Cow::from),
-            failed_amount: (*failed_minor > 0).then(|| Price::new(*failed_minor, payment.currency)),
+            failed_amount: amount(*failed_minor),
+            overpaid_amount: payment.journal().and_then(|journal| amount(journal.overpaid_open_minor())),
+            disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
+            held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
+            journal: payment.journal().map(Into::into),
             dispute: payment.dispute.map(dispute_status),
             fault: payment.fault.as_deref().map(Cow::from),
             open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
@@ -74,8 +79,8 @@ impl<'a> OpenPaymentView<'a> {
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct StuckQuery {
-    /// `troubled`: payments that need an operator, however old. They have a fault, a failed capture or refund, or an
-    /// open dispute.
+    /// `troubled`: payments that need an operator, however old. They have a fault, a failed capture or refund, an
+    /// open dispute, an overpayment, or a refund that waits for the shop's balance.
     state: Option<String>,
     /// Only payments that are open for at least this many seconds. Default: 60.
     #[param(value_type = Option<u64>)]

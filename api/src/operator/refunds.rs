@@ -2,16 +2,18 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Claims, Command};
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 
 use crate::app::App;
+use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{PageQuery, PathText, PathTexts, idempotency};
+use crate::extract::{Fresh, PageQuery, PathText, PathTexts, ReadQuery, idempotency};
 use crate::model::orders::OrderView;
-use crate::model::refunds::{OwedRefund, RefundView, SuspendedShow};
+use crate::model::refunds::{HeldRefunds, OwedRefund, RefundView, SuspendedShow};
+use crate::routes::refund_requests::ReasonBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked};
@@ -39,7 +41,7 @@ pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Pa
     security(("session" = ["operator-admin"])), params(IdempotencyParam),
     responses(
         (status = 200, description = "The order, with the refund done", body = OrderView),
-        (status = 409, description = "The refund has not failed", body = Problem),
+        (status = 409, description = "The refund has not failed, or a dispute is open", body = Problem),
     )
 )]
 pub async fn record_manual_refund(
@@ -51,6 +53,67 @@ pub async fn record_manual_refund(
     let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
     let command = Command::RecordManualRefund { order, refund };
     super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
+}
+
+/// `POST /api/operator/orders/:orderId/refunds/:refundId/withdraw`: ends a refund that is owed or has failed, without
+/// money. The buyer can read the reason. Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/operator/orders/{id}/refunds/{refundId}/withdraw", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam), request_body = ReasonBody,
+    responses(
+        (status = 200, description = "The order, with the refund withdrawn", body = OrderView),
+        (status = 409, description = "The provider may have the refund", body = Problem),
+    )
+)]
+pub async fn withdraw_refund(
+    State(app): State<App>,
+    operator: Operator,
+    PathTexts(id, refund): PathTexts,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (order, refund) = (path_id(&id, "orderId")?, path_id(&refund, "refundId")?);
+    let reason = body.parse_known::<ReasonBody>()?.required()?;
+    let command = Command::WithdrawClaim { order, claims: Claims::One(refund), reason, tagged: Default::default() };
+    super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
+}
+
+/// `POST /api/operator/orders/:orderId/settle-overpayment`: takes an overpaid order off the list of payments that need
+/// an operator. It moves no money. Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/operator/orders/{id}/settle-overpayment", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses((status = 200, description = "The order", body = OrderView))
+)]
+pub async fn settle_overpayment(
+    State(app): State<App>,
+    operator: Operator,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let order = path_id(&id, "orderId")?;
+    let command = Command::SettleOverpayment { order, tagged: Default::default() };
+    super::orders::act(&app, operator, &headers, order, command, StatusCode::OK).await
+}
+
+/// `GET /api/operator/refunds-held`: returns the sums of the refunds that wait for the shop's balance at the provider.
+/// Empty below cluster version 8.
+#[utoipa::path(
+    get, path = "/api/operator/refunds-held", tag = "operators", security(("session" = ["operator-read"])),
+    params(ReadQuery), responses((status = 200, description = "A sum for each currency", body = Vec<HeldRefunds>))
+)]
+pub async fn refunds_held(
+    State(app): State<App>,
+    _: OperatorReader,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let seen = app.read(freshness, query::refunds_held).await?;
+    let sums = seen.value.into_iter().map(|(currency, sum)| HeldRefunds {
+        currency,
+        refunds: sum.refunds,
+        amount_minor: sum.amount_minor,
+    });
+    Ok(json(StatusCode::OK, &sums.collect::<Vec<_>>(), seen.index))
 }
 
 /// `GET /api/operator/suspended-shows`: returns the shows for whose cancellation a restored ledger has found a refund.

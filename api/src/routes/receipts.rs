@@ -86,10 +86,24 @@ impl BookingLineView {
     }
 }
 
+/// Returns the label of the credit note that a reversal cancels.
+fn cancelled_by(reversal: &Booking, earlier: &[Booking]) -> Option<String> {
+    let BookingKind::Reversal(cause) = reversal.kind else { return None };
+    let is_same_money = |note: &Booking| match (&note.reference, &reversal.reference) {
+        (Some(one), Some(other)) => one == other,
+        _ => note.refund.is_some() && note.refund == reversal.refund,
+    };
+    let mut notes = earlier.iter().filter(|it| it.seller == reversal.seller && it.kind == BookingKind::Refund(cause));
+    Some(notes.rfind(|note| is_same_money(note))?.receipt?.to_string())
+}
+
 /// Returns the documents of those bookings of an order that have a number.
 fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec<ReceiptView>, StoreError> {
     let mut views = Vec::new();
-    for booking in bookings {
+    let is_invoice = bookings.iter().any(|booking| booking.method == BookingMethod::Invoice);
+    let invoiced = if is_invoice { query::order(state, order)? } else { None };
+    let customer = invoiced.map_or(Ok(None), |row| query::buyer_name(state, order, &row))?;
+    for (at, booking) in bookings.iter().enumerate() {
         let Some(number) = booking.receipt else { continue };
         let (kind, cause) = match booking.kind {
             BookingKind::Sale => (ReceiptKind::Receipt, None),
@@ -97,8 +111,13 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             BookingKind::Reversal(_) => (ReceiptKind::Receipt, Some(CauseView::Reversal)),
         };
         let first = bookings.iter().find(|sale| sale.seller == booking.seller).and_then(|sale| sale.receipt);
-        let issuer =
-            |Issuer { name, legal_name, address, tax_number }| IssuerView { name, legal_name, address, tax_number };
+        let issuer = |Issuer { name, legal_name, address, tax_number, tagged }| IssuerView {
+            name,
+            legal_name,
+            address,
+            tax_number,
+            tax_note: tagged.tax_note,
+        };
         let rates = booking.by_rate().into_iter().map(|(rate, (gross_minor, tax_minor))| {
             let [net, tax, gross] = amounts(gross_minor, tax_minor, booking.currency);
             RateView { tax_rate: rate.to_string(), net, tax, gross }
@@ -116,6 +135,8 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             method: booking.method.into(),
             cause,
             corrects: first.filter(|first| *first != number).map(|first| first.to_string()),
+            cancels: cancelled_by(booking, &bookings[..at]),
+            customer: customer.clone(),
             refund_id: booking.refund,
             currency: booking.currency,
             net,

@@ -10,7 +10,7 @@ use holdfast_ledger::storage::store::StoreError;
 use serde::Serialize;
 
 use crate::app::Ledger;
-use crate::model::refunds::{RefundLineView, RefundView, TicketRefund};
+use crate::model::refunds::{RefundLineView, RefundView, TicketRefund, WithdrawalView};
 
 impl RefundView {
     pub fn new((id, refund): (RefundId, OrderRefund)) -> RefundView {
@@ -29,6 +29,12 @@ impl RefundView {
             amount_minor: refund.amount_minor(),
             tickets: refund.lines.iter().map(line).collect(),
             failure: refund.failure,
+            waits_for: refund.tagged.hold.map(Into::into),
+            withdrawn: refund
+                .tagged
+                .withdrawal
+                .map(|it| WithdrawalView { amount_minor: it.amount_minor, reason: it.reason }),
+            unpaid: refund.tagged.unpaid.is_some(),
             order_version: refund.order_version,
             created_at: rfc3339(refund.created_ms),
         }
@@ -38,7 +44,9 @@ impl RefundView {
 /// A refund of the provider whose money other refunds have taken over only keeps its id from counting again.
 fn is_shown(refund: &OrderRefund) -> bool {
     let is_providers = refund.reference.is_some() || refund.channel.is_providers_own();
-    refund.amount_minor() > 0 || !(is_providers && RefundReason::from(refund.reason) == RefundReason::Provider)
+    refund.amount_minor() > 0
+        || refund.tagged.withdrawal.is_some()
+        || !(is_providers && RefundReason::from(refund.reason) == RefundReason::Provider)
 }
 
 impl TicketRefund {

@@ -41,6 +41,7 @@ impl From<RefundCause> for CauseView {
             RefundCause::NotCaptured => CauseView::NotCaptured,
             RefundCause::Reversal => CauseView::Reversal,
             RefundCause::Resale => CauseView::Resale,
+            RefundCause::Overpayment => CauseView::Overpayment,
         }
     }
 }

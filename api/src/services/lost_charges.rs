@@ -3,6 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
+use holdfast_events::wire::journal::ChargeReport;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, LostChargeReport, Service};
 use holdfast_ledger::entities::{LostCharge, LostChargeStatus};
@@ -50,6 +51,7 @@ impl<'a> LostChargeView<'a> {
             refund_id,
             awaits_provider: is_sent.then_some(true),
             found_at,
+            journal: charge.journal().map(Into::into),
         }
     }
 }
@@ -200,6 +202,36 @@ pub async fn report_lost_charge(
         rejected: rejected.map(|rejected| (rejected.refund_id, rejected.failure)),
     };
     propose(&app, &headers, Command::ReportLostCharge { intent_id, report: Box::new(report) }).await
+}
+
+/// The refunds and disputes of a lost charge.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = LostChargeMovements)]
+struct MovementsBody {
+    /// With this, a charge that is not listed becomes a lost one.
+    found: Option<FoundCharge>,
+    /// As in a payment's step `movements`.
+    #[schema(value_type = Object)]
+    report: ChargeReport,
+}
+
+/// `POST /api/services/lost-charges/:key/movements`: enters the refunds and disputes of a lost charge in its journal.
+/// Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/services/lost-charges/{key}/movements", tag = "services", security(("service" = [])),
+    request_body = MovementsBody, responses((status = 200, description = "Recorded, or already recorded"))
+)]
+pub async fn record_lost_movements(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(intent_id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let MovementsBody { found, report } = body.parse()?;
+    let found = found.map(|found| (found.order_id, found.amount_minor, found.currency));
+    propose(&app, &headers, Command::RecordLostMovements { intent_id, found, report: Box::new(report.into()) }).await
 }
 
 async fn propose(app: &App, headers: &HeaderMap, command: Command) -> Result<Response, ApiError> {

@@ -13,6 +13,7 @@ mod organisers;
 mod payments;
 mod payments_due;
 mod payments_refunds;
+mod restores;
 mod sales_summaries;
 mod sellers;
 mod transfers;
@@ -37,6 +38,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(lost_charges::report_lost_charge))
+        .routes(routes!(lost_charges::record_lost_movements))
+        .routes(routes!(restores::event_lineage))
         .routes(routes!(directory::order))
         .routes(routes!(confirmation::confirmation))
         .routes(routes!(notices::show))

@@ -9,6 +9,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::convert;
+use holdfast_events::wire::journal::Journal;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::command::{Actor, Command, Service};
@@ -18,7 +19,6 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
-use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -32,6 +32,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::model::payments::ChargeBalance;
 use crate::routes::payments::{dispute_status, payment_and_order, refund_status};
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw, path_id};
 use crate::wire::headers::{Tag, json};
@@ -86,6 +87,11 @@ struct PaymentRow<'a> {
     /// Present once the payment is captured.
     #[serde(skip_serializing_if = "Option::is_none")]
     balance: Option<ChargeBalance>,
+    /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
+    /// Present from the first refund or dispute on. Requires cluster version 8.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    journal: Option<Journal>,
     /// The provider's error code, if the refund failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     refund_failure: Option<&'a str>,
@@ -157,7 +163,9 @@ impl<'a> PaymentRow<'a> {
         let PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider } = found;
         let rows = |is_ours: bool| {
             let refunds = refunds.iter().filter(|(_, it)| (it.channel == RefundChannel::Ledger) == is_ours);
-            refunds.map(|refund| RefundRow::new(refund, order)).collect()
+            refunds
+                .map(|refund| RefundRow::new(refund, order, payment.journal().and_then(|it| it.request.as_ref())))
+                .collect()
         };
         let (refund, refund_failure) = refund_status(payment.refund.as_ref());
         PaymentRow {
@@ -180,6 +188,7 @@ impl<'a> PaymentRow<'a> {
             refunds: rows(true),
             other_refunds: rows(false),
             balance: account.map(Into::into),
+            journal: payment.journal().map(Into::into),
             refund_failure,
             dispute: payment.dispute.map(dispute_status),
             fault: payment.fault.as_deref(),
@@ -314,6 +323,7 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 /// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
 /// `provider-refunds` has the payment's `version`, `refunds` (each with `id`, `amountMinor`, `result` and `failure`,
 /// oldest first), and optionally `disputedMinor`, the cost of disputes about a part.
+/// `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = PaymentRecord)]
 struct RecordBody<'a> {
@@ -398,9 +408,10 @@ pub(super) fn parse_dispute(name: &str) -> Option<Dispute> {
 ///
 /// Steps: `intent`, `action`, `authorized`, `declined`, `captured`, `capture-failed`, `voided`, `refunded`. Cluster
 /// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
-/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, and version 7
-/// `provider-refunds`. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the payment or of the lock does not
-/// allow the step.
+/// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, version 7
+/// `provider-refunds`, and version 8 `movements`, after which a payment rejects the other steps about refunds and
+/// disputes. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
+/// payment or of the lock does not allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),
     params(IfMatchParam), request_body = RecordBody,
@@ -415,26 +426,23 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let id: PaymentId = path_id(&id, "id")?;
-    let command = match payments_refunds::command(id, &step, &body)? {
+    let mut command = match payments_refunds::command(id, &step, &body)? {
         Some(command) => command,
         None => body.parse::<RecordBody>()?.command(id, &step)?.ok_or_else(|| ApiError::not_found("not_found"))?,
     };
     super::check_version(&app, &command)?;
     precondition::check_payment(&app, &headers, id).await?;
-    if let Command::RecordAuthorized { .. } = command
-        && let Some(intent_id) = unrecorded_intent(&app, id, &body).await?
+    // A restore can lose the record of a charge while the provider authorises it, and without that record nobody could
+    // capture or void it.
+    if let Command::RecordAuthorized { payment, fence } = command
+        && let Some(intent_id) = fields::text(body.parse::<RecordBody>()?.intent_id).map(String::from)
     {
-        app.propose(Actor::Service(caller.0), None, Command::RecordIntent { payment: id, intent_id }).await??;
+        if versions::has_authorized_charges(app.node.status().version) {
+            command = Command::RecordAuthorizedCharge { payment, fence, intent_id, tagged: Default::default() };
+        } else {
+            app.propose(Actor::Service(caller.0), None, Command::RecordIntent { payment, intent_id }).await??;
+        }
     }
     let done = app.propose(Actor::Service(caller.0), None, command).await??;
     shown(id, app.read_own(done.index, |state| PaymentAndOrder::read(state, id)).await?)
-}
-
-/// Returns the charge that an authorisation names, unless the payment has it. A restore can lose the record of a charge
-/// while the provider authorises it, and without that record nobody could capture or void it.
-async fn unrecorded_intent(app: &App, id: PaymentId, body: &JsonBody) -> Result<Option<String>, ApiError> {
-    let Some(named) = fields::text(body.parse::<RecordBody>()?.intent_id) else { return Ok(None) };
-    let payment = app.read(Consistency::Stale, |state| query::payment(state, id)).await?.value;
-    let is_recorded = payment.is_some_and(|payment| payment.intent_id.as_deref() == Some(&named));
-    Ok((!is_recorded).then(|| named.into_owned()))
 }

@@ -1,8 +1,9 @@
 //! Partial refunds, by ticket or by amount, as the payments service reads and records them.
 
+use holdfast_events::wire::journal::ChargeReport;
 use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_ledger::command::{Command, RefundResult, ReportedRefund, ReportedState};
-use holdfast_ledger::entities::{ChargeAccount, Order, OrderRefund};
+use holdfast_ledger::entities::{ChargeAccount, Order, OrderRefund, ProviderRequest};
 use holdfast_ledger::id::{PaymentId, RefundId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -42,8 +43,10 @@ pub(super) struct RefundRow {
 
 impl From<ChargeAccount> for ChargeBalance {
     fn from(account: ChargeAccount) -> ChargeBalance {
-        let ChargeAccount { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, .. } = account;
-        ChargeBalance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor }
+        let ChargeAccount {
+            captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, overpaid_minor, ..
+        } = account;
+        ChargeBalance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, overpaid_minor }
     }
 }
 
@@ -89,14 +92,23 @@ struct ProviderBody {
 }
 
 impl RefundRow {
-    pub(super) fn new((id, refund): &(RefundId, OrderRefund), order: &Order) -> RefundRow {
+    /// The refund of the open `request` has that one's amounts.
+    pub(super) fn new(
+        (id, refund): &(RefundId, OrderRefund),
+        order: &Order,
+        request: Option<&ProviderRequest>,
+    ) -> RefundRow {
+        let amounts: Vec<Option<u64>> = match request.filter(|request| request.claim == *id) {
+            Some(request) => request.amounts.clone(),
+            None => order.lines.iter().map(|line| refund.amount_of(line.ticket)).collect(),
+        };
         RefundRow {
             id: *id,
             status: refund.status.into(),
             reason: refund.reason.into(),
             attempt: refund.attempt,
-            amount_minor: refund.amount_minor(),
-            amounts: order.lines.iter().map(|line| refund.amount_of(line.ticket)).collect(),
+            amount_minor: amounts.iter().flatten().sum(),
+            amounts,
             untagged: refund.untagged,
             channel: refund.channel.into(),
             reference: refund.reference.clone(),
@@ -138,6 +150,12 @@ struct OutsideBody {
     failure: Option<String>,
 }
 
+#[derive(Deserialize)]
+struct MovementsBody {
+    version: u64,
+    report: ChargeReport,
+}
+
 /// Returns the command of a step about refunds with ids; `None` for any other step.
 pub(super) fn command(payment: PaymentId, step: &str, body: &JsonBody) -> Result<Option<Command>, ApiError> {
     Ok(Some(match step {
@@ -163,6 +181,10 @@ pub(super) fn command(payment: PaymentId, step: &str, body: &JsonBody) -> Result
             let ProviderBody { version, refunds, disputed_minor } = body.parse()?;
             let refunds = refunds.into_iter().map(Into::into).collect();
             Command::RecordProviderRefunds { payment, version, refunds, disputed_minor }
+        }
+        "movements" => {
+            let MovementsBody { version, report } = body.parse()?;
+            Command::RecordMovements { payment, version, report: Box::new(report.into()) }
         }
         _ => return Ok(None),
     }))

@@ -321,3 +321,19 @@ async fn every_answer_has_a_request_id_and_a_date() {
     assert_ne!(two.header("x-request-id"), "bad id", "only a harmless id is taken over");
     assert_ne!(one.header("x-request-id"), two.header("x-request-id"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_events_number_has_the_lineage_under_which_it_was_stored() {
+    let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[77; 32]));
+    world.as_system(key.register()).await;
+    Client::new().await;
+    let last =
+        world.node.read(holdfast_raft::node::Consistency::Stale, |state| Ok(state.meta().event_seq)).await.unwrap();
+    world.as_system(holdfast_ledger::command::Command::RaiseLineage { lineage: 1 }).await;
+    Client::new().await;
+    let mut service = signed_by(&key, &world.url);
+    for (seq, lineage) in [(last, Some(0)), (last + 1, Some(1)), (last + 100, None)] {
+        let stored = service.get(&format!("/api/services/event-lineage?seq={seq}")).await.is(200);
+        assert_eq!(stored.body["lineage"].as_u64(), lineage, "{seq}");
+    }
+}

@@ -172,6 +172,12 @@ impl Body {
                 body.refunded = given_back(*refunded_minor, body.currency);
                 body.method = Some(issued.method.into());
             }
+            (Body::Order(body), More::RefundedOrder { refunded_minor, issued, refund }) => {
+                body.refunded = given_back(*refunded_minor, body.currency);
+                body.method = issued.map(|issued| issued.method.into());
+                let (reason, channel) = (refund.reason.into(), refund.channel.into());
+                body.refund = Some(super::refunds::NamedRefund { id: refund.id, reason, channel });
+            }
             (Body::Order(body), More::RefundRequest { refunded_minor, asked_ms, answer }) => {
                 body.refunded = given_back(*refunded_minor, body.currency);
                 body.refund_request = Some(refund_request(*asked_ms, answer.as_ref()));
@@ -267,6 +273,7 @@ fn order_body(
         reason: reason.map(cancel_reason),
         refunded: None,
         refund_request: None,
+        refund: None,
         method: None,
     }
 }

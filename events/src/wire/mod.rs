@@ -11,6 +11,7 @@
 mod asyncapi;
 pub mod convert;
 pub mod definitions;
+pub mod journal;
 mod message;
 mod notices;
 pub mod refunds;

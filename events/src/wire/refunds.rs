@@ -53,6 +53,21 @@ mirrored! {
 }
 
 mirrored! {
+    /// What a refund waits for: the decision of a `dispute`, or money in the shop's `balance` at the provider.
+    RefundHold of RefundHold { Dispute, Balance }
+}
+
+mirrored! {
+    /// How money of a charge has moved.
+    MovementKind of MovementKind { Capture, Refund, RefundReturned, Chargeback, ChargebackReversed, BankTransfer }
+}
+
+mirrored! {
+    /// The state of a refund at the provider, or of a chargeback.
+    RepaymentState of RepaymentState { Pending, Done, Failed }
+}
+
+mirrored! {
     /// How the buyer pays at the box office. The payment provider has none of this money.
     IssueMethod of IssueMethod { Complimentary, Cash, Terminal, Invoice }
 }
@@ -67,6 +82,15 @@ impl RefundChannel {
     pub fn is_ledger(&self) -> bool {
         *self == RefundChannel::Ledger
     }
+}
+
+/// The refund that has changed an order, as it was then.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct NamedRefund {
+    #[schemars(with = "IdText")]
+    pub id: RefundId,
+    pub reason: RefundReason,
+    pub channel: RefundChannel,
 }
 
 /// The part of a refund that concerns one ticket.

@@ -157,6 +157,9 @@ pub struct Order {
     /// Present from `order:completed` on, if the box office has issued the order. It then has no payment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<super::refunds::IssueMethod>,
+    /// In `order:refunded`, the refund that has caused it. Requires cluster version 8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refund: Option<super::refunds::NamedRefund>,
 }
 
 /// `expiration:complete`: a lock has expired. Sent together with `order:cancelled`, with its version.

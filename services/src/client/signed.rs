@@ -1,6 +1,7 @@
 //! Signed requests of a service, as JSON. Errors distinguish whether a retry can help.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
@@ -70,6 +71,7 @@ struct Caller {
     audience: String,
     clock: WallClock,
     kept: Mutex<Option<CachedToken>>,
+    log_index: AtomicU64,
 }
 
 /// A cached token.
@@ -95,7 +97,8 @@ impl Caller {
 
 impl Signed {
     pub fn new(api: Arc<dyn Api>, key: ServiceKey, audience: impl Into<String>, clock: WallClock) -> Signed {
-        let caller = Caller { api, key, audience: audience.into(), clock, kept: Mutex::default() };
+        let caller =
+            Caller { api, key, audience: audience.into(), clock, kept: Mutex::default(), log_index: AtomicU64::new(0) };
         Signed { caller: Arc::new(caller), prefetched: Arc::default() }
     }
 
@@ -108,6 +111,11 @@ impl Signed {
     /// Returns the time of the service's clock, in seconds since the Unix epoch.
     pub fn now_s(&self) -> u64 {
         (self.caller.clock)() / 1_000
+    }
+
+    /// Returns the highest log index that any response has reflected.
+    pub fn log_index(&self) -> u64 {
+        self.caller.log_index.load(Ordering::Relaxed)
     }
 
     pub async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestError> {
@@ -173,6 +181,8 @@ impl Signed {
             .body(body)
             .map_err(|error| RequestError::Malformed(format!("{path}: {error}")))?;
         let response = self.caller.api.call(request).await?;
+        let index = response.headers().get("log-index").and_then(|value| value.to_str().ok()?.parse().ok());
+        self.caller.log_index.fetch_max(index.unwrap_or(0), Ordering::Relaxed);
         match response.status() {
             status if status.is_success() => Ok(response),
             status if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS => {

@@ -10,6 +10,7 @@ use holdfast_intake::display::ShowNotes;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
 
 use super::format::Details;
+use super::origin::Origin;
 use super::passes::{CalendarKey, Pass};
 use super::receipts::Receipt;
 use super::shows::ShowFacts;
@@ -148,6 +149,7 @@ pub(super) struct EmailContent {
     pub(super) name: String,
     /// Ledger time of the event.
     pub(super) time_ms: u64,
+    pub(super) origin: Origin,
     /// The URL of the pages.
     pub(super) site: String,
     pub(super) subject: String,
@@ -192,6 +194,7 @@ pub(super) struct About<'a> {
     pub(super) entity: Id,
     pub(super) version: u64,
     pub(super) time_ms: u64,
+    pub(super) origin: Origin,
     /// Without a trailing slash.
     pub(super) site: &'a str,
 }
@@ -202,6 +205,7 @@ impl EmailContent {
             template,
             name: format!("{}.{}.{}", template.name, about.entity, about.version),
             time_ms: about.time_ms,
+            origin: about.origin,
             site: about.site.into(),
             heading: subject.clone(),
             subject,

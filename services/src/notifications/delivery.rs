@@ -147,6 +147,10 @@ impl Delivery {
             count(content, "no_reader");
             return Ok(());
         };
+        if content.origin.is_undone(&self.api).await? {
+            tracing::info!("email {}: not sent, because a restore has undone its event", content.name);
+            return Ok(());
+        }
         match self.post.deliver(&email).await {
             Ok(()) => count(content, "sent"),
             // The failure is permanent, so a retry would not help.

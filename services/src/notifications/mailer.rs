@@ -11,6 +11,7 @@ use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
 use super::lookup::found;
 use super::orders::{self, Order};
+use super::origin::Origin;
 use super::passes::{self, Pass};
 use crate::client::Signed;
 
@@ -46,7 +47,8 @@ pub(super) struct Mailer {
 impl Mailer {
     pub(super) fn about(&self, received: &Received) -> About<'_> {
         let event = &received.message.envelope;
-        About { entity: event.entity, version: event.version, time_ms: event.time_ms, site: &self.public_url }
+        let origin = Origin { lineage: event.lineage, seq: event.seq, index: event.index };
+        About { entity: event.entity, version: event.version, time_ms: event.time_ms, origin, site: &self.public_url }
     }
 
     /// Returns a mailer that has read all that an order's confirmation needs, in one request. If the node has no such

@@ -25,6 +25,7 @@ mod mime;
 #[path = "mime_simulated.rs"]
 mod mime;
 mod orders;
+mod origin;
 mod passes;
 mod receipts;
 mod sent_log;

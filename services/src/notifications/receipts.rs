@@ -27,6 +27,10 @@ pub(super) struct Receipt {
     cause: String,
     #[serde(default)]
     corrects: String,
+    #[serde(default)]
+    cancels: String,
+    #[serde(default)]
+    customer: String,
     currency: Currency,
     net: Price,
     tax: Price,
@@ -42,6 +46,8 @@ struct Seller {
     legal_name: String,
     address: String,
     tax_number: String,
+    #[serde(default)]
+    tax_note: String,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -71,11 +77,13 @@ impl Receipt {
 
     /// Adds the document's number, seller and tax to an email's text.
     fn summarise(&self, content: EmailContent) -> EmailContent {
-        let Seller { name, legal_name, address, tax_number } = &self.seller;
+        let Seller { name, legal_name, address, tax_number, tax_note } = &self.seller;
         let seller = [if legal_name.is_empty() { name } else { legal_name }, address].map(|text| text.lines());
         let seller: Vec<&str> = seller.into_iter().flatten().filter(|line| !line.is_empty()).collect();
         let mut content = content.line(if self.is_credit_note() { "Credit note" } else { "Receipt" }, &self.label);
-        for (title, value) in [("Seller", seller.join(", ")), ("Tax number", tax_number.clone())] {
+        for (title, value) in
+            [("Seller", seller.join(", ")), ("Tax number", tax_number.clone()), ("Note", tax_note.clone())]
+        {
             content = if value.is_empty() { content } else { content.line(title, value) };
         }
         self.rates.iter().fold(content, |content, rate| {
@@ -101,17 +109,21 @@ impl Receipt {
         };
         let issued = |line: &ReceiptLine| Details { starts_at: Some(self.issued_at), ..line.details.clone() };
         let rate = |rate: &RateSum| [percent(&rate.tax_rate), shown(rate.net), shown(rate.tax), shown(rate.gross)];
-        let Seller { name, legal_name, address, tax_number } = self.seller.clone();
+        let Seller { name, legal_name, address, tax_number, tax_note } = self.seller.clone();
         receipt::Receipt {
             is_credit_note: self.is_credit_note(),
             label: self.label.clone(),
             seller: [name, legal_name, address],
             tax_number,
+            tax_note,
+            has_tax: self.rates.iter().any(|rate| rate.tax_rate != "0"),
+            customer: self.customer.clone(),
             date: self.lines.first().and_then(|line| issued(line).starts_in_full()).unwrap_or_default(),
             order_number: holdfast_events::order_number::order_number(&self.order_id.to_string()),
             method: self.method.clone(),
             cause: self.cause.clone(),
             corrects: self.corrects.clone(),
+            cancels: self.cancels.clone(),
             lines: self.lines.iter().map(line).collect(),
             rates: self.rates.iter().map(rate).collect(),
             total: [self.net, self.tax, self.gross].map(shown),

@@ -18,13 +18,14 @@ use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
 use super::deployment::Deployment;
+use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::refunds::{self, Refunds};
 use super::row::{PaymentRow, payments_of};
 use super::saga::Saga;
-use super::step::StepError;
+use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
 
 /// Types of events after which a charge is checked.
@@ -43,6 +44,8 @@ const INTERVAL: Duration = Duration::from_secs(30);
 /// Between two reads of the events where webhooks bring them. Stripe allows an idle account 10,000 reads a month
 /// (<https://docs.stripe.com/rate-limits>), and two instances then make 5,760.
 const INTERVAL_WITH_WEBHOOKS: Duration = Duration::from_secs(15 * 60);
+/// Between a webhook that names no charge and the read of the events, so that many such webhooks share one read.
+const HINT_DELAY: Duration = Duration::from_secs(3);
 /// The first poll goes back this far, in seconds, because the service may have been down.
 const FIRST_S: u64 = 24 * 3_600;
 /// Each poll begins this long before the last one, in seconds, because clocks differ.
@@ -58,12 +61,25 @@ pub fn is_about_money_back(event_type: &str) -> bool {
 
 /// Queues charges to be checked. Clones share one queue.
 #[derive(Clone)]
-pub struct Account(mpsc::Sender<String>);
+pub struct Account(mpsc::Sender<Hint>);
+
+/// What a webhook has said.
+enum Hint {
+    /// The money of this charge has changed.
+    Charge(String),
+    /// That of some charge has changed, and the account's events name it.
+    Events,
+}
 
 impl Account {
     /// Queues a check of a charge. `false` if too many wait.
     pub fn enqueue(&self, intent_id: String) -> bool {
-        self.0.try_send(intent_id).is_ok()
+        self.0.try_send(Hint::Charge(intent_id)).is_ok()
+    }
+
+    /// Queues a read of the account's events. `false` if too many checks wait.
+    pub fn enqueue_events(&self) -> bool {
+        self.0.try_send(Hint::Events).is_ok()
     }
 }
 
@@ -103,7 +119,7 @@ impl AccountWatch {
         (Account(sender), self.run(queue))
     }
 
-    async fn run(self, mut queue: mpsc::Receiver<String>) {
+    async fn run(self, mut queue: mpsc::Receiver<Hint>) {
         let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
         let (mut troubled, mut events_due) = (TroubledRead::default(), next);
@@ -132,11 +148,14 @@ impl AccountWatch {
                     }
                     next = Instant::now() + INTERVAL;
                 }
-                Some(intent_id) = queue.recv() => {
-                    if !self.check(&intent_id).await {
-                        waiting.insert(intent_id);
+                Some(hint) = queue.recv() => match hint {
+                    Hint::Charge(intent_id) => {
+                        if !self.check(&intent_id).await {
+                            waiting.insert(intent_id);
+                        }
                     }
-                }
+                    Hint::Events => (next, events_due) = (next.min(Instant::now() + HINT_DELAY), Instant::now()),
+                },
             }
         }
     }
@@ -288,7 +307,12 @@ impl AccountWatch {
     /// Settles a charge that has refunds with ids. Returns `false` if that must be retried.
     async fn settle_refunds(&self, row: PaymentRow, intent: &Intent) -> bool {
         let (payment, order) = (row.id, row.order_id);
-        match (Refunds { api: &self.api, provider: &*self.provider, intent_id: &intent.id }).synchronise(row).await {
+        let (api, provider, intent_id) = (&self.api, &*self.provider, intent.id.as_str());
+        let synchronised = match row.takes_movements() {
+            true => Reporter { api, provider, intent_id }.synchronise(row).await,
+            false => Refunds { api, provider, intent_id }.synchronise(row).await,
+        };
+        match synchronised {
             Ok(row) if row.step().is_some() => self.saga.wake(payment),
             Ok(_) => {}
             Err(StepError::Fault(why)) => {

@@ -44,6 +44,14 @@ impl Default for BackoffSettings {
     }
 }
 
+impl BackoffSettings {
+    /// Returns the settings of a service that gets webhooks. They report the end of a pending refund, and Stripe allows
+    /// an idle account only 10,000 reads a month (<https://docs.stripe.com/rate-limits>).
+    pub fn with_webhooks() -> BackoffSettings {
+        BackoffSettings { pending_refund: Duration::from_secs(24 * 3_600), ..BackoffSettings::default() }
+    }
+}
+
 /// Why a payment backs off.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Cause {
@@ -58,6 +66,7 @@ pub enum Cause {
 type State = (Option<PaymentStep>, bool, u32, Option<RefundId>);
 
 struct Entry {
+    intent_id: Option<String>,
     state: State,
     cause: Cause,
     pause: Duration,
@@ -114,12 +123,20 @@ impl Backoffs {
         };
         let pause = Backoff::new(first, max).after(last.map(|entry| entry.pause));
         if entries.len() < PAYMENTS_MAX || entries.contains_key(&row.id) {
-            entries.insert(row.id, Entry { state, cause, pause, until: Instant::now() + pause + spread });
+            entries.insert(
+                row.id,
+                Entry { intent_id: row.intent_id.clone(), state, cause, pause, until: Instant::now() + pause + spread },
+            );
         }
     }
 
     pub fn contains(&self, payment: PaymentId) -> bool {
         self.lock().contains_key(&payment)
+    }
+
+    /// Returns the payment that backs off with this charge.
+    pub fn with_charge(&self, intent_id: &str) -> Option<PaymentId> {
+        self.lock().iter().find(|(_, entry)| entry.intent_id.as_deref() == Some(intent_id)).map(|(id, _)| *id)
     }
 
     /// Makes the payment due now. Its next backoff still doubles.
@@ -157,6 +174,20 @@ mod tests {
         assert!(backoffs.is_due(&PaymentRow { tries: 1, ..requested.clone() }));
         backoffs.end(requested.id);
         assert!(backoffs.is_due(&requested));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn with_webhooks_a_pending_refund_ends_up_polled_once_a_day() {
+        let backoffs = Backoffs::new(BackoffSettings::with_webhooks());
+        let (pending, mut polls) = (PaymentRow { next: Some(PaymentStep::Refund), ..PaymentRow::requested(1) }, 0);
+        for _minute in 0..30 * 24 * 60 {
+            if backoffs.is_due(&pending) {
+                backoffs.begin(&pending, Cause::Waits);
+                polls += 1;
+            }
+            tokio::time::advance(Duration::from_secs(60)).await;
+        }
+        assert!((30..50).contains(&polls), "{polls} polls in 30 days");
     }
 
     #[tokio::test(start_paused = true)]

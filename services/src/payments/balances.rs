@@ -1,20 +1,23 @@
 //! The balance of every charge, for [`reconcile`](super::reconcile): what was captured equals what is kept, plus what
 //! was returned, plus what is still owed.
 //!
-//! The provider must hold what is kept and what is owed, and what an operator has paid back in another way.
+//! The provider must hold what is kept and what is owed, and what an operator has paid back in another way,
+//! less what was overpaid. A charge with a journal is compared movement by movement.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_events::wire::refunds::{RefundReason, RefundState};
+use holdfast_events::wire::journal::Journal;
+use holdfast_events::wire::refunds::{MovementKind, RefundReason, RefundState, RepaymentState};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::OrderId;
 use serde::Serialize;
 
-use super::provider::{Intent, PaymentProvider, ProviderError};
+use super::journal::{self, StandingAmounts};
+use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::{Difference, Kind};
 use super::row::{Balance, PaymentRow, RefundRow};
 
-/// Money of one charge that its payer waits for.
+/// Money of one charge that its payer waits for, or has got too much.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Owed {
@@ -26,10 +29,14 @@ pub struct Owed {
 
 /// The balances of all charges.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Balances {
     /// Their sums, by currency.
     pub balances: BTreeMap<String, Balance>,
     pub owed: Vec<Owed>,
+    pub overpaid: Vec<Owed>,
+    /// The number of refunds that wait for the shop's balance at the provider.
+    pub refunds_held: usize,
 }
 
 impl Balances {
@@ -40,39 +47,88 @@ impl Balances {
         sum.returned_minor = sum.returned_minor.saturating_add(balance.returned_minor);
         sum.owed_minor = sum.owed_minor.saturating_add(balance.owed_minor);
         sum.manual_minor = sum.manual_minor.saturating_add(balance.manual_minor);
-        if balance.owed_minor > 0 {
-            let (intent_id, currency) = (intent_id.to_string(), currency.to_string());
-            self.owed.push(Owed { order, intent_id, amount_minor: balance.owed_minor, currency });
+        sum.overpaid_minor = sum.overpaid_minor.saturating_add(balance.overpaid_minor);
+        for (list, amount_minor) in [(&mut self.owed, balance.owed_minor), (&mut self.overpaid, balance.overpaid_minor)]
+        {
+            if amount_minor > 0 {
+                list.push(Owed { order, intent_id: intent_id.into(), amount_minor, currency: currency.into() });
+            }
         }
     }
 }
 
-impl Balance {
-    /// Returns whether the balance adds up, and fits a provider that holds `held_minor` of the charge. After a lost
-    /// `dispute` it holds nothing, because the bank ignores what was paid in another way.
-    pub(super) fn fits(&self, dispute: Option<DisputeStatus>, held_minor: u64) -> bool {
-        let unreturned_minor = self.kept_minor.saturating_add(self.owed_minor);
-        let manual_minor = if dispute == Some(DisputeStatus::Lost) { 0 } else { self.manual_minor };
-        self.captured_minor == unreturned_minor.saturating_add(self.returned_minor)
-            && held_minor == unreturned_minor.saturating_add(manual_minor)
+/// Compares the money of a settled charge. The caller has read `back` if the charge has a journal or a dispute.
+pub(super) fn differences(
+    balance: Balance,
+    journal: Option<&Journal>,
+    intent: &Intent,
+    back: Option<&MoneyBack>,
+) -> Vec<Difference> {
+    let found = match journal.zip(back) {
+        Some((journal, back)) => by_movements(journal, back),
+        None => Vec::from_iter(by_sums(balance, intent, back)),
+    };
+    let difference = |(kind, ledger, provider)| Difference {
+        kind,
+        payment: None,
+        intent_id: Some(intent.id.clone()),
+        ledger,
+        provider,
+    };
+    found.into_iter().map(difference).collect()
+}
+
+/// A difference, with what the ledger and the provider have.
+type Finding = (Kind, String, String);
+
+fn by_movements(journal: &Journal, back: &MoneyBack) -> Vec<Finding> {
+    use MovementKind::{Chargeback, ChargebackReversed, Refund, RefundReturned};
+    let (report, mut found) = (journal::report(&back.refunds, Some(&back.disputes)), Vec::new());
+    let with = |state| report.refunds.iter().filter(move |refund| refund.state == state);
+    let refunded = with(RepaymentState::Done).map(|it| (it.id.as_str(), it.amount_minor as i64)).collect();
+    let lost = journal::disputed(&report, DisputeStatus::Lost);
+    for (kind, name, ours, theirs) in [
+        (Kind::RefundDiffers, "refund", journal::recorded(journal, Refund, RefundReturned), refunded),
+        (Kind::Unbalanced, "chargeback", journal::recorded(journal, Chargeback, ChargebackReversed), lost),
+    ] {
+        let ids: BTreeSet<&str> = ours.keys().chain(StandingAmounts::keys(&theirs)).copied().collect();
+        for id in ids.into_iter().filter(|id| ours.get(id) != theirs.get(id)) {
+            let shown = |amounts: &StandingAmounts| match amounts.get(id) {
+                Some(minor) => format!("{name} {id} of {minor} minor units"),
+                None => format!("no such {name}"),
+            };
+            found.push((kind, shown(&ours), shown(&theirs)));
+        }
     }
+    for (kind, state, words) in [
+        (Kind::FailedRefundUnknown, RepaymentState::Failed, "has failed"),
+        (Kind::RefundDiffers, RepaymentState::Pending, "is pending"),
+    ] {
+        for it in with(state).filter(|it| journal.refunds.iter().all(|known| known.id != it.id)) {
+            found.push((
+                kind,
+                "no such refund".into(),
+                format!("refund {} of {} minor units {words}", it.id, it.amount_minor),
+            ));
+        }
+    }
+    found
 }
 
-/// Returns the money of a charge that the provider holds. `charged_back` has the charges that disputes have taken whole.
-pub(super) fn held_minor(intent: &Intent, charged_back: &BTreeSet<String>) -> u64 {
-    if charged_back.contains(&intent.id) { 0 } else { intent.amount_minor.saturating_sub(intent.refunded_minor) }
-}
-
-/// Compares the balance of a settled payment with the money that the provider holds.
-pub(super) fn unbalanced(row: &PaymentRow, held_minor: u64) -> Option<Difference> {
-    let balance = row.balance.filter(|balance| !balance.fits(row.dispute, held_minor))?;
-    let Balance { captured_minor, kept_minor, returned_minor, owed_minor, .. } = balance;
-    Some(Difference {
-        kind: Kind::Unbalanced,
-        payment: Some(row.id),
-        intent_id: row.intent_id.clone(),
-        ledger: format!("{captured_minor} captured, {kept_minor} kept, {returned_minor} returned, {owed_minor} owed"),
-        provider: format!("holds {held_minor} minor units"),
+fn by_sums(balance: Balance, intent: &Intent, back: Option<&MoneyBack>) -> Option<Finding> {
+    let gone_minor: i128 = back.map_or(intent.refunded_minor.into(), |back| {
+        let refunds = back.refunds.iter().filter(|it| it.is_live()).map(|it| it.amount_minor);
+        let lost = back.disputes.iter().filter(|(_, it)| it.status == DisputeStatus::Lost);
+        refunds.chain(lost.map(|(_, it)| it.amount_minor)).map(i128::from).sum()
+    });
+    let held_minor = i128::from(intent.amount_minor) - gone_minor;
+    let Balance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, overpaid_minor } = balance;
+    let fits = captured_minor == kept_minor + returned_minor + owed_minor
+        && held_minor == i128::from(kept_minor + owed_minor + manual_minor) - i128::from(overpaid_minor);
+    (!fits).then(|| {
+        let ledger =
+            format!("{captured_minor} captured, {kept_minor} kept, {returned_minor} returned, {owed_minor} owed");
+        (Kind::Unbalanced, ledger, format!("holds {held_minor} minor units"))
     })
 }
 
@@ -86,7 +142,7 @@ pub(super) async fn unknown_failure(
     let may_be_it = |it: &RefundRow| {
         it.reference.is_none() && (it.reason == RefundReason::Provider || it.status == RefundState::Failed)
     };
-    if !row.has_refund_records() || row.refunds.iter().any(may_be_it) {
+    if !row.has_refund_records() || row.journal.is_some() || row.refunds.iter().any(may_be_it) {
         return Ok(None);
     }
     let listed = provider.refunds(&intent.id, &row.currency).await?;

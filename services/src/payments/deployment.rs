@@ -62,6 +62,11 @@ impl Deployment {
         versions::has_deployment(self.cluster_version)
     }
 
+    /// Returns whether the ledger keeps journals.
+    pub fn takes_movements(&self) -> bool {
+        versions::has_journal(self.cluster_version)
+    }
+
     /// Returns whether the ledger records the refunds of lost charges.
     pub fn has_refund_records(&self) -> bool {
         versions::has_refund_records(self.cluster_version)

@@ -7,13 +7,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
-use holdfast_events::wire::types::DisputeStatus;
+use holdfast_events::wire::journal::{ChargeReport, Journal, Rejection};
 use holdfast_ledger::id::{OrderId, RefundId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
+use super::deployment::Deployment;
+use super::journal;
 use super::outside_refunds::reported;
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut};
 use super::reconcile::{ROWS_MAX, ReconcileError};
@@ -33,7 +35,7 @@ pub(super) struct LostCharge {
     pub currency: String,
     pub status: Status,
     pub balance: Option<Balance>,
-    pub dispute: Option<DisputeStatus>,
+    pub journal: Option<Journal>,
     /// The refund that waits for this service.
     refund_id: Option<RefundId>,
     /// Whether the provider has all its refunds already.
@@ -88,12 +90,20 @@ pub(super) async fn report(
     let back = provider.money_back(intent).await?;
     let found =
         found.map(|order| json!({ "orderId": order, "amountMinor": intent.amount_minor, "currency": intent.currency }));
-    let rejected = rejected.map(|(refund, why)| json!({ "refundId": refund, "failure": cut(why) }));
-    let body = json!({
-        "found": found, "refunds": reported(back.refunds.iter()), "dispute": back.dispute,
-        "disputedMinor": back.disputed_minor, "rejected": rejected,
-    });
-    match api.post::<Value>(&format!("{PATH}/{}/report", intent.id), &body).await {
+    let (route, body) = if Deployment::read(api).await?.takes_movements() {
+        let rejected =
+            rejected.map(|(refund_id, why)| Rejection { refund_id, attempt: 0, failure: Some(cut(why).into()) });
+        let report = ChargeReport { rejected, ..journal::report(&back.refunds, Some(&back.disputes)) };
+        ("movements", json!({ "found": found, "report": report }))
+    } else {
+        let rejected = rejected.map(|(refund, why)| json!({ "refundId": refund, "failure": cut(why) }));
+        let body = json!({
+            "found": found, "refunds": reported(back.refunds.iter()), "dispute": back.dispute,
+            "disputedMinor": back.disputed_minor, "rejected": rejected,
+        });
+        ("report", body)
+    };
+    match api.post::<Value>(&format!("{PATH}/{}/{route}", intent.id), &body).await {
         Err(error) if error.code() == Some("payment_not_found") => Ok(()),
         recorded => Ok(recorded.map(drop)?),
     }

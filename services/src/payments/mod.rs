@@ -13,6 +13,7 @@ pub mod balances;
 pub mod captures;
 mod deployment;
 pub mod follow;
+mod journal;
 mod lost_charges;
 mod outside_refunds;
 mod partition;
@@ -29,6 +30,7 @@ pub mod sandbox;
 pub mod sandbox_server;
 mod slots;
 mod step;
+mod step_error;
 #[cfg(not(madsim))]
 pub mod stripe;
 mod tokens;

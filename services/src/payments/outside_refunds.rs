@@ -1,6 +1,6 @@
-//! Money that went back without one of our ids, as the ledger is told about it.
+//! Money that went back without one of our ids, as a cluster below version 8 is told about it.
 //!
-//! From cluster version 7, each such refund is reported under the provider's id. Version 6 takes only their sum.
+//! At version 7, each such refund is reported under the provider's id. Version 6 takes only their sum.
 
 use holdfast_events::wire::refunds::{RefundChannel, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
@@ -27,38 +27,6 @@ fn is_outside(row: &PaymentRow, refund: &ProviderRefund, listed: &[ProviderRefun
     refund.is_live() && (own.amount_minor == 0 || live(row, own, listed).is_some_and(|(_, it)| it.id != refund.id))
 }
 
-/// Returns the part of one of our refunds that exceeds the ledger's amount, as a refund of its own. The ledger reduces a
-/// refund if money goes back in another way, but a request that is in flight then keeps the earlier amount.
-fn surplus(row: &PaymentRow, refund: &ProviderRefund) -> Option<ProviderRefund> {
-    let own = row.refunds.iter().find(|own| refund.tag.as_ref().is_some_and(|tag| tag.id == own.id))?;
-    let amount_minor = refund.amount_minor.checked_sub(own.amount_minor).filter(|minor| *minor > 0)?;
-    let id = surplus_id(refund);
-    // Until the ledger knows that the provider has the refund, its amount can shrink further.
-    let is_final = refund.is_live() && matches!(own.status, RefundState::Pending | RefundState::Done);
-    let counts = is_final || row.recorded(&id).is_some();
-    counts.then(|| ProviderRefund { id, tag: None, amount_minor, state: refund.state.clone() })
-}
-
-/// Returns the part of a refund at the provider that a lost dispute has replaced while it was pending, as a refund of its
-/// own. It counts again once that dispute is won after all.
-fn displaced(row: &PaymentRow, refund: &ProviderRefund) -> Option<ProviderRefund> {
-    let (recorded, id) = (row.recorded(&refund.id)?, surplus_id(refund));
-    let amount_minor = match row.recorded(&id) {
-        // The ledger has its amount, and only follows its state.
-        Some(_) => refund.amount_minor,
-        None if refund.is_live() && recorded.channel == RefundChannel::Provider => {
-            refund.amount_minor.saturating_sub(recorded.amount_minor)
-        }
-        None => 0,
-    };
-    let counts = amount_minor > 0 && row.dispute == Some(DisputeStatus::Won);
-    counts.then(|| ProviderRefund { id, tag: None, amount_minor, state: refund.state.clone() })
-}
-
-fn surplus_id(refund: &ProviderRefund) -> String {
-    format!("{}:surplus", refund.id)
-}
-
 /// Returns whether the ledger lacks a refund that was made at the provider, or has an earlier state of it.
 fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
     let Some(recorded) = row.recorded(&refund.id) else { return true };
@@ -72,15 +40,12 @@ fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
 /// Returns the record of the refunds that were made at the provider, and of the cost of disputes about a part, if the
 /// ledger has anything to learn from them.
 pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<Record> {
-    let parts = |it: &ProviderRefund| match is_outside(row, it, listed) {
-        true => [displaced(row, it), Some(it.clone())],
-        false => [surplus(row, it), None],
-    };
-    let outside: Vec<_> = listed.iter().flat_map(parts).flatten().collect();
+    let outside: Vec<_> = listed.iter().filter(|it| is_outside(row, it, listed)).collect();
     let disputed_minor = disputed_minor.filter(|minor| *minor != row.disputed_minor());
     let disputed_minor = disputed_minor.filter(|_| row.dispute != Some(DisputeStatus::Lost));
     let differs = outside.iter().any(|it| is_news(row, it)) || disputed_minor.is_some() || row.lacks_failed_amount();
-    let body = json!({ "version": row.version, "refunds": reported(outside.iter()), "disputedMinor": disputed_minor });
+    let body =
+        json!({ "version": row.version, "refunds": reported(outside.into_iter()), "disputedMinor": disputed_minor });
     differs.then_some(Record { step: "provider-refunds", body })
 }
 

@@ -115,7 +115,7 @@ pub struct NewRefund {
 /// The provider's response to a [`NewRefund`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Submission {
-    Made(Refund),
+    Made(ProviderRefund),
     /// The key replays an error, or was used with another amount. The next attempt needs another key.
     KeyUsed,
 }
@@ -130,9 +130,19 @@ pub struct ProviderRefund {
     /// In the ledger's minor units.
     pub amount_minor: u64,
     pub state: Refund,
+    /// Whether it is pending until the shop adds money to its balance.
+    pub awaits_balance: bool,
+    /// The times of its creation and its failure, in seconds since the Unix epoch. 0 if unknown.
+    pub created_s: u64,
+    pub failed_s: u64,
 }
 
 impl ProviderRefund {
+    /// Returns a refund of a provider that has no balance, and reports no times.
+    pub fn new(id: String, tag: Option<RefundTag>, amount_minor: u64, state: Refund) -> ProviderRefund {
+        ProviderRefund { id, tag, amount_minor, state, awaits_balance: false, created_s: 0, failed_s: 0 }
+    }
+
     /// Returns whether the money has arrived or is pending.
     pub fn is_live(&self) -> bool {
         !matches!(self.state, Refund::Failed(_))
@@ -186,7 +196,14 @@ pub struct Dispute {
     pub amount_minor: u64,
 }
 
-/// Money of a charge that went back, also without the ledger.
+impl Dispute {
+    /// Gives the dispute an id, where the provider shows at most one for each charge.
+    pub fn only_of(self, intent_id: &str) -> (String, Dispute) {
+        (format!("du_{intent_id}"), self)
+    }
+}
+
+/// Money of a charge that went back, also without the ledger. Only clusters below version 8 need the sums.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MoneyBack {
     /// The sum of the refunds that have arrived and of disputes that have cost a part of the price, in the ledger's
@@ -200,12 +217,14 @@ pub struct MoneyBack {
     pub dispute: Option<DisputeStatus>,
     /// The refunds that were added up, the newest first.
     pub refunds: Vec<ProviderRefund>,
+    /// Each with the provider's id.
+    pub disputes: Vec<(String, Dispute)>,
 }
 
 impl MoneyBack {
     /// Adds up the refunds and disputes of a charge.
     ///
-    /// The ledger knows only disputes about the whole price. One about a part counts as a refund of that part, and the
+    /// Such a cluster knows only disputes about the whole price. One about a part counts as a refund of that part, and the
     /// seller keeps the rest. If less than a tenth of the price is left, the whole price counts as lost, because
     /// exchange rates change the amounts of disputes.
     pub fn new(
@@ -225,6 +244,7 @@ impl MoneyBack {
                 refund_failure,
                 dispute: Some(DisputeStatus::Lost),
                 refunds: Vec::new(),
+                disputes: Vec::new(),
             };
         }
         let is_open = disputes.iter().any(|dispute| dispute.status == DisputeStatus::Opened);
@@ -236,12 +256,17 @@ impl MoneyBack {
             refund_failure,
             dispute,
             refunds: Vec::new(),
+            disputes: Vec::new(),
         }
     }
 
     /// Adds up the refunds of a charge, the newest first, and its disputes. An older refund may fail after a newer one
     /// has arrived.
-    pub fn of(price_minor: u64, refunds: Vec<ProviderRefund>, disputes: &[Dispute]) -> MoneyBack {
+    pub fn of(
+        price_minor: u64,
+        refunds: Vec<ProviderRefund>,
+        disputes: impl IntoIterator<Item = (String, Dispute)>,
+    ) -> MoneyBack {
         let (mut arrived_minor, mut failure) = (0u64, None);
         for refund in &refunds {
             match &refund.state {
@@ -250,7 +275,9 @@ impl MoneyBack {
                 Refund::Pending => {}
             }
         }
-        MoneyBack { refunds, ..MoneyBack::new(price_minor, arrived_minor, failure, disputes) }
+        let disputes: Vec<_> = disputes.into_iter().collect();
+        let unnamed: Vec<Dispute> = disputes.iter().map(|(_, dispute)| *dispute).collect();
+        MoneyBack { refunds, disputes, ..MoneyBack::new(price_minor, arrived_minor, failure, &unnamed) }
     }
 }
 
@@ -319,7 +346,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         let dispute =
             intent.disputed.then_some(Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor });
-        let back = move |refunds| MoneyBack::of(intent.amount_minor, refunds, dispute.as_slice());
+        let back = move |refunds| MoneyBack::of(intent.amount_minor, refunds, dispute.map(|it| it.only_of(&intent.id)));
         self.refunds(&intent.id, &intent.currency).map(move |refunds| refunds.map(back)).boxed()
     }
 

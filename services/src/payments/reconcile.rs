@@ -18,8 +18,9 @@ use serde::Serialize;
 
 use super::balances::{self, Balances};
 use super::deployment::Deployment;
+use super::journal::Reporter;
 use super::lost_charges::{self, LostCharge, Status};
-use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError};
+use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::refunds::attempts;
 use super::row::{PaymentRow, RefundRow};
 use crate::client::{RequestError, Signed};
@@ -51,7 +52,7 @@ pub enum Kind {
     Disputed,
     /// The provider has paid one of the ledger's refunds more than once.
     RefundedTwice,
-    /// The provider holds another amount than the ledger has as kept and owed.
+    /// The provider holds another amount than the ledger has as kept and owed, or has another chargeback.
     Unbalanced,
     /// A refund has failed at the provider, and the ledger has no record of it.
     FailedRefundUnknown,
@@ -97,6 +98,8 @@ pub enum ReconcileError {
     Provider(#[from] ProviderError),
     #[error("more than {ROWS_MAX} rows")]
     TooMany,
+    #[error("movements can be recorded from cluster version 8 on")]
+    VersionTooLow,
 }
 
 /// Reads both sides and compares them.
@@ -113,49 +116,74 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
             return Err(ReconcileError::TooMany);
         }
     }
-    let after = payments(api).await?;
     let deployment = Deployment::read(api).await?;
     let lost = if deployment.is_stored() { lost_charges::all(api).await? } else { Vec::new() };
     let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
-    let (mut own, others) = split(names, intents, &after);
-    let mut charged_back = BTreeSet::new();
-    for intent in own.iter_mut().filter(|intent| intent.disputed && intent.standing == ChargeStatus::Captured) {
-        // A lost dispute about a part of the price is a refund in the ledger.
+    let (mut own, others) = split(names, intents, &before);
+    let paid = before.values().filter(|row| row.journal.is_some()).filter_map(|row| row.intent_id.as_ref());
+    let with_journal: BTreeSet<_> =
+        paid.chain(lost.iter().filter(|it| it.journal.is_some()).map(|it| &it.intent_id)).collect();
+    let mut money_back = BTreeMap::new();
+    for intent in own.iter_mut().filter(|intent| intent.disputed || with_journal.contains(&intent.id)) {
         let back = provider.money_back(intent).await?;
-        intent.refunded_minor = back.refunded_minor;
-        charged_back.extend((back.dispute == Some(DisputeStatus::Lost)).then(|| intent.id.clone()));
+        if intent.disputed && intent.standing == ChargeStatus::Captured {
+            // A lost dispute about a part of the price is a refund in the ledger.
+            intent.refunded_minor = back.refunded_minor;
+        }
+        money_back.insert(intent.id.clone(), back);
     }
+    let after = payments(api).await?;
     let mut report = Report { others, ..compare(&before, &own, &after) };
     for row in after.values() {
         report.differences.extend(paid_twice(provider, row).await?);
     }
-    let charges = Charges { by_id: own.iter().map(|intent| (intent.id.as_str(), intent)).collect(), charged_back };
+    let charges = Charges { by_id: own.iter().map(|intent| (intent.id.as_str(), intent)).collect(), money_back };
     add_lost(&mut report, &lost, &charges);
     add_balances(&mut report, provider, (&before, &after), &charges).await?;
     Ok(report)
 }
 
+/// Enters the refunds and disputes of the charges that differ in their journals. It moves no money. A charge that
+/// cannot be entered stays a difference.
+pub async fn record(api: &Signed, provider: &dyn PaymentProvider, report: &Report) -> Result<(), ReconcileError> {
+    if !Deployment::read(api).await?.takes_movements() {
+        return Err(ReconcileError::VersionTooLow);
+    }
+    let kinds = [Kind::RefundDiffers, Kind::Disputed, Kind::Unbalanced, Kind::FailedRefundUnknown];
+    let differences = report.differences.iter().filter(|it| kinds.contains(&it.kind));
+    let charges: BTreeSet<_> = differences.filter_map(|it| Some((it.intent_id.as_deref()?, it.payment))).collect();
+    for (intent_id, payment) in charges {
+        let Some(payment) = payment else {
+            lost_charges::report(api, provider, &provider.inspect(intent_id).await?, None, None).await?;
+            continue;
+        };
+        let row = api.get(&format!("/api/services/payments/{payment}")).await?;
+        if let Err(error) = (Reporter { api, provider, intent_id }).synchronise(row).await {
+            tracing::warn!(%payment, ?error, "the movements of a charge were not recorded");
+        }
+    }
+    Ok(())
+}
+
 /// The ledger's charges at the provider.
 struct Charges<'a> {
     by_id: BTreeMap<&'a str, &'a Intent>,
-    /// The ids of those that a dispute has taken whole.
-    charged_back: BTreeSet<String>,
+    /// The refunds and disputes of those with a journal or a dispute.
+    money_back: BTreeMap<String, MoneyBack>,
 }
 
-/// Adds the balances of lost charges. Those that are settled as the provider has them are no differences.
+/// Adds the balances of lost charges. Those that are settled are compared like payments.
 fn add_lost(report: &mut Report, lost: &[LostCharge], charges: &Charges) {
-    let mut settled = BTreeSet::new();
-    for row in lost {
-        let held = charges.by_id.get(row.intent_id.as_str()).map(|it| balances::held_minor(it, &charges.charged_back));
-        let fits = row.balance.zip(held).is_some_and(|(balance, held_minor)| balance.fits(row.dispute, held_minor));
-        if row.status == Status::Kept || (row.status == Status::Refunded && fits) {
-            settled.insert(&row.intent_id);
-        }
-        if let Some(balance) = row.balance {
-            report.money.add(row.order_id, &row.intent_id, &row.currency, balance);
+    let is_settled = |row: &LostCharge| matches!(row.status, Status::Kept | Status::Refunded);
+    let settled: BTreeSet<_> = lost.iter().filter(|row| is_settled(row)).map(|row| &row.intent_id).collect();
+    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !settled.contains(id)));
+    for (row, balance) in lost.iter().filter_map(|row| Some((row, row.balance?))) {
+        report.money.add(row.order_id, &row.intent_id, &row.currency, balance);
+        if let Some(intent) = charges.by_id.get(row.intent_id.as_str()).filter(|_| is_settled(row)) {
+            let back = charges.money_back.get(&intent.id);
+            report.differences.extend(balances::differences(balance, row.journal.as_ref(), intent, back));
         }
     }
-    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !settled.contains(id)));
 }
 
 /// Adds the balances of the payments, and compares those that are settled and have no other difference.
@@ -174,11 +202,12 @@ async fn add_balances(
     for row in after.values() {
         let Some((intent_id, balance)) = row.intent_id.as_deref().zip(row.balance) else { continue };
         report.money.add(row.order_id, intent_id, &row.currency, balance);
+        report.money.refunds_held += row.refunds_held();
         let is_compared = is_settled(row, before) && !differing.contains(&row.id);
         let Some(intent) = charges.by_id.get(intent_id).filter(|_| is_compared) else { continue };
-        let held_minor = balances::held_minor(intent, &charges.charged_back);
-        report.differences.extend(balances::unbalanced(row, held_minor));
-        if held_minor > 0 && with_events.contains(intent_id) {
+        let found = balances::differences(balance, row.journal.as_ref(), intent, charges.money_back.get(intent_id));
+        report.differences.extend(found.into_iter().map(|it| Difference { payment: Some(row.id), ..it }));
+        if balance.kept_minor + balance.owed_minor > 0 && with_events.contains(intent_id) {
             report.differences.extend(balances::unknown_failure(provider, row, intent).await?);
         }
     }
@@ -241,10 +270,15 @@ fn compare(
     report
 }
 
-/// Returns whether a payment has no step to come and no pending refund, and had the same money before the provider was read.
+/// Returns whether a payment has no step to come, and had the same money before the provider was read. Without a
+/// journal, it must have no pending refund either.
 fn is_settled(row: &PaymentRow, before: &BTreeMap<PaymentId, PaymentRow>) -> bool {
-    let is_same = |earlier: &PaymentRow| (earlier.status, earlier.refunded_minor) == (row.status, row.refunded_minor);
-    let is_pending = |row: &PaymentRow| row.other_refunds.iter().any(|refund| refund.status == RefundState::Pending);
+    let is_same = |earlier: &PaymentRow| {
+        (earlier.status, earlier.refunded_minor, &earlier.journal) == (row.status, row.refunded_minor, &row.journal)
+    };
+    let is_pending = |row: &PaymentRow| {
+        row.journal.is_none() && row.other_refunds.iter().any(|refund| refund.status == RefundState::Pending)
+    };
     row.step().is_none() && !is_pending(row) && before.get(&row.id).is_some_and(is_same)
 }
 
@@ -285,7 +319,7 @@ fn against(row: &PaymentRow, intent_id: &str, intent: Option<&Intent>) -> Vec<Di
     let Some(intent) = intent else {
         return vec![difference(Kind::MissingAtProvider, status, "no such charge".into())];
     };
-    // After a lost dispute the buyer has the whole price, whatever was refunded before.
+    // The balance shows what a lost dispute has cost.
     let has_other_refunds = intent.refunded_minor != row.refunded_minor && row.dispute != Some(DisputeStatus::Lost);
     let mut found = Vec::new();
     if intent.amount_minor != row.amount_minor {
@@ -299,6 +333,7 @@ fn against(row: &PaymentRow, intent_id: &str, intent: Option<&Intent>) -> Vec<Di
         (PaymentStatus::Captured, ChargeStatus::Captured) if intent.disputed && row.dispute.is_none() => {
             Some(Kind::Disputed)
         }
+        (_, ChargeStatus::Captured | ChargeStatus::Refunded) if row.journal.is_some() => None,
         (PaymentStatus::Captured, ChargeStatus::Captured) if has_other_refunds => Some(Kind::RefundDiffers),
         (PaymentStatus::Captured, ChargeStatus::Captured) | (PaymentStatus::Refunded, ChargeStatus::Refunded) => None,
         (PaymentStatus::Refunded, _) | (_, ChargeStatus::Refunded) => Some(Kind::RefundDiffers),

@@ -1,26 +1,18 @@
-//! Refunds of single tickets or of an amount, at the provider.
-//!
-//! Idempotency keys expire, and the provider would pay a repeated partial refund twice. So each refund carries its id,
-//! and the charge's refunds are read before every attempt. The same read finds refunds that failed later, and those
-//! that a restore has lost.
+//! Refunds with ids in a cluster at version 6 or 7, where the service works out what the ledger has to record.
+//! [`journal`](super::journal) describes the reads.
 
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::RefundId;
-use holdfast_ledger::planted::{Bug, at_work};
 use serde_json::{Value, json};
 use tracing::{info, warn};
 
+use super::journal::{READS_MAX, request};
 use super::outside_refunds;
-use super::provider::{
-    MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission,
-};
+use super::provider::{MoneyBack, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission};
 use super::row::{PaymentRow, RefundRow};
-use super::step::StepError;
+use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
-
-/// How often a charge is read in a row while the ledger still changes because of it.
-const READS_MAX: usize = 4;
 
 /// A request that brings the ledger in line with the provider.
 #[derive(Debug, PartialEq)]
@@ -63,9 +55,6 @@ pub(super) struct Refunds<'a> {
 impl Refunds<'_> {
     /// Takes the next step of a payment's current refund. `key` is the idempotency key of its attempt.
     pub async fn advance(&self, row: &PaymentRow, refund: &RefundRow, key: &str) -> Result<PaymentRow, StepError> {
-        if at_work(Bug::RefundRetryPaysAgain) {
-            return self.submit(row, refund, &format!("{key}:{}", rand::random::<u32>())).await;
-        }
         let listed = match self.provider.refunds(self.intent_id, &row.currency).await {
             Err(ProviderError::Refused(code)) => return self.record_state(row, refund, Refund::Failed(code)).await,
             listed => listed?,
@@ -85,11 +74,8 @@ impl Refunds<'_> {
     }
 
     async fn submit(&self, row: &PaymentRow, refund: &RefundRow, key: &str) -> Result<PaymentRow, StepError> {
-        let RefundRow { id, attempt, reason, amount_minor, .. } = *refund;
-        let tag = RefundTag { id, attempt, reason, amounts: refund.amounts.clone() };
-        let currency = row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?;
-        match self.provider.refund_part(key, self.intent_id, &NewRefund { tag, amount_minor, currency }).await {
-            Ok(Submission::Made(state)) => self.record_state(row, refund, state).await,
+        match self.provider.refund_part(key, self.intent_id, &request(row, refund)?).await {
+            Ok(Submission::Made(made)) => self.record_state(row, refund, made.state).await,
             Ok(Submission::KeyUsed) => Ok(self.record(row, &Record::key_used(refund)).await?),
             Err(ProviderError::Refused(code) | ProviderError::Declined(code)) => {
                 // Another instance may have made it, or money that went back in another way may have shrunk it.

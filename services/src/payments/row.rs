@@ -1,5 +1,6 @@
 //! A payment of the ledger, as the routes for services show it.
 
+use holdfast_events::wire::journal::Journal;
 use holdfast_events::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
@@ -20,6 +21,9 @@ pub struct Balance {
     pub owed_minor: u64,
     /// The part of `returned_minor` that was paid in another way.
     pub manual_minor: u64,
+    /// What the payer has got beyond the charge.
+    #[serde(default)]
+    pub overpaid_minor: u64,
 }
 
 /// One refund of a payment.
@@ -90,6 +94,9 @@ pub struct PaymentRow {
     /// `None` until the payment is captured.
     #[serde(default)]
     pub balance: Option<Balance>,
+    /// Since version 8 of the cluster, from the first refund or dispute on.
+    #[serde(default)]
+    pub journal: Option<Journal>,
     #[serde(default)]
     pub version: u64,
     #[serde(default)]
@@ -140,7 +147,18 @@ impl PaymentRow {
 
     /// Returns the refund that waits for this service or for the provider.
     pub fn current_refund(&self) -> Option<&RefundRow> {
-        self.refunds.iter().find(|refund| matches!(refund.status, RefundState::Requested | RefundState::Pending))
+        let with = |status| self.refunds.iter().find(|refund| refund.status == status);
+        with(RefundState::Requested).or_else(|| with(RefundState::Pending))
+    }
+
+    /// Returns the number of refunds that wait for the shop's balance.
+    pub fn refunds_held(&self) -> usize {
+        self.journal.iter().flat_map(|journal| &journal.refunds).filter(|refund| refund.awaits_balance).count()
+    }
+
+    /// Returns whether the ledger keeps journals.
+    pub fn takes_movements(&self) -> bool {
+        versions::has_journal(self.cluster_version)
     }
 
     /// Returns the part of the refunded amount that is not from [`PaymentRow::refunds`].
@@ -229,6 +247,7 @@ impl PaymentRow {
             refunds: Vec::new(),
             other_refunds: Vec::new(),
             balance: None,
+            journal: None,
             version: 0,
             provider: ProviderKind::Sandbox,
             dispute: None,

@@ -27,7 +27,8 @@ use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
 use super::row::{PaymentRow, Revision};
 use super::slots::{Slot, Slots};
-use super::step::{StepError, advance, report_fault, unknown_tokens};
+use super::step::{advance, report_fault, unknown_tokens};
+use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
 
 /// Steps of one payment, retries included, before it is left to the next sweep.
@@ -184,6 +185,11 @@ impl Saga {
         }
     }
 
+    /// Returns the payment that waits here for news of this charge.
+    pub fn waiting_with(&self, intent_id: &str) -> Option<PaymentId> {
+        self.0.backoffs.with_charge(intent_id)
+    }
+
     async fn work_on(&self, slot: Slot, mut is_woken: bool) -> PaymentProgress {
         loop {
             let progress = match self.read(slot.payment).await {
@@ -265,7 +271,7 @@ impl Saga {
     /// payments fit.
     async fn poll_open(&self, min_age_ms: u64) {
         let mut cursor: Option<String> = None;
-        let mut open = BTreeSet::new();
+        let (mut open, mut refunds_held) = (BTreeSet::new(), 0);
         loop {
             let page = self.0.api.page::<PaymentRow>("/api/services/payments?state=open", cursor.as_deref()).await;
             let (rows, next) = match page {
@@ -279,9 +285,10 @@ impl Saga {
             };
             self.0.is_connected.store(true, Ordering::Relaxed);
             open.extend(rows.iter().map(|row| row.id));
+            refunds_held += rows.iter().map(PaymentRow::refunds_held).sum::<usize>();
             // No event follows a failed step, so it is retried whatever the payment's age.
             let is_swept = |row: &PaymentRow| row.age_ms >= min_age_ms || self.0.backoffs.contains(row.id);
-            let is_due = |row: &PaymentRow| is_swept(row) && self.is_responsible(row) && self.0.backoffs.is_due(row);
+            let is_due = |row: &PaymentRow| is_swept(row) && self.0.backoffs.is_due(row) && self.is_responsible(row);
             for row in rows.into_iter().filter(is_due) {
                 if let Some(slot) = self.0.slots.take_for_listed(row.id, row.revision()) {
                     tokio::spawn(self.clone().work_on_listed(slot, row));
@@ -292,6 +299,7 @@ impl Saga {
             let Some(next) = next else { break };
             cursor = Some(next);
         }
+        metrics::gauge!("holdfast_payments_refunds_held").set(refunds_held as f64);
         self.0.backoffs.keep(&open);
         self.0.slots.end_backlog();
     }

@@ -26,8 +26,8 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::provider::{
-    Charge, ChargeStatus, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
-    RefundTag, Submission,
+    Charge, ChargeStatus, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, RefundTag,
+    Submission,
 };
 use super::sandbox::{ChargeLine, Sandbox};
 
@@ -309,19 +309,20 @@ async fn refund(
         Some((key.strip_prefix("metadata[")?.strip_suffix(']')?.to_string(), value.clone()))
     });
     let tag = RefundTag::from_metadata(&metadata.collect());
-    let amount_minor = match (tag.clone(), part_minor(&form, &intent)?) {
+    let made = match (tag, part_minor(&form, &intent)?) {
         (Some(tag), Some(amount_minor)) => {
             let currency = intent.currency.parse().map_err(|_| invalid("invalid_currency"))?;
             let refund = NewRefund { tag, amount_minor, currency };
-            if sandbox.refund_part(key_of(&headers), &intent.id, &refund).await? == Submission::KeyUsed {
-                return Err(ErrorResponse(StatusCode::BAD_REQUEST, "idempotency_error", "key_reused".into()));
+            match sandbox.refund_part(key_of(&headers), &intent.id, &refund).await? {
+                Submission::Made(made) => made,
+                Submission::KeyUsed => {
+                    return Err(ErrorResponse(StatusCode::BAD_REQUEST, "idempotency_error", "key_reused".into()));
+                }
             }
-            amount_minor
         }
         (_, part_minor) => sandbox.give_back(&intent.id, part_minor)?,
     };
-    let id = super::sandbox::refund_id(&intent.id, sandbox.refunds_of(&intent.id).len());
-    Ok(Json(refund_view(&intent, &ProviderRefund { id, tag, amount_minor, state: Refund::Arrived })))
+    Ok(Json(refund_view(&intent, &made)))
 }
 
 /// Returns the part of a charge that `amount` names, in the ledger's minor units.

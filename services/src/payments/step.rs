@@ -18,51 +18,18 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use tracing::{error, warn};
 
+use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{
     Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
 };
 use super::refunds::Refunds;
 use super::row::PaymentRow;
-use crate::client::{RequestError, Signed};
+use super::step_error::StepError;
+use crate::client::Signed;
 
 /// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
-
-/// The reason why a payment cannot continue now.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum StepError {
-    /// The buyer, the issuer or the provider's balance decides when the payment continues.
-    Waits,
-    /// There was no response, or the step is not possible at the moment. It is retried.
-    Unavailable(String),
-    /// The ledger has another state of the payment. Read it again.
-    Overtaken(String),
-    /// The provider rejects the step for a reason that an operator has to correct, not the buyer. It is retried.
-    Fault(String),
-}
-
-impl From<RequestError> for StepError {
-    fn from(error: RequestError) -> StepError {
-        match error {
-            RequestError::Refused { status: 404 | 409, code, .. } => StepError::Overtaken(code),
-            // Anything else is an error of configuration, such as a key that is not registered. It lasts until an
-            // operator corrects it.
-            other => StepError::Unavailable(other.to_string()),
-        }
-    }
-}
-
-impl From<ProviderError> for StepError {
-    fn from(error: ProviderError) -> StepError {
-        match error {
-            ProviderError::Unreachable(why) => StepError::Unavailable(why),
-            ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code) => {
-                StepError::Fault(code)
-            }
-        }
-    }
-}
 
 /// Takes the payment's next step, and returns the payment after it. With `just_seen`, the caller has taken the previous
 /// step a moment ago, so the charge need not be read first. A new charge carries `ledger_name`.
@@ -83,7 +50,10 @@ pub async fn advance(
         PaymentStep::Refund => match row.current_refund() {
             Some(refund) => {
                 let key = work.key(&format!("refund-{}-{}", refund.id, refund.attempt));
-                Refunds { api, provider, intent_id }.advance(row, refund, &key).await
+                match row.takes_movements() {
+                    true => Reporter { api, provider, intent_id }.advance(row, refund, &key).await,
+                    false => Refunds { api, provider, intent_id }.advance(row, refund, &key).await,
+                }
             }
             None => work.refund(intent_id).await,
         },

@@ -117,11 +117,13 @@ struct Event {
     kind: String,
     #[serde(default)]
     data: Option<EventData>,
+    /// A thin event has only the id of its object (<https://docs.stripe.com/event-destinations#thin-events>).
+    related_object: Option<EventObject>,
 }
 
 #[derive(Deserialize)]
 struct EventData {
-    object: EventObject,
+    object: Option<EventObject>,
 }
 
 #[derive(Deserialize, Default)]
@@ -183,27 +185,25 @@ async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCod
     if shared.inbox.lock().expect("no panic while ids are remembered").known.contains(&event.id) {
         return (StatusCode::OK, "seen before".into());
     }
-    let object = event.data.map(|data| data.object).unwrap_or_default();
-    let payment = object.metadata.and_then(|metadata| metadata.payment).and_then(|id| id.parse::<PaymentId>().ok());
-    let intent_id = match event.kind.as_str() {
-        CANCELED => object.id,
-        kind if is_about_money_back(kind) => object.payment_intent,
-        _ => None,
-    };
-    if let (Some(account), Some(intent_id)) = (&shared.account, intent_id)
-        && !account.enqueue(intent_id)
-    {
+    let (kind, is_thin) = (event.kind.trim_start_matches("v1."), event.related_object.is_some());
+    let object = event.related_object.or(event.data.and_then(|data| data.object)).unwrap_or_default();
+    let is_queued = shared.account.as_ref().is_none_or(|account| match kind {
+        CANCELED => object.id.clone().is_none_or(|intent_id| account.enqueue(intent_id)),
+        _ if !is_about_money_back(kind) => true,
+        _ if is_thin => account.enqueue_events(),
+        _ => object.payment_intent.is_none_or(|intent_id| account.enqueue(intent_id)),
+    });
+    if !is_queued {
         return (StatusCode::SERVICE_UNAVAILABLE, "too many at once; send it again".into());
     }
-    let outcome = match payment {
-        None => "not about a payment of ours",
-        Some(payment) => {
-            if !NO_NEWS.contains(&event.kind.as_str()) {
-                shared.saga.wake(payment);
-            }
-            "taken"
-        }
+    let payment: Option<PaymentId> = match is_thin {
+        true => object.id.and_then(|intent_id| shared.saga.waiting_with(&intent_id)),
+        false => object.metadata.and_then(|metadata| metadata.payment?.parse().ok()),
     };
+    if let Some(payment) = payment.filter(|_| !NO_NEWS.contains(&kind)) {
+        shared.saga.wake(payment);
+    }
+    let outcome = if payment.is_some() || is_thin { "taken" } else { "not about a payment of ours" };
     shared.inbox.lock().expect("no panic while ids are remembered").remember(event.id);
     (StatusCode::OK, outcome.into())
 }

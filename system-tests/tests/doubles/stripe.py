@@ -234,6 +234,8 @@ class Api:
                 )
             case "read_refund" if target in account.refunds:
                 return dict(account.refunds[target or ""])
+            case "read_transaction" if target in account.transactions:
+                return dict(account.transactions[target or ""])
             case "list_refunds":
                 of = query.get("payment_intent", [None])[0]
                 return page(
@@ -326,6 +328,8 @@ class Api:
                     account.about["charges_enabled"] = False
                 case "balance":
                     account.balance = int(params["amount"])
+                case "thin":
+                    account.sends_thin_events = True
                 case "webhook":
                     account.webhook = params["url"]
                 case "clock":
@@ -360,6 +364,8 @@ def route(method: str, words: list[str]) -> tuple[str, str | None]:
             return "list_refunds", None
         case ("GET", ["refunds", target]):
             return "read_refund", target
+        case ("GET", ["balance_transactions", target]):
+            return "read_transaction", target
         case ("GET", ["disputes"]):
             return "list_disputes", None
         case ("GET", [("events" | "account") as what]):

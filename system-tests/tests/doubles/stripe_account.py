@@ -100,6 +100,8 @@ class Account:
         self.events: list[Thing] = []
         self.answers: list[Thing] = []
         self.balance: int | None = None
+        self.transactions: dict[str, Thing] = {}
+        self.sends_thin_events = False
         # https://docs.stripe.com/api/accounts/object#account_object-charges_enabled
         self.about: Thing = {"id": "acct_1", "charges_enabled": True}
         self.ahead = 0.0
@@ -362,6 +364,8 @@ class Account:
             if status == "failed":
                 # https://docs.stripe.com/refunds#failed-refunds
                 refund["failure_reason"] = "expired_or_canceled_card"
+                returned = refund["failure_balance_transaction"] = self.new_id("txn")
+                self.transactions[returned] = {"created": int(self.now())}
                 charge = self.charges[refund["charge"]]
                 charge.update(
                     refunded=False,
@@ -449,6 +453,15 @@ class Account:
 
     def send(self, event: Thing, answers: list[int]) -> None:
         """Until it is answered with 2xx: https://docs.stripe.com/webhooks#automatic-retries"""
+        if self.sends_thin_events:
+            # https://docs.stripe.com/event-destinations#thin-events
+            about = event["data"]["object"]
+            event = {
+                "id": event["id"],
+                "object": "v2.core.event",
+                "type": f"v1.{event['type']}",
+                "related_object": {"id": about["id"], "type": about["object"]},
+            }
         body = json.dumps(event).encode()
         for attempt in range(ATTEMPTS_MAX):
             at = int(time.time())

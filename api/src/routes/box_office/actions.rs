@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Claims, Command};
 use holdfast_ledger::id::{OrderId, ShowId};
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -16,7 +16,7 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathTexts, address_quota, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::refund_part::RefundBody;
-use crate::routes::refund_requests::ticket_ids;
+use crate::routes::refund_requests::{ReasonBody, ticket_ids};
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
@@ -67,6 +67,50 @@ pub async fn record_repaid(
 ) -> Result<Response, ApiError> {
     let (show, order) = ids(&path)?;
     let command = Command::RecordRepaid { show, order };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
+}
+
+/// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid. Its tickets go back, and it
+/// gets a credit note without a repayment. For the organiser and managers. Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/orders/{orderId}/unpaid", tag = "box office", security(("session" = [])),
+    params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The order has ended", body = OrderView),
+        (status = 409, description = "The order is not on invoice", body = Problem),
+    )
+)]
+pub async fn record_unpaid(
+    State(app): State<App>,
+    caller: Caller,
+    path: PathTexts,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let (show, order) = ids(&path)?;
+    let command = Command::RecordUnpaid { show, order, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
+}
+
+/// `POST /api/shows/:id/orders/:orderId/withdraw-refunds`: ends all that the box office owes for an order, without
+/// money. The buyer can read the reason. For the organiser and managers. Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/orders/{orderId}/withdraw-refunds", tag = "box office", security(("session" = [])),
+    params(IdempotencyParam), request_body = ReasonBody,
+    responses((status = 200, description = "The box office owes nothing for the order", body = OrderView))
+)]
+pub async fn withdraw_repayments(
+    State(app): State<App>,
+    caller: Caller,
+    path: PathTexts,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (show, order) = ids(&path)?;
+    let reason = body.parse_known::<ReasonBody>()?.required()?;
+    let command =
+        Command::WithdrawClaim { order, claims: Claims::OfBoxOffice(show), reason, tagged: Default::default() };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }

@@ -22,6 +22,8 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(orders::issued_tickets))
         .routes(routes!(actions::refund_show_order))
         .routes(routes!(actions::record_repaid))
+        .routes(routes!(actions::record_unpaid))
+        .routes(routes!(actions::withdraw_repayments))
         .routes(routes!(actions::relist_refunded))
         .routes(routes!(actions::correct_buyer_email))
         .routes(routes!(actions::resend_order))

@@ -62,6 +62,7 @@ pub struct ShowOrder {
     email: Option<String>,
     issued_by: Option<String>,
     may_refund: bool,
+    awaits_capture: bool,
 }
 
 impl ShowOrder {
@@ -80,7 +81,9 @@ impl ShowOrder {
         let (email, details) = (address(order.user)?, OrderDetails::read(state, &[(id, &order)])?);
         let issued_by = order.issued.map_or(Ok(None), |issued| address(issued.staff))?;
         let may_refund = organiser.map_or(Ok(false), |it| query::may(state, reader.user, it, Permission::Refunds))?;
-        Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund })
+        let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
+        let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
+        Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture })
     }
 
     /// Returns `None` unless the order is sold, and has tickets of the show.
@@ -94,6 +97,7 @@ impl ShowOrder {
         view.email = self.email.as_deref().map(Cow::from);
         view.issued_by = self.issued_by.as_deref().map(Cow::from);
         view.may_refund = self.may_refund;
+        view.awaits_capture = self.awaits_capture;
         if self.own.len() < self.order.lines.len() {
             self.leave_out_others(&mut view);
         }

@@ -48,6 +48,7 @@ impl<'a> OrderView<'a> {
             currency: order.currency,
             refunded: (order.refunded_minor > 0).then(|| Price::new(order.refunded_minor, order.currency)),
             charged_back: false,
+            awaits_capture: false,
             from_waiting_list: false,
             refunds: Vec::new(),
             refund_request: None,

@@ -5,7 +5,7 @@ use axum::response::Response;
 use holdfast_intake::email;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Actor, Command};
-use holdfast_ledger::entities::{Permission, Profile, ProfileDetails};
+use holdfast_ledger::entities::{Permission, Profile, ProfileDetails, ProfileFields};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
@@ -45,6 +45,11 @@ struct ProfileBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_number: Raw<'a>,
+    /// A line for receipts, such as the reason for an exemption from tax. It stays if omitted, and an empty one removes
+    /// it. Requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    tax_note: Raw<'a>,
     /// Gets a link that confirms it, unless it is the caller's own verified address.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
@@ -63,6 +68,7 @@ impl Members for ProfileBody<'_> {
         "legalName",
         "address",
         "taxNumber",
+        "taxNote",
         "contactEmail",
         "termsUrl",
         "privacyUrl",
@@ -83,7 +89,7 @@ fn with_scheme(link: &str) -> String {
 
 impl ProfileBody<'_> {
     /// Returns the clean texts. The ledger checks their bounds.
-    fn details(&self) -> Result<ProfileDetails, ApiError> {
+    fn details(&self) -> Result<(ProfileDetails, ProfileFields), ApiError> {
         let mut errors = FieldErrors::default();
         let mut text = |raw: Raw<'_>, field: &'static str| {
             errors.optional(raw, fields::text, field, "Must be a string").unwrap_or_default().trim().to_string()
@@ -105,20 +111,23 @@ impl ProfileBody<'_> {
                 Err(unread) => errors.add("contactEmail", "invalid", unread.message),
             }
         }
-        errors.settle(Some(details))
+        let tax_note =
+            errors.optional(self.tax_note, fields::text, "taxNote", "Must be a string").map(|note| tidy(&note));
+        errors.settle(Some((details, ProfileFields { tax_note })))
     }
 }
 
 fn respond(seen: Reading<(UserId, Option<Profile>)>) -> Response {
     let (id, profile) = seen.value;
     let contact_confirmed = profile.as_ref().is_some_and(|profile| profile.confirmed_contact().is_some());
-    let details = profile.map(|profile| profile.details).unwrap_or_default();
+    let (details, tagged) = profile.map(|profile| (profile.details, profile.tagged)).unwrap_or_default();
     let view = ProfileView {
         id,
         name: given(details.name),
         legal_name: given(details.legal_name),
         address: given(details.address),
         tax_number: given(details.tax_number),
+        tax_note: tagged.tax_note,
         contact_email: given(details.contact_email),
         contact_confirmed,
         terms_url: given(details.terms_url),
@@ -155,13 +164,17 @@ pub async fn put_profile(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let details = body.parse_known::<ProfileBody>()?.details()?;
+    let (details, tagged) = body.parse_known::<ProfileBody>()?.details()?;
     let saved = |state: &Ledger| query::profile(state, query::workplace(state, caller.signed_in.user)?);
     let saved = app.read(holdfast_raft::node::Consistency::Stale, saved).await?.value;
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != details.contact_email {
         address_quota::take_email(&app, limited).await?;
     }
-    let done = idempotency::once(&app, &caller, &headers, Command::PutProfile(Box::new(details))).await??;
+    let command = match tagged == ProfileFields::default() {
+        true => Command::PutProfile(Box::new(details)),
+        false => Command::PutTaggedProfile { details: Box::new(details), tagged },
+    };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     let read = |state: &Ledger| {
         let organiser = match done.reply {
             Reply::Organiser { organiser } => organiser,

@@ -37,6 +37,7 @@ fn profile_field(field: ProfileField) -> (&'static str, &'static str) {
         ProfileField::LegalName => ("legalName", ONE_LINE),
         ProfileField::Address => ("address", "Use at most 500 characters, and no hidden ones"),
         ProfileField::TaxNumber => ("taxNumber", ONE_LINE),
+        ProfileField::TaxNote => ("taxNote", ONE_LINE),
         ProfileField::ContactEmail => ("contactEmail", "Enter one email address, such as tickets@example.org"),
         ProfileField::TermsUrl => ("termsUrl", LINK),
         ProfileField::PrivacyUrl => ("privacyUrl", LINK),

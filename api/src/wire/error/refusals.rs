@@ -58,6 +58,12 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         RefundAsked => (StatusCode::CONFLICT, "You have already requested this refund; a decision is pending"),
         RefundRefused => (StatusCode::CONFLICT, "You have already requested this refund, and it was refused"),
         RefundNotAsked => (StatusCode::CONFLICT, "The order has no undecided refund request"),
+        DisputeOpen => (StatusCode::CONFLICT, "Wait for the dispute's decision, or the buyer may get the money twice"),
+        RefundSent => (StatusCode::CONFLICT, "Only a refund that is owed or has failed can be withdrawn"),
+        NotOnInvoice => (StatusCode::CONFLICT, "Only an order on invoice can be ended as not paid"),
+        RefundsOwed => {
+            (StatusCode::CONFLICT, "Your buyers still wait for refunds. Erase the account once they have them")
+        }
         RefundNotFailed => (StatusCode::CONFLICT, "Only a refund that has failed can be paid in another way"),
         CounterPriceChanged { .. } => (StatusCode::CONFLICT, "A price has changed; check the total before you issue"),
         AddressNotCorrectable => (

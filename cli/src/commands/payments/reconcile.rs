@@ -4,8 +4,9 @@ use clap::Args;
 use comfy_table::{Table, presets};
 use holdfast_ledger::command::Service;
 use holdfast_services::client::RequestError;
+use holdfast_services::payments::balances::Owed;
 use holdfast_services::payments::provider::ProviderError;
-use holdfast_services::payments::reconcile::{ReconcileError, Report, reconcile};
+use holdfast_services::payments::reconcile::{ReconcileError, Report, reconcile, record};
 
 use super::provider::ProviderArgs;
 use crate::commands::service::ApiArgs;
@@ -20,6 +21,9 @@ pub struct ReconcileArgs {
     /// Print the report as JSON
     #[arg(long)]
     json: bool,
+    /// Record the refunds and disputes that the ledger has missed, and compare again
+    #[arg(long)]
+    record: bool,
 }
 
 pub async fn run(args: ReconcileArgs) -> Result<(), Failure> {
@@ -30,7 +34,16 @@ pub async fn run(args: ReconcileArgs) -> Result<(), Failure> {
             "--provider sandbox: its charges are in the memory of its worker; use --provider stripe --stripe-url",
         ));
     }
-    let report = reconcile(&api, &*opened.provider).await.map_err(|error| Failure::new(exit_code(&error), error))?;
+    let (provider, failure) = (&*opened.provider, |error| Failure::new(exit_code(&error), error));
+    let mut report = reconcile(&api, provider).await.map_err(failure)?;
+    if args.record && !report.differences.is_empty() {
+        if !args.json {
+            say!("before recording:");
+            show_differences(&report);
+        }
+        record(&api, provider, &report).await.map_err(failure)?;
+        report = reconcile(&api, provider).await.map_err(failure)?;
+    }
     match args.json {
         true => say!("{}", serde_json::to_string_pretty(&report).expect("a report has a JSON form")),
         false => show(&report),
@@ -44,7 +57,9 @@ pub async fn run(args: ReconcileArgs) -> Result<(), Failure> {
 
 fn exit_code(error: &ReconcileError) -> Exit {
     match error {
-        ReconcileError::Ledger(RequestError::Refused { .. }) | ReconcileError::TooMany => Exit::Refused,
+        ReconcileError::Ledger(RequestError::Refused { .. })
+        | ReconcileError::TooMany
+        | ReconcileError::VersionTooLow => Exit::Refused,
         ReconcileError::Provider(ProviderError::Fault(_)) => Exit::Usage,
         ReconcileError::Provider(ProviderError::Refused(_) | ProviderError::Declined(_)) => Exit::Refused,
         ReconcileError::Ledger(_) | ReconcileError::Provider(_) => Exit::Unreachable,
@@ -63,15 +78,18 @@ fn show(report: &Report) {
             "the ledger, in minor units of {currency}: {captured} captured, {kept} kept, {returned} returned, {owed} owed"
         );
     }
-    for it in &report.money.owed {
-        say!(
-            "owed: {} minor units of {} for order {}, charge {}",
-            it.amount_minor,
-            it.currency,
-            it.order,
-            it.intent_id
-        );
+    for (what, list) in [("owed", &report.money.owed), ("overpaid", &report.money.overpaid)] {
+        for Owed { order, intent_id, amount_minor, currency } in list {
+            say!("{what}: {amount_minor} minor units of {currency} for order {order}, charge {intent_id}");
+        }
     }
+    if report.money.refunds_held > 0 {
+        say!("refunds that wait until you add money to your balance at the provider: {}", report.money.refunds_held);
+    }
+    show_differences(report);
+}
+
+fn show_differences(report: &Report) {
     if report.differences.is_empty() {
         return;
     }

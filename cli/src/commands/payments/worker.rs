@@ -16,7 +16,7 @@ use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::captures::FailedCaptures;
 use holdfast_services::payments::follow::{DURABLE, EventHandler};
 use holdfast_services::payments::webhook::Webhooks;
-use holdfast_services::payments::{Saga, Settings, sandbox_server};
+use holdfast_services::payments::{BackoffSettings, Saga, Settings, sandbox_server};
 use holdfast_services::system_clock;
 use tokio::task::JoinHandle;
 
@@ -65,11 +65,13 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
         false => None,
     };
     let sweep_age_ms = if broker.is_some() { SWEEP_AGE_MS } else { 0 };
-    let saga = Saga::new(api.clone(), opened.provider.clone(), Settings { sweep_age_ms, ..Settings::default() });
+    let has_webhooks = webhook_secret.is_some() && args.listen.is_some();
+    let pauses = if has_webhooks { BackoffSettings::with_webhooks() } else { BackoffSettings::default() };
+    let saga =
+        Saga::new(api.clone(), opened.provider.clone(), Settings { sweep_age_ms, pauses, ..Settings::default() });
     let stopping = stop::flag(args.stop_with_stdin);
     let needs: &[&'static str] = if broker.is_some() { &["api", service::NATS] } else { &["api"] };
     let readiness = Readiness::new(needs);
-    let has_webhooks = webhook_secret.is_some() && args.listen.is_some();
     let watch = AccountWatch { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone(), has_webhooks };
     let (account, watching_account) = watch.start();
     let captures = FailedCaptures { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone() };

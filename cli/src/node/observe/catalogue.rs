@@ -210,6 +210,7 @@ pub const CATALOGUE: &[Metric] = &[
         .of_services(),
     gauge("holdfast_payments_reconciling", "1 while charges are compared with a restored ledger").of_services(),
     gauge("holdfast_payments_lost_charges", "Charges that a restore has lost, neither refunded nor kept").of_services(),
+    gauge("holdfast_payments_refunds_held", "Refunds that wait for the shop's balance at the provider").of_services(),
     counter("holdfast_mails_total", "Emails, by template and outcome").by(&["template", "outcome"]).of_services(),
     counter("holdfast_webhooks_total", "Outgoing webhook deliveries").by(&["outcome"]).of_services(),
     counter("holdfast_dead_letters_total", "Events that could not be handled and were dead-lettered")

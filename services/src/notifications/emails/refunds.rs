@@ -21,14 +21,10 @@ const SALE_REFUNDED: Template = Template::limited_if_free("sale-refunded", "free
 pub(super) const TEMPLATES: &[Template] =
     &[REFUNDED, PARTLY_REFUNDED, REFUND_FAILED, CHARGED_BACK, REFUND_ASKED, REFUND_REFUSED, SALE_REFUNDED];
 
-/// A refund that was done, has failed and is done again has at least this version.
-const REPEATED_VERSION_MIN: u64 = 3;
-
 /// The parts of an order that concern its money.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 struct MoneyBack {
-    status: Option<OrderStatus>,
     refunds: Vec<ListedRefund>,
     refund_request: Option<Request>,
     charged_back: bool,
@@ -38,7 +34,6 @@ struct MoneyBack {
 #[serde(rename_all = "camelCase")]
 struct ListedRefund {
     version: u64,
-    status: Option<RefundState>,
     reason: Option<RefundReason>,
     #[serde(default)]
     channel: RefundChannel,
@@ -59,28 +54,11 @@ impl MoneyBack {
         Ok(found(mailer.api.get(&format!("/api/services/orders/{order}")).await)?.unwrap_or_default())
     }
 
-    /// Returns whether the buyer still has tickets, or waits for money. An event that says otherwise was undone by a
-    /// restore.
-    fn is_not_repaid(&self) -> bool {
-        let is_unpaid = |it: &ListedRefund| matches!(it.status, Some(RefundState::Owed | RefundState::Requested));
-        self.status == Some(OrderStatus::Complete) || self.refunds.iter().any(is_unpaid)
-    }
-
-    /// Returns whether a refund's own event reports this change of the order.
+    /// Returns whether a refund's own event reports a change of the order, below cluster version 8.
     fn reports(&self, order_version: u64) -> bool {
         let mut own =
             self.refunds.iter().filter(|it| !it.reason.is_some_and(|reason| is_providers(reason, it.channel)));
         own.any(|it| it.order_version == Some(order_version) && is_news(it.amount_minor, it.version))
-            || self.has_only_a_repeated_refund(order_version)
-    }
-
-    /// Returns whether a refund may have caused this change, failed afterwards, and been paid again. It then names only
-    /// its last change of the order. A refund at the provider is the likelier cause, if there is one.
-    fn has_only_a_repeated_refund(&self, order_version: u64) -> bool {
-        let is_repeated =
-            |it: &ListedRefund| it.version >= REPEATED_VERSION_MIN && it.order_version > Some(order_version);
-        let is_outside = |it: &ListedRefund| it.reason.is_none_or(|reason| reason == RefundReason::Provider);
-        self.refunds.iter().any(is_repeated) && !self.refunds.iter().any(is_outside)
     }
 }
 
@@ -130,7 +108,7 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
         RefundState::Done if refund.reason == RefundReason::Cancellation => false,
         RefundState::Done if is_providers(refund.reason, refund.channel) => false,
         RefundState::Done => is_news(refund.amount.minor(refund.currency).unwrap_or_default(), refund.version),
-        RefundState::Failed => true,
+        RefundState::Failed => !refund.failure.as_deref().is_some_and(entities::awaits_decision),
         RefundState::Owed | RefundState::Requested | RefundState::Pending => false,
     };
     if !is_news {
@@ -153,14 +131,20 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
 
 async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Result<(), HandlerError> {
     let back = MoneyBack::read(mailer, body.id).await?;
+    let has_own_email = match body.refund {
+        Some(refund) => !is_providers(refund.reason, refund.channel),
+        None => back.reports(about.version),
+    };
+    let mut reasons = back.refunds.iter().filter_map(|refund| refund.reason);
+    let keeps_tickets = !reasons.any(|reason| entities::RefundReason::from(reason).takes_tickets_back());
     match (body.status, body.refunded) {
-        _ if back.reports(about.version) => Ok(()),
+        _ if has_own_email => Ok(()),
         (OrderStatus::Complete, Some(sum)) => {
-            mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum)).await
+            mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum, keeps_tickets)).await
         }
         (OrderStatus::Refunded, _) => {
             let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
-            if back.refunds.is_empty() || back.charged_back || back.is_not_repaid() {
+            if back.refunds.is_empty() || back.charged_back {
                 return told;
             }
             told.and(mailer.tell_buyer(body.id, |order| refunded(about, order.purchase())).await)
@@ -254,18 +238,18 @@ fn refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
         .about_money(about, "Show the order", purchase)
 }
 
-/// `sum`: all refunds so far.
-fn partly_refunded(about: About<'_>, order: &Order, sum: Price) -> EmailContent {
+/// `sum`: all refunds so far. `keeps_tickets`: none of them is for a ticket.
+fn partly_refunded(about: About<'_>, order: &Order, sum: Price, keeps_tickets: bool) -> EmailContent {
     let (purchase, sum) = (order.purchase(), money(sum, order.currency));
     EmailContent::new(PARTLY_REFUNDED, about, format!("Partly refunded: {}", purchase.event), BUYER)
         .says(format!("We have given back {sum} of {}. Your bank may take a few days to show it.", purchase.total))
-        .says("Your tickets stay valid.")
+        .says(if keeps_tickets { "Your tickets stay valid." } else { "Your order shows which tickets are refunded." })
         .about_money(about, "Show the order", purchase)
 }
 
 fn refund_failed(about: About<'_>, purchase: Purchase) -> EmailContent {
     EmailContent::new(REFUND_FAILED, about, format!("Your refund is delayed: {}", purchase.event), BUYER)
-        .says("We tried to give your money back, and your bank did not take it.")
+        .says("We tried to give your money back, and it did not arrive.")
         .says("We know about it and will try again. You do not have to do anything.")
         .about_money(about, "Show the order", purchase)
 }

@@ -36,8 +36,8 @@ pub struct ChargeLine {
     pub refunded_minor: u64,
     /// Oldest first.
     pub refunds: Vec<ProviderRefund>,
-    /// The idempotency keys of the refunds of parts, each with its amount.
-    pub(super) refund_keys: BTreeMap<String, u64>,
+    /// The idempotency keys of the refunds of parts, each with its refund.
+    pub(super) refund_keys: BTreeMap<String, ProviderRefund>,
     pub dispute: Option<Dispute>,
     /// The time of the last refund, or of the last change of the dispute.
     pub money_back_at: Option<Instant>,
@@ -170,8 +170,12 @@ impl ChargeLine {
         Ok(())
     }
 
-    /// Gives money back: all that is left, or a part of it. Returns the part.
-    pub(super) fn give_back(&mut self, part_minor: Option<u64>, tag: Option<RefundTag>) -> Result<u64, ProviderError> {
+    /// Gives money back: all that is left, or a part of it.
+    pub(super) fn give_back(
+        &mut self,
+        part_minor: Option<u64>,
+        tag: Option<RefundTag>,
+    ) -> Result<ProviderRefund, ProviderError> {
         if matches!(self.standing, ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits) {
             return refused(UNEXPECTED);
         }
@@ -185,15 +189,18 @@ impl ChargeLine {
             return refused("amount_too_large");
         }
         self.refunded_minor += part_minor;
-        if part_minor > 0 {
-            let id = refund_id(&self.intent_id, self.refunds.len() + 1);
-            self.refunds.push(ProviderRefund { id, tag, amount_minor: part_minor, state: Refund::Arrived });
-        }
+        // The ledger outlives the sandbox's memory, so a refund of ours must not get an earlier one's number.
+        let id = match &tag {
+            Some(tag) => format!("re_{}_{}_{}", tag.id, tag.attempt, self.refunds.len() + 1),
+            None => format!("re_{}_{}", self.intent_id, self.refunds.len() + 1),
+        };
+        let refund = ProviderRefund::new(id, tag, part_minor, Refund::Arrived);
+        self.refunds.extend((part_minor > 0).then(|| refund.clone()));
         if self.refunded_minor == self.amount_minor {
             self.standing = ChargeStatus::Refunded;
         }
         self.money_back_at = Some(Instant::now());
-        Ok(part_minor)
+        Ok(refund)
     }
 
     /// Records a dispute, or the issuer's decision about it.
@@ -205,11 +212,6 @@ impl ChargeLine {
         self.money_back_at = Some(Instant::now());
         Ok(())
     }
-}
-
-/// Returns the id of a charge's refund. `number` counts from 1.
-pub fn refund_id(intent_id: &str, number: usize) -> String {
-    format!("re_{intent_id}_{number}")
 }
 
 pub(super) fn refused<T>(code: &str) -> Result<T, ProviderError> {

@@ -8,8 +8,8 @@
 
 mod charge_line;
 
+pub use charge_line::ChargeLine;
 pub(super) use charge_line::INTENT_PREFIX;
-pub use charge_line::{ChargeLine, refund_id};
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -87,7 +87,7 @@ impl Sandbox {
     ///
     /// # Errors
     /// The money was not taken, or not so much of it is left.
-    pub fn give_back(&self, intent_id: &str, part_minor: Option<u64>) -> Result<u64, ProviderError> {
+    pub fn give_back(&self, intent_id: &str, part_minor: Option<u64>) -> Result<ProviderRefund, ProviderError> {
         self.line(intent_id, |line| line.give_back(part_minor, None))
     }
 
@@ -205,14 +205,13 @@ impl PaymentProvider for Sandbox {
         intent_id: &'a str,
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
-        ready(self.line(intent_id, |line| match line.refund_keys.get(key) {
-            Some(amount_minor) if *amount_minor != refund.amount_minor => Ok(Submission::KeyUsed),
-            Some(_) => Ok(Submission::Made(Refund::Arrived)),
-            None => {
-                line.give_back(Some(refund.amount_minor), Some(refund.tag.clone()))?;
-                line.refund_keys.insert(key.to_string(), refund.amount_minor);
-                Ok(Submission::Made(Refund::Arrived))
+        ready(self.line(intent_id, |line| {
+            if !line.refund_keys.contains_key(key) {
+                let made = line.give_back(Some(refund.amount_minor), Some(refund.tag.clone()))?;
+                line.refund_keys.insert(key.to_string(), made);
             }
+            let made = line.refund_keys[key].clone();
+            Ok(if made.amount_minor == refund.amount_minor { Submission::Made(made) } else { Submission::KeyUsed })
         }))
     }
 
@@ -240,7 +239,11 @@ impl PaymentProvider for Sandbox {
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         let dispute = self.dispute_of(&intent.id);
-        ready(Ok(MoneyBack::of(intent.amount_minor, self.refunds_of(&intent.id), dispute.as_slice())))
+        ready(Ok(MoneyBack::of(
+            intent.amount_minor,
+            self.refunds_of(&intent.id),
+            dispute.map(|it| it.only_of(&intent.id)),
+        )))
     }
 }
 
@@ -298,12 +301,12 @@ mod tests {
         let id = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_visa"))).unwrap();
         now(sandbox.authorize("o1:1:authorize:key", &id, "tok_visa")).unwrap();
         now(sandbox.capture("o1:1:capture:key", &id)).unwrap();
-        assert_eq!(sandbox.give_back(&id, Some(500)), Ok(500));
+        assert_eq!(sandbox.give_back(&id, Some(500)).map(|it| it.amount_minor), Ok(500));
         let part = now(sandbox.inspect(&id)).unwrap();
         assert_eq!((part.standing, part.refunded_minor), (ChargeStatus::Captured, 500));
         assert!(sandbox.give_back(&id, Some(1500)).is_err());
         assert_eq!(now(sandbox.refund("o1:1:refund:key", &id)), Ok(Refund::Arrived));
-        assert_eq!(sandbox.give_back(&id, None), Ok(0), "nothing is left");
+        assert_eq!(sandbox.give_back(&id, None).map(|it| it.amount_minor), Ok(0), "nothing is left");
         let whole = now(sandbox.inspect(&id)).unwrap();
         assert_eq!((whole.standing, whole.refunded_minor), (ChargeStatus::Refunded, 1999));
     }

@@ -10,7 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
 use crate::payments::provider::{
-    ChargeStatus, Dispute, Intent, MoneyBack, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
+    ChargeStatus, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
 };
 
 /// The code of a card's token that was used before.
@@ -78,12 +78,22 @@ pub struct RefundBody {
     pub payment_intent: Option<String>,
     amount: Option<u64>,
     status: Option<String>,
+    created: Option<u64>,
+    pending_reason: Option<String>,
     failure_reason: Option<String>,
+    /// The id of the transaction by which the money of a failed refund came back.
+    pub failure_balance_transaction: Option<String>,
     metadata: Option<BTreeMap<String, String>>,
 }
 
 #[derive(Deserialize)]
+pub struct TransactionBody {
+    pub created: u64,
+}
+
+#[derive(Deserialize)]
 pub struct DisputeBody {
+    pub id: Option<String>,
     amount: Option<u64>,
     currency: Option<String>,
     status: Option<String>,
@@ -214,7 +224,15 @@ impl RefundBody {
     pub fn listed(self, currency: &str) -> ProviderRefund {
         let tag = self.metadata.as_ref().and_then(RefundTag::from_metadata);
         let amount_minor = to_minor(currency, self.amount.unwrap_or_default());
-        ProviderRefund { id: self.id.clone(), tag, amount_minor, state: self.refund() }
+        // https://docs.stripe.com/changelog/basil/2025-04-30/refund-pending-reason
+        let awaits_balance =
+            (self.status.as_deref(), self.pending_reason.as_deref()) == (Some("pending"), Some("insufficient_funds"));
+        let created_s = self.created.unwrap_or(0);
+        ProviderRefund {
+            awaits_balance,
+            created_s,
+            ..ProviderRefund::new(self.id.clone(), tag, amount_minor, self.refund())
+        }
     }
 
     pub fn refund(self) -> Refund {
@@ -231,10 +249,10 @@ impl RefundBody {
 
 impl DisputeBody {
     /// Returns the dispute of a charge in `currency`. Without an amount in that currency, it is about the whole price.
-    pub fn dispute(&self, currency: &str) -> Dispute {
+    pub fn dispute(&self, currency: &str, price_minor: u64) -> Dispute {
         let is_comparable = self.currency.as_ref().is_none_or(|own| own.eq_ignore_ascii_case(currency));
         let units = self.amount.filter(|_| is_comparable);
-        Dispute { status: self.status(), amount_minor: units.map_or(u64::MAX, |units| to_minor(currency, units)) }
+        Dispute { status: self.status(), amount_minor: units.map_or(price_minor, |units| to_minor(currency, units)) }
     }
 
     /// Returns the status of the dispute: <https://docs.stripe.com/api/disputes/object#dispute_object-status>
@@ -252,12 +270,6 @@ impl DisputeBody {
         let moved = self.balance_transactions.iter().flatten().filter_map(|moved| moved["amount"].as_i64());
         moved.sum::<i64>() < 0
     }
-}
-
-/// Adds up the refunds of a charge, the newest first, and its disputes.
-pub fn money_back(intent: &Intent, refunds: Vec<RefundBody>, disputes: &[Dispute]) -> MoneyBack {
-    let refunds = refunds.into_iter().map(|refund| refund.listed(&intent.currency)).collect();
-    MoneyBack::of(intent.amount_minor, refunds, disputes)
 }
 
 /// Converts an amount in Stripe's units to the ledger's.
@@ -313,6 +325,7 @@ impl IntentBody {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payments::provider::MoneyBack;
 
     fn read(rest: &str) -> Intent {
         let json = format!(r#"{{"id":"pi_1",{rest}}}"#);
@@ -355,13 +368,16 @@ mod tests {
         let charge = |currency: &str, amount: u64| {
             read(&format!(r#""amount":{amount},"currency":"{currency}","status":"succeeded""#))
         };
+        let money_back = |intent: &Intent, refunds: Vec<RefundBody>| {
+            MoneyBack::of(intent.amount_minor, refunds.into_iter().map(|it| it.listed(&intent.currency)).collect(), [])
+        };
         let refunds = vec![refund("pending", 100_000), refund("succeeded", 250_000)];
-        let back = money_back(&charge("isk", 500_000), refunds, &[]);
+        let back = money_back(&charge("isk", 500_000), refunds);
         assert_eq!((back.refunded_minor, back.refund_failure), (2_500, None));
         let usd = charge("usd", 2_000);
-        let back = money_back(&usd, vec![refund("failed", 2_000), refund("succeeded", 500)], &[]);
+        let back = money_back(&usd, vec![refund("failed", 2_000), refund("succeeded", 500)]);
         assert_eq!((back.refunded_minor, back.refund_failure.as_deref()), (500, Some("refund_failed")));
-        let back = money_back(&usd, vec![refund("succeeded", 300), refund("failed", 500)], &[]);
+        let back = money_back(&usd, vec![refund("succeeded", 300), refund("failed", 500)]);
         assert_eq!(
             (back.refunded_minor, back.refund_failure.as_deref()),
             (300, Some("refund_failed")),
@@ -371,7 +387,8 @@ mod tests {
 
     #[test]
     fn a_dispute_is_lost_when_it_has_cost_money() {
-        let dispute = |rest: &str| serde_json::from_str::<DisputeBody>(&format!("{{{rest}}}")).unwrap().dispute("ISK");
+        let dispute =
+            |rest: &str| serde_json::from_str::<DisputeBody>(&format!("{{{rest}}}")).unwrap().dispute("ISK", 900);
         let moved = |amounts: &str| {
             dispute(&format!(
                 r#""amount":50000,"currency":"isk","status":"prevented","balance_transactions":{amounts}"#
@@ -387,7 +404,7 @@ mod tests {
             ("lost", DisputeStatus::Lost),
         ] {
             let other = dispute(&format!(r#""amount":100,"currency":"eur","status":"{status}""#));
-            assert_eq!(other, Dispute { status: expected, amount_minor: u64::MAX }, "another currency");
+            assert_eq!(other, Dispute { status: expected, amount_minor: 900 }, "another currency");
         }
     }
 

@@ -229,13 +229,18 @@ impl Stripe {
     }
 
     /// Returns the disputes of a charge. If the key may not read them, they count as one that is open.
-    async fn disputes(&self, intent: &Intent) -> Result<Vec<Dispute>, ProviderError> {
-        let open = vec![Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor }];
+    async fn disputes(&self, intent: &Intent) -> Result<Vec<(String, Dispute)>, ProviderError> {
+        let open =
+            vec![Dispute { status: DisputeStatus::Opened, amount_minor: intent.amount_minor }.only_of(&intent.id)];
         let path = format!("/v1/disputes?limit={PAGE}&payment_intent={}", path_part(&intent.id)?);
         match self.get::<ListBody<DisputeBody>>(&path).await {
             Ok(page) => {
                 self.hides_disputes.store(false, Ordering::Relaxed);
-                let disputes: Vec<_> = page.data.iter().map(|body| body.dispute(&intent.currency)).collect();
+                let disputes: Vec<_> = page
+                    .data
+                    .iter()
+                    .filter_map(|it| Some((it.id.clone()?, it.dispute(&intent.currency, intent.amount_minor))))
+                    .collect();
                 Ok(if disputes.is_empty() { open } else { disputes })
             }
             Err(ProviderError::Fault(why)) => {
@@ -370,8 +375,7 @@ impl PaymentProvider for Stripe {
         intent_id: &'a str,
         currency: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
-        async move { Ok(self.list_refunds(intent_id).await?.into_iter().map(|it| it.listed(currency)).collect()) }
-            .boxed()
+        self.dated_refunds(intent_id, currency).boxed()
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
@@ -396,9 +400,9 @@ impl PaymentProvider for Stripe {
 
     fn money_back<'a>(&'a self, intent: &'a Intent) -> BoxFuture<'a, Result<MoneyBack, ProviderError>> {
         async move {
-            let refunds = self.list_refunds(&intent.id).await?;
+            let refunds = self.dated_refunds(&intent.id, &intent.currency).await?;
             let disputes = if intent.disputed { self.disputes(intent).await? } else { Vec::new() };
-            Ok(bodies::money_back(intent, refunds, &disputes))
+            Ok(MoneyBack::of(intent.amount_minor, refunds, disputes))
         }
         .boxed()
     }

@@ -3,10 +3,10 @@
 use holdfast_ledger::card_amounts;
 use http::Method;
 
-use super::bodies::{ListBody, PRICE_INVALID, RefundBody};
+use super::bodies::{ListBody, PRICE_INVALID, RefundBody, TransactionBody};
 use super::pace::Endpoint;
 use super::{PAGE, Stripe, path_part};
-use crate::payments::provider::{NewRefund, ProviderError, Submission};
+use crate::payments::provider::{NewRefund, ProviderError, ProviderRefund, Submission};
 
 impl Stripe {
     /// Returns all refunds of a charge, the newest first.
@@ -25,6 +25,29 @@ impl Stripe {
                 None => return Ok(refunds),
             }
         }
+    }
+
+    /// Returns the same list, with the time of each failure that a later refund in the dashboard may have repaid.
+    pub(super) async fn dated_refunds(
+        &self,
+        intent_id: &str,
+        currency: &str,
+    ) -> Result<Vec<ProviderRefund>, ProviderError> {
+        let mut refunds: Vec<ProviderRefund> = Vec::new();
+        for mut body in self.list_refunds(intent_id).await? {
+            let transaction = body.failure_balance_transaction.take();
+            let mut refund = body.listed(currency);
+            if let Some(id) = transaction.filter(|_| refunds.iter().any(|later| later.tag.is_none())) {
+                match self.get::<TransactionBody>(&format!("/v1/balance_transactions/{}", path_part(&id)?)).await {
+                    Ok(transaction) => refund.failed_s = transaction.created,
+                    // A restricted key may lack the right to read the balance.
+                    Err(ProviderError::Fault(_)) => {}
+                    Err(error) => return Err(error),
+                }
+            }
+            refunds.push(refund);
+        }
+        Ok(refunds)
     }
 
     /// Unlike the other steps, this never changes its key by itself: two instances would choose different ones, and
@@ -50,6 +73,6 @@ impl Stripe {
             // Stripe replays its first response, so only the refund itself has its current state.
             made = self.get(&format!("/v1/refunds/{}", path_part(&made.id)?)).await?;
         }
-        Ok(Submission::Made(made.refund()))
+        Ok(Submission::Made(made.listed(refund.currency.code())))
     }
 }

@@ -114,7 +114,13 @@ impl Api for Routes {
         self.1.lock().unwrap().push(call.clone());
         assert!(request.headers().contains_key("authorization"), "a service says who it is");
         let (status, body) = self.0.lock().unwrap().get(&call).cloned().unwrap_or((404, json!({ "errors": [] })));
-        let response = http::Response::builder().status(status).body(Bytes::from(body.to_string())).unwrap();
+        // Only a restored cluster is asked about its events.
+        let lineage = self.0.lock().unwrap().contains_key("GET /api/services/event-lineage");
+        let response = http::Response::builder()
+            .header("log-index", (u64::from(lineage) << 32) + 9)
+            .status(status)
+            .body(Bytes::from(body.to_string()))
+            .unwrap();
         std::future::ready(Ok(response)).boxed()
     }
 }

@@ -55,18 +55,51 @@ async fn a_refund_is_told_once_with_its_tickets_and_amount() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_refund_that_a_restore_has_undone_is_not_told_to_the_buyer() {
-    for (order, refund, emails) in [("complete", "done", 0), ("refunded", "requested", 0), ("refunded", "done", 1)] {
-        let listed = json!({ "version": 1, "status": refund, "amountMinor": 500 });
-        let (sent, mut running) = started(&routes_with(json!({ "status": order, "refunds": [listed] }))).await;
-        running.publish(&order_event(EventType::OrderRefunded, 5, OrderStatus::Refunded)).await;
-        running.has_handled_all().await;
-        assert_eq!(
-            sent.names().iter().filter(|name| name.starts_with("refunded.")).count(),
-            emails,
-            "{order} {refund}"
-        );
-        running.end().await;
+async fn after_a_restore_only_an_event_that_has_survived_causes_emails() {
+    for (lineage, emails) in [(json!(0), 2), (json!(1), 0), (Value::Null, 0)] {
+        let routes = routes_with(json!({}));
+        routes.set("GET /api/services/event-lineage", 200, json!({ "lineage": lineage }));
+        let sent = super::transfers::sent(&routes, &[refund(20, RefundReason::Request, RefundStatus::Done, 500)]).await;
+        assert_eq!(sent.names().len(), emails, "{lineage}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_orders_event_is_told_only_if_it_names_a_refund_at_the_provider() {
+    use holdfast_ledger::entities::RefundChannel::{Ledger, Provider};
+    let routes = routes_with(json!({ "refunds": [{ "version": 1, "reason": "operator", "amountMinor": 500 }] }));
+    let events = [(5, Ledger), (6, Provider)].map(|(version, channel)| {
+        let refund =
+            holdfast_ledger::event::NamedRefund { id: Default::default(), reason: RefundReason::Provider, channel };
+        let more = More::RefundedOrder { refunded_minor: 500, issued: None, refund };
+        Event { more, ..order_event(EventType::OrderRefunded, version, OrderStatus::Complete) }
+    });
+    let sent = super::transfers::sent(&routes, &events).await;
+    assert_eq!(sent.names(), [format!("partly-refunded.{}.6", order())]);
+    assert!(!sent.texts("partly")[0].contains("stay valid"), "another refund has voided a ticket");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dispute_that_is_won_after_all_promises_no_refund() {
+    let mut won = refund(20, RefundReason::Provider, RefundStatus::Failed, 1_999);
+    if let EventBody::Refund { failure, .. } = &mut won.body {
+        *failure = Some("dispute_won".into());
+    }
+    assert_eq!(super::transfers::sent(&routes_with(json!({})), &[won]).await.names(), [""; 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_invoice_is_repaid_only_if_it_was_paid() {
+    for (status, name, sentence) in [
+        (RefundStatus::Owed, "owed", "repays $5.00 if it was paid."),
+        (RefundStatus::Done, "done", "cancelled your unpaid invoice"),
+    ] {
+        let listed = json!({ "id": id(20).to_string(), "status": name, "unpaid": name == "done" });
+        let routes = routes_with(json!({ "method": "invoice", "refunds": [listed] }));
+        let more = More::Refund { channel: holdfast_ledger::entities::RefundChannel::BoxOffice };
+        let event = Event { more, ..refund(20, RefundReason::Cancellation, status, 500) };
+        let texts = super::transfers::sent(&routes, &[event]).await.texts("");
+        assert!(texts.len() == 1 && texts[0].contains(sentence), "{texts:?}");
     }
 }
 

@@ -101,7 +101,7 @@ async fn a_lost_response_and_a_forgotten_key_pay_once() {
 /// Release f9c267a refunds all that is left of a charge whenever `next` is `refund`.
 #[tokio::test(start_paused = true)]
 async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
-    let mut paid = Paid::new().await;
+    let mut paid = Paid::at(Feature::RefundRecords.since()).await;
     let (api, path) =
         (paid.world.signed(Service::Payments), format!("/api/services/payments/{}/refunded", paid.payment));
     paid.refund("5").await;
@@ -129,7 +129,7 @@ async fn a_refund_that_a_restore_lost_is_not_paid_again() {
 
 #[tokio::test(start_paused = true)]
 async fn a_refund_in_the_dashboard_is_counted_apart_and_shrinks_ours() {
-    for version in [Feature::LineRefunds.since(), Feature::RefundRecords.since()] {
+    for version in [Feature::LineRefunds.since(), Feature::RefundRecords.since(), Feature::Journal.since()] {
         dashboard_shrinks_ours(Paid::at(version).await).await;
     }
 }
@@ -171,7 +171,7 @@ async fn the_provider_names_the_refunds_that_an_old_service_has_reported_as_a_su
     paid.watch_until(900).await;
     let row = paid.world.payment(&paid.payment).await;
     let named = row["otherRefunds"].as_array().unwrap().iter().filter(|it| it["reference"].is_string());
-    assert_eq!(named.map(|it| &it["amountMinor"]).collect::<Vec<_>>(), [500, 300, 100]);
+    assert_eq!(named.map(|it| &it["amountMinor"]).collect::<Vec<_>>(), [300, 500, 100]);
     assert_eq!(row["refunds"], Value::Null, "an old service finds only those that it may pay");
 }
 
@@ -205,4 +205,31 @@ async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
     assert_eq!(kinds().await, [Kind::RefundDiffers]);
     paid.watch_until(1_000).await;
     assert_eq!(kinds().await, [Kind::RefundedTwice]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn reconcile_finds_what_an_old_service_has_missed_and_records_it() {
+    use holdfast_services::payments::reconcile::record;
+    let paid = Paid::new().await;
+    paid.bank.give_back(&paid.intent, Some(500)).unwrap();
+    paid.bank.dispute(&paid.intent, Dispute { status: DisputeStatus::Lost, amount_minor: 2_000 }).unwrap();
+    let (api, payment) = (paid.world.signed(Service::Payments), paid.payment.parse().unwrap());
+    paid.world.as_system(Command::RecordExternalRefund { payment, amount_refunded_minor: 500 }).await;
+    paid.world.as_system(Command::RecordDispute { payment, status: entities::Dispute::Lost }).await;
+
+    let report = reconcile(&api, &*paid.bank).await.unwrap();
+    assert_eq!(report.differences.iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Unbalanced]);
+    record(&api, &*paid.bank, &report).await.unwrap();
+    let report = reconcile(&api, &*paid.bank).await.unwrap();
+    assert_eq!((report.differences, report.money.overpaid[0].amount_minor), (Vec::new(), 500));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sandbox_that_has_lost_its_memory_still_refunds() {
+    let paid = Paid::new().await;
+    for _restart in 0..2 {
+        paid.refund("5").await;
+        assert_eq!(paid.work(Arc::new(Sandbox::default())).await, PaymentProgress::Done);
+    }
+    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 500]], 1_000]));
 }

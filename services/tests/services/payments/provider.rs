@@ -167,7 +167,12 @@ impl PaymentProvider for Scripted {
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
         match self.refund.lock().unwrap().clone() {
-            Some(response) => std::future::ready(response.map(Submission::Made)).boxed(),
+            Some(response) => {
+                let made = |state| {
+                    ProviderRefund::new(format!("re_{key}"), Some(refund.tag.clone()), refund.amount_minor, state)
+                };
+                std::future::ready(response.map(made).map(Submission::Made)).boxed()
+            }
             None => self.bank.refund_part(key, intent_id, refund),
         }
     }

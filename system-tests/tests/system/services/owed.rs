@@ -4,7 +4,7 @@ use holdfast_cli::client::ApiRequest;
 use serde_json::json;
 
 use super::trading::{STARTS_AT, accepted, id, rows};
-use super::{Shop, until};
+use super::{Shop, metric, until};
 
 const PAYMENTS: &str = "/operator/payments";
 
@@ -82,7 +82,7 @@ async fn a_failed_refund_is_settled_in_the_dashboard_or_in_another_way() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refund_that_shrinks_while_in_flight_is_not_owed_again() {
+async fn a_refund_in_flight_keeps_its_amount() {
     let shop = Shop::open().await;
     let bought = shop.buy_some(&shop.show().await, 3, "pm_card_visa").await;
     shop.stripe.control("fault", &[("endpoint", "refund"), ("hold", "1")]).await;
@@ -91,11 +91,10 @@ async fn a_refund_that_shrinks_while_in_flight_is_not_owed_again() {
     }
     until("the first is in flight", async || shop.stripe.control("held", &[]).await["held"] == true).await;
     shop.dashboard(&bought, 5_000).await;
-    shop.until_refunds(&bought, &[("requested", 3_000), ("owed", 4_000), ("done", 5_000)]).await;
+    shop.until_refunds(&bought, &[("requested", 4_000), ("owed", 3_000), ("done", 5_000)]).await;
 
-    // Stripe pays 40.00 for the first, so the second has 10.00 less.
     shop.stripe.control("release", &[]).await;
-    shop.until_refunds(&bought, &[("done", 3_000), ("done", 3_000), ("done", 5_000), ("done", 1_000)]).await;
+    shop.until_refunds(&bought, &[("done", 4_000), ("done", 3_000), ("done", 5_000)]).await;
     assert_eq!((shop.paid_back(&bought).await, shop.balance().await), (12_000, [12_000, 0, 12_000, 0]));
 }
 
@@ -142,7 +141,7 @@ async fn disputes_and_the_providers_rules_for_amounts_are_followed() {
     shop.until_refunds(&part, &[("done", 2_500)]).await;
     assert_eq!(shop.order(&part).await["refunds"][0]["channel"], "dispute");
 
-    // The tickets are gone when the seller wins after all, so the money is owed.
+    // The tickets are gone when the seller wins after all, so an operator decides.
     let whole = shop.buy_some(&show, 1, "pm_card_visa").await;
     dispute(&whole.intent, "4000", "lost").await;
     shop.until_refunds(&whole, &[("done", 4_000)]).await;
@@ -180,4 +179,45 @@ async fn disputes_and_the_providers_rules_for_amounts_are_followed() {
     let (_, report) = shop.reconcile().await;
     let kinds: Vec<_> = rows(&report["differences"]).iter().map(|it| &it["kind"]).collect();
     assert_eq!(kinds, ["failed_refund_unknown", "unbalanced"], "{report}");
+    let (is_clean, report) = shop.reconcile_with(&["--record"]).await;
+    assert!(is_clean && report["balances"]["EUR"]["owedMinor"] == 500, "{report}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refunds_that_wait_for_the_balance_are_named_until_a_thin_event_reports_their_end() {
+    let shop = Shop::open().await;
+    shop.stripe.control("thin", &[]).await;
+    let show = shop.show().await;
+    let (held, other) = (shop.buy_some(&show, 2, "pm_card_visa").await, shop.buy_some(&show, 1, "pm_card_visa").await);
+    shop.dashboard(&other, 4_000).await;
+    until("the ticket is void", async || shop.check_code(&other.codes[0]).await == "refunded").await;
+
+    shop.stripe.control("balance", &[("amount", "0")]).await;
+    shop.refund_part(&held, json!({})).await;
+    shop.until_refunds(&held, &[("pending", 8_000)]).await;
+    assert!(
+        shop.page("/operator").await.contains("Stripe holds 1 refund (€80.00) until you add money to your balance")
+    );
+    assert_eq!(shop.reconcile().await.1["refundsHeld"], 1);
+    let gauge = async || metric(&shop.deployment.payments[0], "holdfast_payments_refunds_held", &[]).await;
+    until("the alert's gauge is set", async || gauge().await == 1.0).await;
+
+    let refund = id(&shop.refunds_at_stripe(&held).await[0]);
+    shop.stripe.control("settle", &[("refund", &refund), ("status", "succeeded")]).await;
+    shop.until_refunds(&held, &[("done", 8_000)]).await;
+    assert!(shop.page("/operator").await.contains("All is well"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_missed_refund_does_not_repay_one_that_failed_after_it() {
+    let mut shop = Shop::open().await;
+    let bought = shop.buy_some(&shop.show().await, 1, "pm_card_visa").await;
+    shop.deployment.payments[0].kill();
+    shop.dashboard(&bought, 500).await;
+    let first = id(&shop.refunds_at_stripe(&bought).await[0]);
+    shop.dashboard(&bought, 500).await;
+    shop.stripe.control("clock", &[("hours", "1")]).await;
+    shop.stripe.control("settle", &[("refund", &first), ("status", "failed")]).await;
+    shop.reconcile_with(&["--record"]).await;
+    assert_eq!(shop.balance().await, [4_000, 3_000, 500, 500]);
 }

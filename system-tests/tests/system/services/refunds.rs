@@ -77,16 +77,17 @@ async fn refunds_at_stripe_reach_the_order_and_the_door() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn disputes_are_shown_and_their_refund_is_asked_for_once() {
+async fn a_refund_waits_for_a_dispute_and_is_paid_when_that_is_won() {
     let shop = Shop::open().await;
     let disputed = shop.sold("pm_card_createDispute").await;
     shop.payment_until(&disputed, "disputed", |payment| payment["dispute"] == "opened").await;
     assert_eq!(shop.troubled().await, *std::slice::from_ref(&disputed.order));
     shop.people.refund(&disputed.order).await;
-    shop.payment_until(&disputed, "refused", |payment| payment["refundFailure"] == "charge_disputed").await;
+    until("the refund waits", async || disputed.shown().await["refunds"][0]["waitsFor"] == "dispute").await;
     let intent = intent_of(&disputed).await;
     shop.stripe.control("decide", &[("payment_intent", &intent), ("status", "won")]).await;
     shop.payment_until(&disputed, "won", |payment| payment["dispute"] == "won").await;
+    disputed.until("refunded").await;
     assert_eq!(shop.requests(|row| row["code"] == "charge_disputed").await.len(), 1);
     let (is_clean, report) = shop.reconcile().await;
     assert!(is_clean, "{report}");

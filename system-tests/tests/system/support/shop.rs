@@ -72,10 +72,14 @@ impl<P: Provider> Shop<P> {
 
     /// Runs `payments reconcile`. Returns whether it found nothing, and its report.
     pub async fn reconcile(&self) -> (bool, Value) {
+        self.reconcile_with(&[]).await
+    }
+
+    pub async fn reconcile_with(&self, flags: &[&str]) -> (bool, Value) {
         let (api, service) = (self.deployment.cluster.urls().join(","), self.file("payments.key"));
         let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", &service, "--provider", "stripe"];
         let provider = ["--stripe-url", self.stripe.url(), "--stripe-key-file", &self.file("stripe.key")];
-        let output = holdfast_beside(&[&ledger[..], &provider[..]].concat()).await;
+        let output = holdfast_beside(&[&ledger[..], &provider[..], flags].concat()).await;
         let report = serde_json::from_str(&text(&output.stdout));
         (output.status.success(), report.unwrap_or_else(|_| panic!("no report: {}", text(&output.stderr))))
     }
