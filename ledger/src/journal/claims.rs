@@ -21,7 +21,10 @@ const SPLIT_OFF: Source =
     Source::Refunds(|it| matches!(it.status, Owed | Requested) && it.reason == RefundReason::Provider);
 /// The repayments of these claims name no tickets, so they can move to other lines.
 const MOVABLE_PENDING: Source = Source::Refunds(|it| it.status == Pending && it.reason == RefundReason::Provider);
-const MOVABLE_DONE: Source = Source::Refunds(|it| it.status == Done && it.reason == RefundReason::Provider);
+/// A bank transfer stays with the claim that it was made for.
+const MOVABLE_DONE: Source = Source::Refunds(|it| {
+    it.status == Done && it.reason == RefundReason::Provider && it.channel != RefundChannel::Manual
+});
 
 impl Bookkeeper<'_> {
     /// Gives each repayment the claims that it lacks, as far as the price allows. Money that has arrived comes first.

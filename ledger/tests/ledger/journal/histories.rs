@@ -157,6 +157,12 @@ fn a_refund_repays_only_one_that_had_failed_before_it() {
 }
 
 #[test]
+fn a_bank_transfer_keeps_its_claim_when_a_lost_request_arrives() {
+    let charge = after(&[40], &[RefundAll, dashboard(500), Fail(0), Send, Restore, Report, PayByHand]);
+    assert_eq!(charge.open_amounts(), [0, 0, 500]);
+}
+
+#[test]
 fn an_upgrade_keeps_an_invented_refund_and_finishes_open_ones_once() {
     let mut charge = Charge::at_version_7(&[40, 40]);
     charge.run(&[RefundTicket(0), RefundTicket(1), Send, dashboard(1_000), Report, PAID, Report]);
