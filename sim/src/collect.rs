@@ -364,6 +364,8 @@ fn note_bookings(state: &State<StateStore>, seller: UserId, venue: &mut VenueEvi
             Some(it) => {
                 venue.receipts.push(Receipt { seller, order, series: it.series_name(), number: it.number, is_sale })
             }
+            // A credit note would exceed its receipt.
+            None if booking.kind.is_overpayment() => {}
             None => _ = venue.unnumbered.insert((seller, order)),
         }
     }

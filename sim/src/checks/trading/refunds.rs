@@ -51,7 +51,8 @@ fn at_bank(evidence: &Evidence, model: &Model) -> Vec<String> {
             let owed = model.refunds.get(id.as_str()).map(|(_, refund)| (&refund.order, refund.amount_minor()));
             // A mishap may take its money while its request is on its way. Then it counts as one of the provider's.
             let is_overtaken = line.dispute.is_some() || (line.mishap_ns.is_some() && owed == Some((&line.order, 0)));
-            if owed != Some((&line.order, amount_minor)) && !evidence.is_lost(&id) && !is_overtaken {
+            let is_right = owed == Some((&line.order, amount_minor)) || was_requested(evidence, &id, amount_minor);
+            if !is_right && !evidence.is_lost(&id) && !is_overtaken {
                 wrong.push(format!("refund {id} paid {amount_minor} for order {}, and is {owed:?}", line.order));
             }
         }
@@ -71,6 +72,12 @@ fn at_bank(evidence: &Evidence, model: &Model) -> Vec<String> {
         }
     }
     wrong
+}
+
+/// Returns whether a journal has requested exactly this amount for a claim. The claim may have shrunk since.
+fn was_requested(evidence: &Evidence, claim: &str, amount_minor: u64) -> bool {
+    let mut requests = evidence.journals.values().flatten().filter_map(|journal| journal.request.as_ref());
+    requests.any(|request| request.amount_minor() == amount_minor && request.claim.to_string() == claim)
 }
 
 /// Returns the calls that may have had an effect, also in a lost lineage.
