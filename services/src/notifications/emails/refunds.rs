@@ -102,12 +102,15 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 /// The cancellation notice has already named the sum, so its refund is reported only if it fails.
 async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
+    let amount_minor = refund.amount.minor(refund.currency).unwrap_or_default();
     let is_news = match refund.status {
         _ if refund.channel == RefundChannel::BoxOffice => false,
         RefundState::Done if refund.channel == RefundChannel::Manual => true,
         RefundState::Done if refund.reason == RefundReason::Cancellation => false,
         RefundState::Done if is_providers(refund.reason, refund.channel) => false,
-        RefundState::Done => is_news(refund.amount.minor(refund.currency).unwrap_or_default(), refund.version),
+        // Other money can have settled a refund by the time that a restored ledger finds it.
+        RefundState::Done if matches!(refund.reason, RefundReason::Amount | RefundReason::Provider) => amount_minor > 0,
+        RefundState::Done => is_news(amount_minor, refund.version),
         RefundState::Failed => !refund.failure.as_deref().is_some_and(entities::awaits_decision),
         RefundState::Owed | RefundState::Requested | RefundState::Pending => false,
     };

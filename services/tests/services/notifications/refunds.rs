@@ -41,6 +41,7 @@ async fn a_refund_is_told_once_with_its_tickets_and_amount() {
         refund(23, Amount, RefundStatus::Done, 0),
         refund(24, Cancellation, RefundStatus::Done, 1_999),
         refund(25, Cancellation, RefundStatus::Failed, 1_999),
+        Event { version: 0, ..refund(26, Amount, RefundStatus::Done, 0) },
     ] {
         running.publish(&event).await;
     }
