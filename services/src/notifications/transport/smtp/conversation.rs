@@ -2,6 +2,7 @@
 //!
 //! lettre's transport does not say which command a server has rejected, so this module sends the commands itself.
 
+use std::net::IpAddr;
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
@@ -24,7 +25,7 @@ enum Encryption {
     None,
     /// `?tls=opportunistic`: STARTTLS if the server offers it.
     Offered(TlsParameters),
-    /// `?tls=required`
+    /// `?tls=required`, which is the default for a password that leaves this machine.
     StartTls(TlsParameters),
     /// `smtps://`
     Implicit(TlsParameters),
@@ -32,7 +33,8 @@ enum Encryption {
 
 /// A server, and the idle connections to it.
 pub(super) struct Server {
-    pub(super) host: String,
+    host: String,
+    pub(super) is_local: bool,
     port: u16,
     encryption: Encryption,
     credentials: Option<Credentials>,
@@ -47,9 +49,11 @@ impl Server {
     pub(super) fn new(url: &str, step_timeout: Duration) -> Result<Server, String> {
         let url = reqwest::Url::parse(url).map_err(|error| error.to_string())?;
         let host = url.host_str().ok_or("it has no host")?.trim_matches(['[', ']']).to_string();
+        let is_local = host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
         let tls = || tls_parameters(&host).map_err(|error| error.to_string());
         let mode = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, mode)| mode);
         let (encryption, port) = match (url.scheme(), mode.as_deref()) {
+            ("smtp", None) if url.password().is_some() && !is_local => (Encryption::StartTls(tls()?), SMTP_PORT),
             ("smtp", None) => (Encryption::None, SMTP_PORT),
             ("smtp", Some("opportunistic")) => (Encryption::Offered(tls()?), SUBMISSION_PORT),
             ("smtp", Some("required")) => (Encryption::StartTls(tls()?), SUBMISSION_PORT),
@@ -66,6 +70,7 @@ impl Server {
             step_timeout,
             idle: Mutex::default(),
             host,
+            is_local,
         })
     }
 
@@ -164,5 +169,20 @@ mod tests {
         assert_eq!(full.credentials, Some(Credentials::new("me@a.example".into(), "p/+".into())));
         assert_eq!((full.host.as_str(), full.hello_name.as_deref()), ("::1", Some("shop.example")));
         assert!(Server::new("smtp://a.example?tls=yes", Duration::ZERO).is_err());
+    }
+
+    #[test]
+    fn a_password_for_another_machine_requires_starttls() {
+        for (url, is_required) in [
+            ("smtp://user:password@a.example:587", true),
+            ("smtp://user:password@192.0.2.1", true),
+            ("smtp://user:password@a.example?tls=opportunistic", false),
+            ("smtp://user:password@LocalHost:587", false),
+            ("smtp://user:password@127.0.1.1", false),
+            ("smtp://a.example", false),
+        ] {
+            let server = Server::new(url, Duration::ZERO).expect("a server's URL");
+            assert_eq!(matches!(server.encryption, Encryption::StartTls(_)), is_required, "{url}");
+        }
     }
 }

@@ -63,7 +63,7 @@ impl Smtp {
 
     /// Returns whether the server is on this machine. Such a server usually accepts emails from `localhost`.
     pub fn is_local(&self) -> bool {
-        matches!(self.server.host.as_str(), "localhost" | "127.0.0.1" | "::1")
+        self.server.is_local
     }
 
     /// Returns whether the server cannot be reached or rejects the sender, as far as the last attempt has shown.
