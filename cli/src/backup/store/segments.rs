@@ -37,11 +37,15 @@ fn segment_path(cluster_id: &str, name: SegmentName) -> String {
 }
 
 impl Store {
-    /// Returns a cluster's segments that end at the entry `from` or later. The store skips the older ones.
+    /// Returns a cluster's segments that end at the entry `from` or later.
     pub async fn segments(&self, cluster_id: &str, from: u64) -> Result<Vec<StoredSegment>, Failure> {
         let directory = format!("{ARCHIVE}/{cluster_id}");
         let offset = Path::from(format!("{directory}/{}", SegmentName::lower_bound(from)));
-        self.collect_segments(self.objects.list_with_offset(Some(&Path::from(directory)), &offset)).await
+        let mut segments =
+            self.collect_segments(self.objects.list_with_offset(Some(&Path::from(directory)), &offset)).await?;
+        // Some servers ignore an offset that names no object.
+        segments.retain(|segment| segment.name.last >= from);
+        Ok(segments)
     }
 
     /// Returns the segments of all clusters.

@@ -32,6 +32,11 @@ impl Drop for S3 {
     }
 }
 
+fn client_of(endpoint: &str) -> AmazonS3Builder {
+    let builder = AmazonS3Builder::new().with_endpoint(endpoint).with_allow_http(true).with_region("us-east-1");
+    builder.with_access_key_id("key").with_secret_access_key("secret")
+}
+
 fn in_bucket(server: AmazonS3Builder, place: &str) -> Store {
     Store { objects: bucket::open(server, place).unwrap(), name: place.into(), timeout: TIMEOUT }
 }
@@ -75,8 +80,7 @@ async fn a_directory_keeps_a_long_file() {
 #[tokio::test]
 async fn a_store_that_speaks_s3_keeps_a_long_file_in_parts() {
     let server = S3::start();
-    let builder = AmazonS3Builder::new().with_endpoint(&server.1).with_allow_http(true).with_region("us-east-1");
-    let builder = builder.with_access_key_id("key").with_secret_access_key("secret");
+    let builder = client_of(&server.1);
     keeps_a_long_file(&in_bucket(builder, "s3://bucket/some/prefix")).await;
 }
 
@@ -113,8 +117,7 @@ async fn slow_store(content: Vec<u8>) -> String {
 async fn a_file_is_read_for_as_long_as_bytes_come() {
     let content: Vec<u8> = (0..12_000u32).map(|at| (at % 251) as u8).collect();
     let address = slow_store(content.clone()).await;
-    let builder = AmazonS3Builder::new().with_endpoint(address).with_allow_http(true).with_region("us-east-1");
-    let builder = builder.with_access_key_id("key").with_secret_access_key("secret");
+    let builder = client_of(&address);
     // The file takes longer than this limit, which an operator may have set for all requests.
     let builder = builder.with_config("timeout".parse().unwrap(), "300ms");
     let store = in_bucket(builder, "s3://bucket");
@@ -126,4 +129,19 @@ async fn a_file_is_read_for_as_long_as_bytes_come() {
     };
     store.read_file(&file, take).await.unwrap();
     assert!(read == content, "{} bytes", read.len());
+}
+
+/// `rclone serve s3` 1.73 lists from the beginning if `start-after` names no object.
+#[tokio::test]
+async fn older_segments_are_dropped_if_the_server_lists_them() {
+    let objects = [4, 5, 6].map(|last| {
+        format!(
+            "<Contents><Key>archive/shop/{last:012x}-{last:012x}-0-{:032x}</Key><Size>1</Size>\
+             <LastModified>2026-01-01T00:00:00Z</LastModified></Contents>",
+            0
+        )
+    });
+    let address = slow_store(format!("<ListBucketResult>{}</ListBucketResult>", objects.concat()).into()).await;
+    let segments = in_bucket(client_of(&address), "s3://bucket").segments("shop", 5).await.unwrap();
+    assert_eq!(Vec::from_iter(segments.iter().map(|segment| segment.name.last)), [5, 6]);
 }
