@@ -122,10 +122,14 @@ struct Table {
     slots: Box<[AtomicU64]>,
 }
 
+fn empty_slots() -> Box<[AtomicU64]> {
+    (0..SLOTS).map(|_| AtomicU64::new(0)).collect()
+}
+
 impl Table {
     fn new(name: &'static str, counted: &'static str, quota: Quota) -> Table {
         let quota = Quota { requests: quota.requests, window_s: quota.window_s.max(1) };
-        Table { name, counted, quota, slots: (0..SLOTS).map(|_| AtomicU64::new(0)).collect() }
+        Table { name, counted, quota, slots: empty_slots() }
     }
 
     /// Takes `amount` from the budget of `hash` at `now_s`, seconds since any fixed start. The budget is exceeded if
@@ -157,6 +161,8 @@ pub struct Limiter {
     credentials: Table,
     room_tokens: Table,
     guesses: Table,
+    /// The whole hash of the last wrong code in each slot, so that a new code is never mistaken for a repeated one.
+    wrong_codes: Box<[AtomicU64]>,
     bulk_rows: Table,
     processing: Table,
     emails: Table,
@@ -180,6 +186,7 @@ impl Limiter {
             ),
             room_tokens: Table::new("room_tokens", "places in waiting rooms for one address", limits.room_tokens),
             guesses: Table::new("guesses", "attempts for one account", limits.guesses),
+            wrong_codes: empty_slots(),
             bulk_rows: Table::new("bulk", "tickets and seats sent in bulk by one account", limits.bulk_rows),
             processing: Table::new("processing", "milliseconds of processing for one address", processing),
             // The cluster sets its size.
@@ -225,6 +232,15 @@ impl Limiter {
     /// Counts attempts at an account's password.
     pub fn guesses(&self, guesser: impl Hash, attempts: u32) -> Budget {
         self.guesses.take(self.keys.hash_one(guesser), attempts, self.now_s())
+    }
+
+    /// Counts a wrong code of a price, unless the address has tried it in this window. `None` only checks the budget.
+    pub fn price_codes(&self, peer: Peer, wrong: Option<impl Hash>) -> Budget {
+        let window = self.now_s() / u64::from(self.guesses.quota.window_s);
+        let hash = wrong.map(|code| self.keys.hash_one((peer.network(), window, code)));
+        let is_new =
+            hash.is_some_and(|hash| self.wrong_codes[hash as usize % SLOTS].swap(hash, Ordering::Relaxed) != hash);
+        self.guesses(("price code", peer.network()), u32::from(is_new))
     }
 
     /// Counts the tickets or seats of a bulk request.

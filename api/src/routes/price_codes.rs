@@ -61,21 +61,21 @@ async fn count_guess(
     shows: impl Fn(&Ledger) -> Result<Vec<ShowId>, StoreError> + Send + Sync,
 ) -> Result<(), ApiError> {
     let Some(peer) = peer else { return Ok(()) };
-    let is_wrong = |state: &Ledger| {
-        if code.chars().count() > PRICE_CODE_CHARS_MAX {
-            return Ok(true);
-        }
-        for id in shows(state)? {
+    let is_too_long = code.chars().count() > PRICE_CODE_CHARS_MAX;
+    let tried_in_vain = |state: &Ledger| {
+        let shows = shows(state)?;
+        for id in shows.iter().copied() {
             let Some(show) = query::show(state, id)? else { continue };
             let categories = query::categories(state, &show)?;
-            if !categories.iter().flat_map(|(_, category)| &category.prices).any(|price| price.has_code(Some(code))) {
-                return Ok(true);
+            let mut prices = categories.iter().flat_map(|(_, category)| &category.prices);
+            if is_too_long || !prices.any(|price| price.has_code(Some(code))) {
+                return Ok(Some(shows));
             }
         }
-        Ok(false)
+        Ok(None)
     };
-    let is_wrong = app.read(Consistency::Stale, is_wrong).await?.value;
-    let budget = app.limiter.guesses(("price code", peer.network()), u32::from(is_wrong));
+    let shows = app.read(Consistency::Stale, tried_in_vain).await?.value;
+    let budget = app.limiter.price_codes(peer, shows.map(|shows| (shows, code)));
     if !budget.exceeded {
         return Ok(());
     }

@@ -169,7 +169,7 @@ async fn one_order_mixes_categories_and_prices_or_locks_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn wrong_codes_are_limited_by_address_on_every_route() {
+async fn different_wrong_codes_are_limited_by_address_on_every_route() {
     let (show, _) = club(json!({}), json!([{"name": "Fans", "price": 12, "code": "fans"}])).await;
     let rate_limits = RateLimits { guesses: Quota { requests: 3, window_s: 1_000_000 }, ..RateLimits::default() };
     let trusted_proxies = TrustedProxies::parse(&["127.0.0.1".into()]).unwrap();
@@ -179,8 +179,8 @@ async fn wrong_codes_are_limited_by_address_on_every_route() {
     let party = |code: &str| json!({"quantity": 1, "priceName": "Fans", "code": code});
     for _ in 0..5 {
         guesser.get(&show.path("?code=fans")).await.is(200);
+        guesser.get(&show.path("?code=a")).await.is(200);
     }
-    guesser.get(&show.path("?code=a")).await.is(200);
     guesser.get(&show.path("/offers?code=b")).await.is(200);
     show.order(&guesser, party("c")).await.is(409);
     guesser.get(&show.path("?code=fans")).await.is(429);
