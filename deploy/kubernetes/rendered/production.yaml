@@ -458,6 +458,8 @@ spec:
           value: help@tickets.example.org
         - name: HOLDFAST_TERMS_URL
           value: https://tickets.example.org/terms
+        - name: HOLDFAST_PRIVACY_URL
+          value: https://tickets.example.org/privacy
         envFrom:
         - secretRef:
             name: holdfast-backup

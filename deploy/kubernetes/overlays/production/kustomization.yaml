@@ -42,6 +42,9 @@ patches:
       - op: add
         path: /spec/template/spec/containers/0/env/-
         value: { name: HOLDFAST_TERMS_URL, value: terms-url }
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value: { name: HOLDFAST_PRIVACY_URL, value: privacy-url }
   # Pods wait for these secrets, instead of taking payments that nobody pays and writing emails that nobody gets.
   - target: { kind: Deployment, name: payments }
     patch: |
@@ -102,6 +105,10 @@ replacements:
     targets:
       - select: { kind: StatefulSet, name: holdfast }
         fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_TERMS_URL].value"]
+  - source: { kind: ConfigMap, name: settings, fieldPath: data.privacy-url }
+    targets:
+      - select: { kind: StatefulSet, name: holdfast }
+        fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_PRIVACY_URL].value"]
   - source: { kind: ConfigMap, name: settings, fieldPath: data.nodes }
     targets:
       - select: { kind: StatefulSet, name: holdfast }
