@@ -3,7 +3,7 @@
 //!
 //! The charge's status follows as with `ReportLostCharge`. An overpaid charge is open until an operator has seen it.
 //!
-//! Tests: `ledger/tests/ledger/journal/`.
+//! Story: "a lost charge has a journal".
 
 use super::report_lost_charge::reported_charge;
 use crate::command::ChargeReport;

@@ -6,7 +6,7 @@
 //!   read it, and so is the report that opens the journal.
 //! - A refund that a restore has lost gets its claim back: see `entry/refunds/recovered.rs`.
 //!
-//! Tests: `ledger/tests/ledger/journal/`.
+//! Story: "a buyer gets a refund and a chargeback".
 
 use crate::command::ChargeReport;
 use crate::entities::{Dispute, OrderRefund, OrderStatus, ProviderRequest, RefundReason};

@@ -3,7 +3,7 @@
 //!
 //! It moves no money, and the bookings stay. A further overpayment is listed again.
 //!
-//! Tests: `ledger/tests/ledger/journal/`.
+//! Story: "a buyer gets a refund and a chargeback".
 
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::OrderId;

@@ -36,6 +36,7 @@ mod command;
 mod deployment;
 mod describe;
 mod door;
+mod journal;
 mod names;
 mod organisers;
 mod prices;
@@ -301,6 +302,7 @@ impl<S: Write> Story<S> {
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
             "owed" => self.printed_owed()?,
+            "journal" => self.printed_journal(arguments)?,
             "lost" => self.printed_lost(arguments)?,
             "find_orders" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
             "door" => self.printed_door(arguments)?,

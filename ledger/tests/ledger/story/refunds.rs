@@ -111,7 +111,7 @@ fn record<S: Write>(name: &str, payment: PaymentId, arguments: &mut Arguments, s
     })
 }
 
-fn reported(arguments: &mut Arguments) -> Fallible<Vec<ReportedRefund>> {
+pub fn reported(arguments: &mut Arguments) -> Fallible<Vec<ReportedRefund>> {
     let refund = |text: &str| {
         let [id, amount, state] = text.split(' ').collect::<Vec<_>>()[..] else {
             return Err("id, amount, state".into());

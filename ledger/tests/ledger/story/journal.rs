@@ -1,0 +1,74 @@
+//! The journal of a charge in stories.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `payments: movements p1 "re_1 500 done" [chargeback=500] [version=N]` | what the provider lists for a payment |
+//! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000]` | the same for a lost charge |
+//! | `settle_overpayment o1` | an operator's decision |
+//! | `journal p1`, `journal pi_1` | prints the movements |
+
+use holdfast_ledger::command::{ChargeReport, Command, ListedDispute, ListedRefund, ReportedRefund};
+use holdfast_ledger::entities::Dispute;
+use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::Write;
+
+use super::arguments::{Arguments, number, subject};
+use super::describe::words;
+use super::refunds::reported;
+use super::{Fallible, Story};
+
+pub const COMMANDS: &[&str] = &["movements", "lost_movements", "settle_overpayment"];
+
+pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    Ok(match name {
+        "movements" => {
+            let payment = PaymentId(subject(arguments, story)?);
+            let current = query::payment(story.state(), payment)?.map_or(0, |payment| payment.version);
+            let version = number(arguments, "version")?.unwrap_or(current);
+            Command::RecordMovements { payment, version, report: report(arguments)?.into() }
+        }
+        "lost_movements" => Command::RecordLostMovements {
+            intent_id: arguments.next_pos().ok_or("which?")?.into(),
+            found: number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD)),
+            report: report(arguments)?.into(),
+        },
+        _ => Command::SettleOverpayment { order: OrderId(subject(arguments, story)?), tagged: Default::default() },
+    })
+}
+
+fn report(arguments: &mut Arguments) -> Fallible<ChargeReport> {
+    let listed = |ReportedRefund { id, amount_minor, state }| ListedRefund {
+        id,
+        amount_minor,
+        state,
+        awaits_balance: false,
+        request: None,
+        created_s: 0,
+        failed_s: 0,
+    };
+    let lost = |amount_minor| ListedDispute { id: "dp_1".into(), amount_minor, status: Dispute::Lost };
+    Ok(ChargeReport {
+        disputes: Some(number(arguments, "chargeback")?.map(lost).into_iter().collect()),
+        refunds: reported(arguments)?.into_iter().map(listed).collect(),
+        ..ChargeReport::default()
+    })
+}
+
+impl<S: Write> Story<S> {
+    pub(super) fn printed_journal(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let name = arguments.next_pos().ok_or("which?")?;
+        let journal = match query::lost_charge(self.state(), name)? {
+            Some(charge) => charge.tagged.journal,
+            None => query::payment(self.state(), PaymentId(self.names.id(name)?))?.and_then(|it| it.tagged.journal),
+        };
+        let journal = journal.ok_or("no journal")?;
+        let movements = journal.movements.iter().map(|it| format!("{} {}", words(it.kind), it.amount_minor));
+        Ok(format!(
+            "{}; overpaid and open: {}",
+            movements.collect::<Vec<_>>().join(", "),
+            journal.overpaid_open_minor()
+        ))
+    }
+}
