@@ -11,6 +11,8 @@ use crate::types::NodeId;
 
 /// A sample that is older than this many exchanges is not counted any more.
 const SAMPLE_INTERVALS_MAX: u64 = 10;
+/// A lone voter follows a wall clock that has been ahead for this long, in milliseconds.
+const LONE_STEP_AFTER_MS: u64 = 10_000;
 /// Neither ledger time nor a stamp passes this.
 const STAMP_MS_MAX: u64 = holdfast_ledger::limits::TIME_MS_MAX;
 
@@ -35,6 +37,8 @@ struct Guard {
     /// The stamp minus the monotonic clock, in milliseconds; `None` until the clocks agreed or a stamp was made.
     offset_ms: Option<i64>,
     last_stamp_ms: u64,
+    /// Since when a lone voter's wall clock has been ahead of the stamp, by the monotonic clock.
+    ahead_since_ms: Option<u64>,
     agreed: bool,
     samples: BTreeMap<NodeId, Sample>,
 }
@@ -51,7 +55,8 @@ impl ClockGuard {
     /// Makes a guard. Two clocks agree if they are at most `tolerance_ms` apart. They are exchanged every
     /// `interval_ms`.
     pub fn new(clock: Arc<dyn Clock>, tolerance_ms: u64, interval_ms: u64) -> ClockGuard {
-        let guard = Guard { offset_ms: None, last_stamp_ms: 0, agreed: false, samples: BTreeMap::new() };
+        let guard =
+            Guard { offset_ms: None, last_stamp_ms: 0, ahead_since_ms: None, agreed: false, samples: BTreeMap::new() };
         ClockGuard {
             clock,
             tolerance_ms: tolerance_ms as i64,
@@ -89,9 +94,13 @@ impl ClockGuard {
             voters.contains(peer) && now_ms.saturating_sub(sample.at_monotonic_ms) <= self.sample_age_ms_max
         });
         if voters == [me] {
-            // A lone voter reads its wall clock once, and then follows its monotonic clock, whatever the wall clock
-            // does.
-            guard.offset_ms.get_or_insert(own_ms);
+            // Ledger time never goes back, so a lone voter follows only a step forward, and only one that lasts.
+            let is_ahead = own_ms - *guard.offset_ms.get_or_insert(own_ms) > self.tolerance_ms;
+            guard.ahead_since_ms = is_ahead.then(|| guard.ahead_since_ms.unwrap_or(now_ms));
+            if guard.ahead_since_ms.take_if(|since_ms| now_ms - *since_ms >= LONE_STEP_AFTER_MS).is_some() {
+                tracing::warn!("ledger time steps forward to this machine's clock");
+                guard.offset_ms = Some(own_ms);
+            }
             guard.agreed = true;
             return true;
         }
@@ -193,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lone_voter_ignores_jumps_of_its_wall_clock() {
+    fn a_lone_voter_follows_only_a_lasting_step_forward() {
         let (hands, guard) = guard();
         assert!(guard.settle(1, &[1]));
         assert_eq!(guard.stamp(|| 0), Stamp { time_ms: NOW_MS, agreed: true });
@@ -201,6 +210,14 @@ mod tests {
         hands.wall_ms.fetch_add(HOUR_MS, Ordering::Relaxed);
         assert!(guard.settle(1, &[1]));
         assert_eq!(guard.stamp(|| 0).time_ms, NOW_MS + 10);
+        let after_ten_seconds = |error_ms: u64| {
+            hands.pass(10_000);
+            let true_ms = NOW_MS + hands.monotonic_ms() - 500;
+            hands.wall_ms.store(true_ms + error_ms, Ordering::Relaxed);
+            guard.settle(1, &[1]);
+            guard.stamp(|| 0).time_ms - true_ms
+        };
+        assert_eq!([0, HOUR_MS, HOUR_MS, 0, 0].map(after_ten_seconds), [0, 0, HOUR_MS, HOUR_MS, HOUR_MS]);
     }
 
     #[test]

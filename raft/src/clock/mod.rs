@@ -8,8 +8,8 @@
 //!
 //! The stamp steps forward if the majority is ahead of it, as after an outage. It never steps back. A stamp that is
 //! ahead waits until the majority has reached it. Without a majority the leader continues from the last ledger time by
-//! its monotonic clock, and logs a warning. A lone voter reads its wall clock once, at its start, and uses its
-//! monotonic clock from then on.
+//! its monotonic clock, and logs a warning. A lone voter begins at its wall clock, and follows it forward once it has
+//! been ahead for ten seconds.
 //!
 //! The guard sets no clock, and does not choose between two halves that disagree.
 
