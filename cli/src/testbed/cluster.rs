@@ -82,7 +82,11 @@ impl Cluster {
         Cluster::form(plan, operators, None).await
     }
 
-    async fn form(plan: Plan, operators: OperatorClient, net: Option<Net>) -> Result<Cluster, Failure> {
+    async fn form(mut plan: Plan, operators: OperatorClient, net: Option<Net>) -> Result<Cluster, Failure> {
+        // By default, the second node would wait for a third one.
+        if plan.nodes == 2 {
+            plan.flags.push("--voters-target=2".into());
+        }
         let mut cluster = Cluster { members: Vec::new(), operators, net, plan };
         for number in 1..=cluster.plan.nodes {
             let start = match cluster.members.first() {

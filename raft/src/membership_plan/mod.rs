@@ -445,7 +445,8 @@ impl View {
 
     /// Returns the change that the leader makes by itself. A learner that has caught up takes the place that it came
     /// for. Other learners become voters while there are fewer than wanted, all voters are live, and no other member
-    /// claims the same address.
+    /// claims the same address. An even number of voters tolerates no more failures than one fewer, so a learner waits
+    /// for a second one unless it reaches an odd number or the target.
     ///
     /// If such a promotion was left unfinished, any leader resumes it as soon as the new voters have a quorum. Waiting
     /// for an operator would gain nothing: after an undo, the leader would promote the learner again.
@@ -481,8 +482,10 @@ impl View {
             // The member that it came for has already left, so its place is free.
             Intent::InPlaceOf(node_id) => !self.nodes.contains_key(&node_id),
         };
-        let learner = self.nodes.keys().find(|id| wants(id) && ready(id) && self.at_same_address(**id).is_none())?;
-        Some(Change::Promote { node_id: *learner })
+        let mut learners =
+            self.nodes.keys().filter(|id| wants(id) && ready(id) && self.at_same_address(**id).is_none());
+        let (node_id, after) = (*learners.next()?, voters.len() + 1);
+        (after % 2 == 1 || after == voters_target || learners.next().is_some()).then_some(Change::Promote { node_id })
     }
 }
 

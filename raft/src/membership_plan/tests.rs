@@ -180,12 +180,19 @@ fn learners_become_voters_up_to_the_target_one_after_the_other() {
 }
 
 #[test]
+fn a_learner_that_would_make_the_voters_even_waits_for_a_second_one() {
+    assert_eq!([view(2, 1).due(3, LAG_MAX), view(4, 3).due(5, LAG_MAX)], [None, None]);
+    assert_eq!(behind(view(3, 1), 3).due(3, LAG_MAX), None);
+    assert_eq!(view(2, 1).due(2, LAG_MAX), Some(Change::Promote { node_id: 2 }));
+}
+
+#[test]
 fn an_unready_or_permanent_learner_is_not_promoted() {
-    assert_eq!(behind(away(view(3, 1), &[3]), 2).due(3, LAG_MAX), None);
-    assert_eq!(intending(view(2, 1), 2, Intent::Learner).due(3, LAG_MAX), None);
+    assert_eq!(behind(away(view(3, 1), &[3]), 2).due(2, LAG_MAX), None);
+    assert_eq!(intending(view(2, 1), 2, Intent::Learner).due(2, LAG_MAX), None);
     let mut unknown = view(2, 1);
     unknown.lag_entries.clear();
-    assert_eq!(unknown.due(3, LAG_MAX), None, "nothing is known of its log");
+    assert_eq!(unknown.due(2, LAG_MAX), None, "nothing is known of its log");
 }
 
 #[test]

@@ -122,7 +122,11 @@ pub async fn add(args: &AddArgs) -> Result<(), Failure> {
     let (join, token) = token::fetch(&operators).await?;
     order(&operators, &args.node, &Order::Welcome { join: vec![join], intent, token: Some(token.token) }).await?;
     let plan = caught_up(&operators, &newcomer, args.how.wait).await?;
-    report(args.reach.json, Some(&plan), "The node is a member and has caught up.")
+    let mut sentence = "The node is a member and has caught up.".to_string();
+    if intent == Intent::Voter && plan.members.len() == 2 && plan.before.voters.len() == 1 {
+        sentence += " By default it votes only once a third node is added, because two voters stop if either fails.";
+    }
+    report(args.reach.json, Some(&plan), &sentence)
 }
 
 /// Waits until the joining node responds to the leader and has nearly caught up.

@@ -157,7 +157,7 @@ async fn the_leader_keeps_the_address_of_a_member_that_still_runs() {
 #[tokio::test(start_paused = true)]
 async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
     let network = FilteredNetwork::default();
-    let settings = Settings { unfinished_wait_ms: u64::MAX, ..Settings::default() };
+    let settings = Settings { unfinished_wait_ms: u64::MAX, voters_target: 2, ..Settings::default() };
     let mut cluster = Cluster::alone(Environment::Filtered(network.clone(), Vec::new()), settings).await;
     // Each request outlasts the leader's lease, from the first step of the promotion on.
     let is_stalled = Arc::new(AtomicBool::new(false));

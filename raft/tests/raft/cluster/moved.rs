@@ -59,7 +59,9 @@ async fn a_follower_that_keeps_moving_gets_all_entries() {
 
 #[tokio::test(start_paused = true)]
 async fn one_of_two_voters_moves() {
-    let mut cluster = Cluster::alone(Environment::simulated(), quick()).await;
+    let mut cluster =
+        Cluster::alone(Environment::simulated(), holdfast_raft::settings::Settings { voters_target: 2, ..quick() })
+            .await;
     cluster.join().await;
     cluster.wait_for_voters(1, 2).await;
     put(cluster.node(1), "anna").await;

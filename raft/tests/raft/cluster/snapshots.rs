@@ -45,7 +45,8 @@ async fn a_node_far_behind_gets_a_snapshot_in_memory() {
 /// A node joins when the log no longer has its beginning.
 #[tokio::test(start_paused = true)]
 async fn a_node_that_joins_late_begins_with_a_snapshot_and_votes() {
-    let settings = Settings { snapshot_entries: 20, log_entries_kept: 0, purge_batch_entries: 1, ..quick() };
+    let settings =
+        Settings { snapshot_entries: 20, log_entries_kept: 0, purge_batch_entries: 1, voters_target: 2, ..quick() };
     let mut cluster = Cluster::alone(Environment::simulated(), settings).await;
     for n in 0..60 {
         put(cluster.node(0), &format!("user-{n}")).await;
@@ -58,7 +59,8 @@ async fn a_node_that_joins_late_begins_with_a_snapshot_and_votes() {
 
 /// Starts a lone node that has purged the beginning of its log, with a snapshot of several chunks.
 async fn purged(network: &FilteredNetwork) -> Cluster {
-    let settings = Settings { snapshot_entries: 3, log_entries_kept: 0, purge_batch_entries: 1, ..quick() };
+    let settings =
+        Settings { snapshot_entries: 3, log_entries_kept: 0, purge_batch_entries: 1, voters_target: 2, ..quick() };
     let cluster = Cluster::alone(Environment::Filtered(network.clone(), Vec::new()), settings).await;
     put(cluster.node(0), "anna").await;
     for batch in 0..6 {

@@ -90,6 +90,6 @@ async fn a_joining_node_without_room_for_the_snapshot_says_how_much_it_needs() {
     until("both logs say so", async || [0, joining].iter().all(|node| log(&cluster, *node).contains(reason))).await;
 
     disk.grow();
-    super::wait_for_voters(&cluster, 0, 2).await;
+    cluster.wait_for("it has caught up", |all| all[joining].as_ref().is_some_and(|it| it.ready)).await.expect("ready");
     until_counted(&cluster, 0, "snapshot_fails", 0).await;
 }

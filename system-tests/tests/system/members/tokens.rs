@@ -9,7 +9,7 @@ use crate::support::{TestDir, plan, text};
 async fn a_join_token_outlives_a_change_of_the_leader_and_not_its_node() {
     let dir = TestDir::new();
     let Plan { mut flags, .. } = plan(dir.path(), 1);
-    flags.push("--require-join-token".into());
+    flags.extend(["--require-join-token", "--voters-target=2"].map(String::from));
     let mut cluster = Cluster::start(Plan { flags, ..plan(dir.path(), 1) }).await.expect("the cluster forms");
     let first = cluster.members[0].operator.to_string();
     let token = |cluster: &Cluster| done(cluster, 0, &["token"])["token"].as_str().expect("a token").to_string();
