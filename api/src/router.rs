@@ -51,6 +51,7 @@ fn routes() -> OpenApiRouter<App> {
         .routes(routes!(cluster::status))
         .routes(routes!(health::live))
         .routes(routes!(health::ready))
+        .routes(routes!(health::well))
         .routes(routes!(health::version))
         .merge(openapi::routes())
 }

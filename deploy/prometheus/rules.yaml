@@ -157,6 +157,14 @@ groups:
           action: Renew the files of --http-tls-cert and --http-tls-key; the node reloads them automatically.
   - name: holdfast.tickets
     rules:
+      - alert: HoldfastProblem
+        # The kinds that are left out need nobody, or have an alert of their own on this metric.
+        expr: holdfast_problems{kind!~"draining|disk_hangs|snapshot_fails|replication_stalls|stepped_down|second_cluster|backups_fail"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The shop has a problem, which the label `kind` names.
+          action: "/operator and `holdfast cluster status` say what buyers notice, and what to do."
       - alert: HoldfastInvariantsViolated
         expr: holdfast_invariants_violated > 0
         labels: { severity: critical }

@@ -128,7 +128,7 @@ tests:
           - { labels: '{alertname="HoldfastCertificateExpiry"}', value: 2 }
           - { labels: '{alertname="HoldfastPublicCertificateExpiry"}', value: 1 }
 
-  - name: a disk hangs, a snapshot and entries do not arrive, and a second cluster has begun; then all of it ends
+  - name: a disk hangs, a snapshot and entries do not arrive, a service is down, and a second cluster has begun; then all of it ends
     interval: 1m
     input_series:
       - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
@@ -136,6 +136,8 @@ tests:
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="snapshot_fails"}', values: '1x10 0x9' }
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="second_cluster"}', values: '1x10 0x9' }
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="replication_stalls"}', values: '1x10 0x9' }
+      - { series: 'holdfast_problems{job="holdfast", instance="a", kind="payments_down"}', values: '1x10 0x9' }
+      - { series: 'holdfast_problems{job="holdfast", instance="a", kind="draining"}', values: '1x20' }
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 8m
@@ -144,6 +146,7 @@ tests:
           - { labels: '{alertname="HoldfastSnapshotTransferFails"}', value: 1 }
           - { labels: '{alertname="HoldfastSecondCluster"}', value: 1 }
           - { labels: '{alertname="HoldfastReplicationStalls"}', value: 1 }
+          - { labels: '{alertname="HoldfastProblem"}', value: 1 }
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 15m
         exp_samples: []

@@ -157,6 +157,8 @@ features! {
     AuthorizedCharges = 8,
     /// A profile has a note about tax for its receipts.
     TaxNotes = 8,
+    /// A node reads the problems of the whole shop. This depends on its build, not on the cluster.
+    ShopProblems = 8,
 }
 
 impl Feature {

@@ -56,6 +56,11 @@ pub(crate) fn reads_weak_members(peer: Versions) -> bool {
     Feature::WeakMembers.enabled(peer.max)
 }
 
+/// Returns whether a peer's build can read the problems about services, money and the machine.
+pub(crate) fn reads_shop_problems(peer: Versions) -> bool {
+    Feature::ShopProblems.enabled(peer.max)
+}
+
 /// Returns a fault if the version `found` of `what` is not known.
 pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageFault> {
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }

@@ -12,6 +12,7 @@ pub mod fair_share;
 pub mod leader_contact;
 pub mod limits;
 pub mod metering;
+pub mod monitor;
 pub mod once_a_minute;
 pub mod password;
 pub mod priority;
@@ -161,6 +162,7 @@ pub struct Shared {
     pub arrivals: Arrivals,
     pub priority: priority::Priority,
     pub checks: Checks,
+    pub monitor: monitor::Monitor,
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
     pub rooms: rooms::Rooms,
@@ -259,6 +261,7 @@ impl App {
             arrivals: Arrivals::default(),
             priority,
             checks: Checks::default(),
+            monitor: monitor::Monitor::default(),
             request_metrics: RequestMetrics::default(),
             ended_sales: EndedSales::default(),
             rooms: rooms::Rooms::default(),

@@ -69,9 +69,12 @@ impl ServiceCaller {
 impl FromRequestParts<App> for ServiceCaller {
     type Rejection = ApiError;
 
-    async fn from_request_parts(parts: &mut Parts, _app: &App) -> Result<ServiceCaller, ApiError> {
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<ServiceCaller, ApiError> {
         match parts.extensions.get() {
-            Some(Identity::Service(service)) => Ok(ServiceCaller(*service)),
+            Some(Identity::Service(service)) => {
+                app.node.note_service_call(*service);
+                Ok(ServiceCaller(*service))
+            }
             Some(Identity::Unknown(error)) => Err(error.clone()),
             _ => Err(ApiError::not_signed_in()),
         }

@@ -13,7 +13,7 @@ use http::StatusCode;
 
 use crate::app::{App, Ledger};
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView};
+use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView, ProblemView};
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -87,6 +87,16 @@ pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response,
     let status = app.node.status();
     let meta = app.read(Consistency::Stale, |state| Ok(state.meta().clone())).await?.value;
     Ok(json(StatusCode::OK, &ClusterView::new(status, progress.as_ref(), &meta), meta.index))
+}
+
+/// `GET /api/operator/problems`: lists what is wrong with the shop. It needs no leader.
+#[utoipa::path(
+    get, path = "/api/operator/problems", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "All current problems", body = Vec<ProblemView>))
+)]
+pub async fn problems(State(app): State<App>, _: OperatorReader) -> Response {
+    let problems: Vec<ProblemView> = app.problems().await.into_iter().map(Into::into).collect();
+    json(StatusCode::OK, &problems, app.node.status().applied_index)
 }
 
 /// `GET /api/operator/cluster/events`: streams the cluster's state as server-sent events, about once a second while it

@@ -30,6 +30,7 @@ pub fn routes() -> OpenApiRouter<App> {
     OpenApiRouter::new()
         .routes(routes!(cluster::show))
         .routes(routes!(cluster::follow))
+        .routes(routes!(cluster::problems))
         .routes(routes!(orders::locks))
         .routes(routes!(orders::search))
         .routes(routes!(orders::show))

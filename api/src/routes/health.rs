@@ -1,4 +1,5 @@
-//! Health checks: whether this process is alive, whether it can serve requests, and its version.
+//! Health checks: whether this process is alive, whether it can serve requests, whether the shop is well, and its
+//! version.
 
 use axum::extract::{RawQuery, State};
 use axum::response::{IntoResponse, Response};
@@ -64,7 +65,11 @@ pub fn readiness(node: &Node, serves: bool, query: Option<&str>) -> Response {
         query.unwrap_or_default().split('&').any(|part| matches!(part, "verbose" | "verbose=" | "verbose=true"));
     let checks = [
         Check { name: "running", ok: has.running, about: "this node is neither stopping nor draining" },
-        Check { name: "storage", ok: has.storage, about: "no storage error, no hung disk, no broken invariant" },
+        Check {
+            name: "storage",
+            ok: has.storage,
+            about: "no storage error, no hung disk, no rollback, no broken invariant",
+        },
         Check { name: "leader", ok: has.leader, about: "a leader was heard from recently" },
         Check {
             name: "member",
@@ -84,6 +89,24 @@ pub fn readiness(node: &Node, serves: bool, query: Option<&str>) -> Response {
         true => axum::Json(Health { status: "ready", checks }).into_response(),
         false => (StatusCode::SERVICE_UNAVAILABLE, axum::Json(Health { status: "not ready", checks })).into_response(),
     }
+}
+
+/// `GET /healthz`: checks that the shop has no problem, and reveals no details. It is for an uptime monitor. A load
+/// balancer must not use it, because a shop with a problem may still sell.
+#[utoipa::path(
+    get, path = "/healthz", tag = "cluster",
+    responses(
+        (status = 200, description = "All is well", body = Health),
+        (status = 503, description = "Something is wrong, and `/operator` says what", body = Health),
+    )
+)]
+pub async fn well(State(app): State<App>) -> Response {
+    let (code, status) = match app.monitor.has_problems() {
+        true => (StatusCode::SERVICE_UNAVAILABLE, "not well"),
+        false => (StatusCode::OK, "ok"),
+    };
+    (code, [(http::header::CACHE_CONTROL, "no-store")], axum::Json(Health { status, checks: Vec::new() }))
+        .into_response()
 }
 
 #[derive(Serialize, ToSchema)]

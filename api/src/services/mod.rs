@@ -13,6 +13,7 @@ mod organisers;
 mod payments;
 mod payments_due;
 mod payments_refunds;
+mod problems;
 mod restores;
 mod sales_summaries;
 mod sellers;
@@ -35,6 +36,7 @@ pub fn routes() -> OpenApiRouter<App> {
         .routes(routes!(payments::of_order))
         .routes(routes!(deployment::show, deployment::record))
         .routes(routes!(instances::attend))
+        .routes(routes!(problems::problems_to_email, problems::report_failures))
         .routes(routes!(lost_charges::list, lost_charges::record))
         .routes(routes!(lost_charges::record_refunded))
         .routes(routes!(lost_charges::report_lost_charge))

@@ -216,7 +216,7 @@ async fn d16_requests_beyond_the_limit_are_429() {
 }
 
 /// Returns a client that signs its requests with a service's key.
-fn signed_by(key: &ServiceKey, url: &str) -> Client {
+pub fn signed_by(key: &ServiceKey, url: &str) -> Client {
     let now_s = clock::now_s();
     Client::anonymous(url).with("authorization", format!("Bearer {}", key.token("holdfast", now_s)))
 }

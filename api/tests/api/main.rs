@@ -26,6 +26,7 @@ mod organisers;
 mod partial_refunds;
 mod payments;
 mod priority;
+mod problems;
 mod proxies;
 mod receipts;
 mod refund_requests;

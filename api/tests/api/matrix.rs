@@ -226,6 +226,7 @@ impl Things {
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
             ("POST", "/api/services/lost-charges/{key}/report") => json!({"refunds": []}),
+            ("POST", "/api/services/problems") => json!({"failing": []}),
             ("POST", "/api/services/instances") => json!({"id": 1, "ttlMs": 3_000}),
             ("POST", "/api/services/lost-charges") => {
                 json!({"intentId": format!("pi_{}", caller.id), "orderId": NO_SUCH_ID, "amountMinor": 2_000, "currency": "USD"})

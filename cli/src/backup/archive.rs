@@ -6,7 +6,7 @@ use holdfast_raft::format::LogIdRecord;
 
 use super::catalog::{Catalog, Summary};
 use super::store::Store;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 
 #[derive(Clone, Copy)]
 pub struct Archive<'a> {
@@ -23,6 +23,22 @@ impl Archive<'_> {
 
     fn newest(&self) -> Option<&Summary> {
         self.catalog.summaries(self.cluster).next_back()
+    }
+
+    /// Reads the segments after a backup. Fails if the corrupt ones shorten a restore from it.
+    pub async fn verify_after(&self, backup: Position) -> Result<(), Failure> {
+        let (names, mut intact) = (self.list(backup.index + 1).await?, Vec::new());
+        for name in &names {
+            if self.get(*name).await?.is_some_and(|content| archive::last_entry(*name, &content).is_some()) {
+                intact.push(*name);
+            }
+        }
+        let reached = Reach::of(&intact, backup).end.index;
+        if reached < Reach::of(&names, backup).end.index {
+            let message = format!("the backup's files hold, but its log archive is corrupt after entry {reached}");
+            return Err(Failure::new(Exit::Damaged, message));
+        }
+        Ok(())
     }
 
     /// Returns the last entry that a restore would reach, with its time; `None` if the cluster has no backup.

@@ -146,7 +146,16 @@ impl Catalog {
         self.owner_at(&segment.cluster_id, segment.name.time_ms)
     }
 
-    fn origin(&self, cluster: &str) -> Option<&Origin> {
+    /// Returns whether the parent of a restore has archived a write after it, and after `since_ms`.
+    pub async fn has_parent_written(&self, store: &Store, origin: &Origin, since_ms: u64) -> Result<bool, Failure> {
+        let (parent, since_ms) = (&origin.parent.cluster_id, since_ms.max(origin.written_ms));
+        let Some(backup) = self.summaries(parent).next_back() else { return Ok(false) };
+        let segments = store.segments(&backup.cluster_id, backup.index + 1).await?;
+        Ok(segments.iter().any(|segment| segment.written_ms > since_ms && self.owner_of(segment) == *parent))
+    }
+
+    /// Returns the record of the restore that has made a cluster.
+    pub fn origin(&self, cluster: &str) -> Option<&Origin> {
         self.origins.iter().find(|origin| origin.cluster_id.as_deref() == Some(cluster))
     }
 
@@ -207,8 +216,10 @@ impl Catalog {
             (several, _) => {
                 let described: Vec<String> = several.iter().map(|cluster| self.describe(cluster)).collect();
                 let (place, described) = (store.name(), described.join("; "));
-                let message =
-                    format!("{place} has backups of several clusters; choose one with --cluster: {described}");
+                let message = format!(
+                    "{place} has backups of several clusters; choose one with --cluster: {described}. \
+                     `holdfast backup prune --cluster ID --keep 0` removes an abandoned one"
+                );
                 Err(Failure::coded(Exit::Usage, ErrorCode::OtherCluster, message))
             }
         }

@@ -5,7 +5,7 @@ use super::marks::{self, Mark, RENEWAL_INTERVAL};
 use super::reused_ids;
 use super::source::Source;
 use super::store::Store;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 
 /// The files that the store did not have yet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -30,6 +30,21 @@ pub async fn copy(source: &Source, store: &Store) -> Result<Created, Failure> {
     let copied = copy_all(source, store, &manifest, &mut mark).await;
     mark.end().await;
     copied.map(|(name, copied)| Created { name, manifest, copied })
+}
+
+/// Makes a backup after a failed drill. It may share corrupt files with the failed one, or even have its name.
+pub async fn replace(source: &Source, store: &Store) -> Result<Created, Failure> {
+    for (number, file) in source.manifest().files.iter().enumerate() {
+        match store.read_file(file, |_| Ok(())).await {
+            Err(failure) if failure.exit == Exit::Damaged => source.copy(number, file, store).await?,
+            read => read?,
+        }
+    }
+    let created = copy(source, store).await?;
+    if marks::drills(store).await?.iter().any(|drill| drill.name == created.name) {
+        marks::forget_drill(store, &created.name).await?;
+    }
+    Ok(created)
 }
 
 async fn copy_all(

@@ -6,7 +6,7 @@ use holdfast_raft::archive::{ArchiveStore, Break, Position, Reach, Until};
 use super::archive::Archive;
 use super::catalog::{self, Catalog};
 use super::manifest::Manifest;
-use super::store::Store;
+use super::store::{Store, now_ms};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::versions;
 
@@ -61,6 +61,11 @@ impl Plan {
                 describe(manifest.position())
             )));
         }
+        if let Some(Until::Time(time_ms)) = until
+            && time_ms > now_ms()
+        {
+            tracing::warn!("--until is in the future, so nothing is left out. A time that ends with Z is in UTC");
+        }
         Ok(Plan { name, manifest, until, catalog })
     }
 
@@ -103,7 +108,7 @@ async fn choose_backup(store: &Store, catalog: &Catalog, wanted: Wanted<'_>) -> 
     let newest = catalog.newest(store, wanted.cluster)?;
     let Some(cluster) = newest.owner.as_deref() else { return Ok(newest.name.clone()) };
     if wanted.cluster.is_none() {
-        check_ancestors_ended(store, catalog, cluster, newest.written_ms).await?;
+        check_ancestors_ended(store, catalog, cluster).await?;
     }
     let Some(until) = wanted.until.filter(|until| *until != Until::End) else { return Ok(newest.name.clone()) };
     let is_before = |entry: &&catalog::Entry| entry.summary.as_ref().is_ok_and(|it| until.includes(it.position()));
@@ -119,14 +124,12 @@ async fn choose_backup(store: &Store, catalog: &Catalog, wanted: Wanted<'_>) -> 
     Ok(entry.name.clone())
 }
 
-/// Fails if a cluster that `cluster` was restored from has archived after `since_ms`. Then `cluster` may be a rehearsal,
+/// Fails if a cluster that `cluster` was restored from has archived writes since. Then `cluster` may be a rehearsal,
 /// although the other one has not made its next backup yet.
-async fn check_ancestors_ended(store: &Store, catalog: &Catalog, cluster: &str, since_ms: u64) -> Result<(), Failure> {
+async fn check_ancestors_ended(store: &Store, catalog: &Catalog, cluster: &str) -> Result<(), Failure> {
     for origin in catalog.superseded_ancestors(cluster) {
         let parent = &origin.parent.cluster_id;
-        let Some(backup) = catalog.summaries(parent).next_back() else { continue };
-        let segments = store.segments(&backup.cluster_id, backup.index + 1).await?;
-        if segments.iter().any(|segment| segment.written_ms > since_ms && catalog.owner_of(segment) == *parent) {
+        if catalog.has_parent_written(store, origin, 0).await? {
             let message = format!(
                 "{}: cluster {cluster} was restored from cluster {parent}, which has archived writes since; choose one \
                  with --cluster",
@@ -194,6 +197,12 @@ mod tests {
         assert_eq!(planned(&store, None, None).await, Ok(rehearsal));
         date(&dir.path().join("archive").join(A), SystemTime::now() + Duration::from_secs(60));
         assert_eq!(planned(&store, None, None).await.unwrap_err().code, ErrorCode::OtherCluster);
+        date(&dir.path().join("backups"), SystemTime::now() + Duration::from_secs(120));
+        assert_eq!(
+            planned(&store, None, None).await.unwrap_err().code,
+            ErrorCode::OtherCluster,
+            "a later backup hides nothing"
+        );
     }
 
     #[tokio::test]

@@ -65,6 +65,14 @@ pub struct Unpacked {
 /// Puts a backup's files into a directory, replays the archive, and makes a node of it. Fails if the state's hash is not
 /// the recorded one.
 pub async fn unpack(store: &Store, plan: &Plan, lineage: u16, data: &Path) -> Result<Unpacked, Failure> {
+    let unpacked = download_and_replay(store, plan, lineage, data).await;
+    if unpacked.is_err() && matches!(store.manifest(&plan.name).await, Ok(None)) {
+        return Err(Failure::cannot_start(format!("backup {} was pruned meanwhile: run this again", plan.name)));
+    }
+    unpacked
+}
+
+async fn download_and_replay(store: &Store, plan: &Plan, lineage: u16, data: &Path) -> Result<Unpacked, Failure> {
     // The operator hears of a gap before a large backup is downloaded.
     plan.check_reach(store).await?;
     let manifest = &plan.manifest;

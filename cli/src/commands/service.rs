@@ -16,7 +16,7 @@ use holdfast_services::client::{OverHttp, Signed, Timeouts};
 use holdfast_services::health::Readiness;
 use holdfast_services::key::{ServiceKey, service_name};
 use holdfast_services::system_clock;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -32,6 +32,10 @@ use crate::stop;
 pub const NATS: &str = "nats";
 /// Interval between two checks whether the broker is reachable.
 const NATS_INTERVAL: Duration = Duration::from_secs(2);
+/// Interval between two reports of the dependencies that fail.
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
+/// Interval between two checks whether a failed mail server or provider works again.
+pub const PROBE_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval between two attempts to publish a key while there is no quorum.
 const KEY_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -114,6 +118,19 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
         }
         readiness.set(NATS, is_reachable);
         tokio::time::sleep(NATS_INTERVAL).await;
+    }
+}
+
+/// Reports the dependencies that are `failing` to the cluster, for its list of problems. Never returns.
+pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str>) {
+    loop {
+        tokio::time::sleep(REPORT_INTERVAL).await;
+        let mut failing = failing();
+        failing.retain(|dependency| *dependency != "api");
+        if !failing.is_empty() {
+            // A cluster that cannot be reached notices the silence.
+            let _ = api.post::<Value>("/api/services/problems", &json!({ "failing": failing })).await;
+        }
     }
 }
 

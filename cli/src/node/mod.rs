@@ -11,6 +11,7 @@ pub(crate) mod contacts;
 pub(crate) mod event_broker;
 pub(crate) mod keys;
 mod leader;
+mod machine;
 pub(crate) mod notifications;
 pub mod observe;
 pub(crate) mod open_files;
@@ -94,14 +95,14 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
 
     let relay_task = RelayTask::new(node.clone(), broker.clone());
     let running = Running::new(node, dir, secrets.signing.key_id(), broker, settings, addresses, files);
-    let operators = running.serve_operators(operator, tls, &relay_task, recorder.clone());
+    let operators = running.serve_operators(operator, tls.clone(), &relay_task, recorder.clone());
     let collectors = metrics.map(|listener| running.serve_metrics(listener, &relay_task, recorder));
     let serves = |addresses: &Addresses| {
         announce(addresses);
         starting.abort();
         service_manager::ready("serving");
     };
-    let end = running.serve_clients(public, secrets, relay_task, stopped.as_mut(), serves).await?;
+    let end = running.serve_clients(public, tls, secrets, relay_task, stopped.as_mut(), serves).await?;
     running.stop_listeners();
     if matches!(end, End::Asked) {
         let _ = operators.await;

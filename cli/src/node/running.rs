@@ -142,6 +142,7 @@ impl Running {
     pub async fn serve_clients(
         &self,
         public: PublicListener,
+        tls: Option<Tls>,
         secrets: Secrets,
         relay_task: RelayTask,
         mut stopped: Pin<&mut impl Future<Output = ()>>,
@@ -157,12 +158,16 @@ impl Running {
         let routes = holdfast_web::router(app.clone());
         // The built-in sandbox provider serves its own 3-D Secure page.
         let pages = self.sandbox.clone().map_or_else(Router::new, sandbox_server::bank).merge(routes.clone());
-        let mut tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
         let Resolved { backups, data, .. } = &self.settings;
         let backups = backups
             .clone()
             .zip(app.settings.backups.clone())
             .map(|(schedule, status)| Backups::start(self.node.clone(), schedule, data.clone(), status));
+        if let Some(backups) = &backups {
+            backups.await_comparison().await;
+        }
+        let mut tasks = self.start_tasks(&app, &routes, payments, notifications, relay_task)?;
+        tasks.push(tokio::spawn(super::machine::watch(app.clone(), data.clone(), tls, public.certificate.clone())));
         let public = tokio::spawn(public.serve(pages, raised(self.stop.subscribe())));
         self.serving.set(true);
         announce(&self.addresses);
@@ -212,6 +217,7 @@ impl Running {
         let Running { node, settings, .. } = self;
         let mut tasks = vec![tokio::spawn(relay_task.run())];
         tasks.push(tokio::spawn(app.clone().run_rooms()));
+        tasks.push(tokio::spawn(app.clone().run_monitor()));
         if let Some(sandbox) = self.sandbox.clone() {
             let service = payments::run(app.clone(), routes.clone(), payments, sandbox);
             tasks.push(tokio::spawn(service));

@@ -144,10 +144,16 @@ impl Payment {
     /// Returns whether an operator has to look at the payment. The reason is a fault on our side, a failed capture or
     /// refund, an open dispute, an overpayment, or a refund that waits for the shop's balance.
     pub(crate) fn is_troubled(&self) -> bool {
+        self.has_failed_step()
+            || self.has_open_dispute()
+            || self.journal().is_some_and(|it| it.awaiting_balance_minor() > 0)
+    }
+
+    /// Returns whether money was not taken or returned as it should be, and only an operator can settle that.
+    pub(crate) fn has_failed_step(&self) -> bool {
         self.fault.is_some()
             || self.status == PaymentStatus::CaptureFailed
             || matches!(self.refund, Some(Refund::Failed { .. }))
-            || self.has_open_dispute()
-            || self.journal().is_some_and(|it| it.overpaid_open_minor() > 0 || it.awaiting_balance_minor() > 0)
+            || self.journal().is_some_and(|it| it.overpaid_open_minor() > 0)
     }
 }

@@ -61,7 +61,8 @@ pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use guests::{guests_with_purchases, successor};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
-    audit, locks_live, orders, payments, payments_stuck, payments_troubled, sales_of_seller, users_by_email,
+    administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
+    payments_troubled, sales_of_seller, users_by_email,
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{

@@ -3,8 +3,9 @@
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::tickets_of_seller_where;
 use crate::email;
-use crate::entities::{AuditRow, Holding, Order, Payment, Personal, Ticket, User};
+use crate::entities::{AuditRow, Bootstrap, Holding, Order, Payment, Personal, Ticket, User};
 use crate::id::{OrderId, PaymentId, TicketId, UserId};
+use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -124,4 +125,29 @@ pub fn audit<S: Read>(
         let seq = seq.ok_or_else(|| corrupt(list.table, key, "short key"))?;
         Ok(Some((seq, state.row_required(list.table, key)?)))
     })
+}
+
+/// Returns whether one of the oldest troubled payments has more than an open dispute or a held refund.
+pub fn has_failed_payment<S: Read>(state: &State<S>) -> Result<bool, StoreError> {
+    let list = List { table: Table::PaymentsTroubled, prefix: &[], order: Direction::Ascending };
+    let failed = page(state, &list, None, 1, |key| {
+        let payment: Payment =
+            state.row_required(Table::Payments, PaymentId(id_at_end(list.table, key)?).as_bytes())?;
+        Ok(payment.has_failed_step().then_some(()))
+    })?;
+    Ok(!failed.rows.is_empty())
+}
+
+/// Returns the email addresses of the first operator and of one page of the other known administrators.
+pub fn administrator_addresses<S: Read>(state: &State<S>) -> Result<Vec<String>, StoreError> {
+    let first = state.row::<Bootstrap>(Table::Bootstrap, &[])?.and_then(|bootstrap| bootstrap.claimed_by);
+    let mut ids = state.keys(Table::Administrators, &[], PAGE_ROWS_MAX)?;
+    ids.extend(first.map(|user| user.as_bytes().to_vec().into()).filter(|id| !ids.contains(id)));
+    let mut addresses = Vec::new();
+    for id in ids {
+        if state.row_required::<User>(Table::Users, &id)?.administers() {
+            addresses.push(state.row_required::<Personal>(Table::Personal, &id)?.email);
+        }
+    }
+    Ok(addresses)
 }

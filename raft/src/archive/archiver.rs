@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Batch, Command};
 use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::query;
 use openraft::EntryPayload;
 use openraft::storage::RaftLogReader;
 use openraft::type_config::TypeConfigExt;
@@ -97,6 +98,28 @@ impl<S: ArchiveStore> Archiver<S> {
             let wait = wait_ms.map_or(POLL_INTERVAL, Duration::from_millis);
             is_stopping = TypeConfig::timeout(wait.min(POLL_INTERVAL), &mut stop).await.is_ok();
         }
+    }
+
+    /// Returns the end of the store's history if this ledger has written it and has lost it since, as after a return to
+    /// a snapshot of the disk. It cannot tell once its own log is purged beyond that end.
+    pub async fn lost_history(&self) -> Result<Option<Position>, String> {
+        let backup = self.store.newest_backup().await.map_err(message)?;
+        let tail = self.newest_segment().await?.as_ref().map(Tail::of);
+        let Some(end) = tail.map(|tail| tail.position()).into_iter().chain(backup).max_by_key(|end| end.index) else {
+            return Ok(None);
+        };
+        // After this read, the node has applied all that its cluster had committed when the store was read.
+        let keys = self.status.node().read(Consistency::Linearizable, query::node_keys).await.map_err(message)?;
+        // A ledger that was founded after that end only has the id of an earlier one.
+        if keys.iter().all(|(_, key)| key.registered_ms > end.time_ms) {
+            return Ok(None);
+        }
+        let mut is_lost = self.applied().await?.index < end.index;
+        if let Some(Tail { link, .. }) = tail {
+            is_lost |=
+                self.entries(link.id.index, link.id.index).await?.first().is_some_and(|own| Link::to(own) != link);
+        }
+        Ok(is_lost.then_some(end))
     }
 
     fn core(&self) -> &Core {

@@ -52,6 +52,8 @@ pub mod method {
     pub const LOCATE: u8 = 21;
     /// Passes the heartbeat of a process outside the cluster to the leader's roster.
     pub const ATTEND: u8 = 22;
+    /// Asks how long ago each service has called the node. Builds before version 8 do not know it.
+    pub const SILENCES: u8 = 23;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.

@@ -90,6 +90,8 @@ pub(crate) struct Core {
     pub(super) roster: Mutex<Roster>,
     /// The problems that the node's owner has reported.
     pub(super) reported: Mutex<Vec<Problem>>,
+    /// The last known call of each service, by the monotonic clock, in milliseconds.
+    pub(super) service_calls_ms: [AtomicU64; 2],
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
     pub(super) draining_until_ms: AtomicU64,
     /// All entries of the log with a lower index are synced.

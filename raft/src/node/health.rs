@@ -1,6 +1,6 @@
-//! Problems that do not stop a node, and that an operator has to know of until they end.
+//! The list of problems: what an operator has to know of until it ends.
 //!
-//! Each node knows its own. Any member collects those of all for `cluster status`.
+//! Each node knows its own. Any member collects those of all for `cluster status`, the pages and `/healthz`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +26,7 @@ impl Node {
         self.core().problems()
     }
 
-    /// Sets or clears a problem that the node's owner has found.
+    /// Sets or clears a problem that the node's owner has found. With [`ProblemKind::RolledBack`], it takes no writes.
     pub fn report_problem(&self, kind: ProblemKind, message: Option<String>) {
         let mut reported = self.core().reported.lock().expect("no holder of this panics");
         reported.retain(|problem| problem.kind != kind);
@@ -58,10 +58,15 @@ impl Core {
     pub(super) fn check_serving(&self) -> Result<(), Unavailable> {
         self.check_running()?;
         let has_others = || !self.others().is_empty();
-        match self.misdirected().is_some() || self.watchdog.stall().is_some() && has_others() {
+        match self.is_rolled_back() || self.misdirected().is_some() || self.watchdog.stall().is_some() && has_others() {
             true => Err(Unavailable::NoLeader),
             false => Ok(()),
         }
+    }
+
+    /// Returns whether the node's owner has found that it lacks committed writes.
+    pub(super) fn is_rolled_back(&self) -> bool {
+        self.reported.lock().expect("no holder of this panics").iter().any(|it| it.kind == ProblemKind::RolledBack)
     }
 
     /// Notes a greeting that is meant for another data directory at this address.

@@ -12,6 +12,7 @@ mod membership;
 mod problem;
 mod receive_snapshot;
 mod serve;
+mod service_calls;
 mod stalls;
 mod start;
 mod stats;
@@ -300,6 +301,7 @@ impl Node {
             ready: core.check_running().is_ok()
                 && core.watchdog.stall().is_none()
                 && core.misdirected().is_none()
+                && !core.is_rolled_back()
                 && !core.is_draining()
                 && leader.is_some()
                 && core.commits()

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
 use crate::types::NodeId;
+use crate::version::{reads_shop_problems, reads_weak_members};
 
 /// The kinds of problems. They are sent between nodes, so variants are only appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -30,10 +32,42 @@ pub enum ProblemKind {
     ElectionsFail,
     /// The node has moved, and the cluster cannot commit its new address.
     MoveUnconfirmed,
+    /// A voter does not respond to the leader.
+    MemberDown,
+    /// The node runs, but has not been ready for a while.
+    NotServing,
+    /// The backup store has writes of this cluster that the node lacks, so it takes no more.
+    RolledBack,
+    /// The last drill has not restored its backup.
+    DrillFailed,
+    /// The node's disk is nearly full.
+    DiskFull,
+    /// The node's wall clock differs from ledger time.
+    ClockOff,
+    /// One of the node's certificates is about to expire.
+    CertificateExpires,
+    /// Events do not reach the broker, or a service does not.
+    BrokerFails,
+    /// The payments service has called no node lately.
+    PaymentsDown,
+    /// The notifications service has called no node lately.
+    NotificationsDown,
+    /// The payments service cannot work with the provider.
+    ProviderFails,
+    /// The mail server accepts no emails.
+    MailFails,
+    /// A capture or a refund has failed, or a buyer was overpaid.
+    PaymentsFailed,
+    /// Refunds wait for the shop's balance at the provider.
+    RefundsHeld,
+    /// A restore has left charges without an order.
+    LostCharges,
+    /// A restore has undone the cancellation of a show.
+    ShowsSuspended,
 }
 
 impl ProblemKind {
-    pub(super) const ALL: [ProblemKind; 10] = [
+    pub const ALL: [ProblemKind; 26] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -44,15 +78,36 @@ impl ProblemKind {
         ProblemKind::SteppedDown,
         ProblemKind::ElectionsFail,
         ProblemKind::MoveUnconfirmed,
+        ProblemKind::MemberDown,
+        ProblemKind::NotServing,
+        ProblemKind::RolledBack,
+        ProblemKind::DrillFailed,
+        ProblemKind::DiskFull,
+        ProblemKind::ClockOff,
+        ProblemKind::CertificateExpires,
+        ProblemKind::BrokerFails,
+        ProblemKind::PaymentsDown,
+        ProblemKind::NotificationsDown,
+        ProblemKind::ProviderFails,
+        ProblemKind::MailFails,
+        ProblemKind::PaymentsFailed,
+        ProblemKind::RefundsHeld,
+        ProblemKind::LostCharges,
+        ProblemKind::ShowsSuspended,
     ];
 
-    /// Returns whether builds before version 7 can read the kind.
-    pub(super) fn is_known_to_older_builds(self) -> bool {
+    /// The last kind that release 0.3.0 can read.
+    pub const LAST_OF_VERSION_7: ProblemKind = ProblemKind::MoveUnconfirmed;
+
+    /// Returns whether a build with these versions can read the kind.
+    pub(super) fn is_known_to(self, peer: Versions) -> bool {
         self <= ProblemKind::BackupStoreShared
+            || self <= ProblemKind::LAST_OF_VERSION_7 && reads_weak_members(peer)
+            || reads_shop_problems(peer)
     }
 
     /// Returns the kind's name in metrics.
-    pub(super) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             ProblemKind::DiskHangs => "disk_hangs",
             ProblemKind::SnapshotFails => "snapshot_fails",
@@ -64,6 +119,22 @@ impl ProblemKind {
             ProblemKind::SteppedDown => "stepped_down",
             ProblemKind::ElectionsFail => "elections_fail",
             ProblemKind::MoveUnconfirmed => "move_unconfirmed",
+            ProblemKind::MemberDown => "member_down",
+            ProblemKind::NotServing => "not_serving",
+            ProblemKind::RolledBack => "rolled_back",
+            ProblemKind::DrillFailed => "drill_failed",
+            ProblemKind::DiskFull => "disk_full",
+            ProblemKind::ClockOff => "clock_off",
+            ProblemKind::CertificateExpires => "certificate_expires",
+            ProblemKind::BrokerFails => "broker_fails",
+            ProblemKind::PaymentsDown => "payments_down",
+            ProblemKind::NotificationsDown => "notifications_down",
+            ProblemKind::ProviderFails => "provider_fails",
+            ProblemKind::MailFails => "mail_fails",
+            ProblemKind::PaymentsFailed => "payments_failed",
+            ProblemKind::RefundsHeld => "refunds_held",
+            ProblemKind::LostCharges => "lost_charges",
+            ProblemKind::ShowsSuspended => "shows_suspended",
         }
     }
 }
@@ -93,4 +164,15 @@ pub(super) struct MisdirectedCall {
     pub node_id: NodeId,
     /// Its time by the monotonic clock, in milliseconds.
     pub at_ms: u64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_peer_gets_only_the_kinds_that_it_can_decode() {
+        let known = |max| ProblemKind::ALL.iter().filter(|kind| kind.is_known_to(Versions { min: 1, max })).count();
+        assert_eq!([6, 7, 8].map(known), [5, 10, ProblemKind::ALL.len()]);
+    }
 }

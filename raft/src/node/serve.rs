@@ -8,6 +8,7 @@ use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
 use holdfast_ledger::planted::{Bug, at_work};
+use holdfast_ledger::version::Versions;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
@@ -37,6 +38,8 @@ pub struct Requests {
     lane: Lane,
     /// Whether its build lacks the problems and refusals of version 7.
     is_older: bool,
+    /// The versions that its build knows.
+    versions: Versions,
     /// The long append that this session is sending.
     pieces: Assembly,
     /// The snapshot that this session is sending.
@@ -46,7 +49,15 @@ pub struct Requests {
 impl Requests {
     pub fn new(core: Arc<Core>, hello: &Hello) -> Requests {
         let (peer, is_older) = (hello.node_id, !crate::version::reads_weak_members(hello.build.versions));
-        Requests { core, peer, lane: hello.lane, is_older, pieces: Assembly::default(), incoming: Incoming::new(peer) }
+        Requests {
+            core,
+            peer,
+            lane: hello.lane,
+            is_older,
+            versions: hello.build.versions,
+            pieces: Assembly::default(),
+            incoming: Incoming::new(peer),
+        }
     }
 }
 
@@ -104,7 +115,8 @@ impl Handler for Requests {
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
             method::PLAN => plan(core, body, self.is_older).boxed(),
             method::RAISE => raise(core, body).boxed(),
-            method::PROBLEMS => problems(core, self.is_older).boxed(),
+            method::PROBLEMS => problems(core, self.versions).boxed(),
+            method::SILENCES => async move { Ok(format::encode(&core.silences_ms())) }.boxed(),
             method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
             method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
             method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),
@@ -227,9 +239,9 @@ async fn locate(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.locate(peer, format::decode(&body).map_err(malformed)?).await))
 }
 
-async fn problems(core: Arc<Core>, is_older: bool) -> PeerResponse {
+async fn problems(core: Arc<Core>, peer: Versions) -> PeerResponse {
     let mut problems = core.problems();
-    problems.retain(|problem| !is_older || problem.kind.is_known_to_older_builds());
+    problems.retain(|problem| problem.kind.is_known_to(peer));
     Ok(format::encode(&problems))
 }
 

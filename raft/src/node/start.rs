@@ -89,6 +89,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         links,
         raft,
         state: Mutex::new(Some(state)),
+        service_calls_ms: [clock.monotonic_ms(); 2].map(AtomicU64::new),
         guard: ClockGuard::new(clock, settings.clock_tolerance_ms, settings.clock_interval_ms),
         fatal,
         watchdog,

@@ -34,7 +34,7 @@ pub struct NodeStats {
 pub struct Readiness {
     /// It is neither stopping nor draining.
     pub running: bool,
-    /// Its storage has no fault and does not hang, and no invariant is broken.
+    /// Its storage has no fault, does not hang and was not rolled back, and no invariant is broken.
     pub storage: bool,
     /// A leader was heard of lately.
     pub leader: bool,
@@ -74,13 +74,20 @@ impl Node {
         }
     }
 
+    /// Returns how far ledger time is ahead of this node's wall clock, in milliseconds; 0 while it has no estimate.
+    pub fn ledger_ahead_ms(&self) -> i64 {
+        let guard = &self.running.core.guard;
+        let ledger_ms = self.read_now(|state| Ok(state.meta().now_ms)).unwrap_or(0).max(guard.now_ms());
+        if guard.has_time() { ledger_ms as i64 - guard.wall_ms() as i64 } else { 0 }
+    }
+
     /// Returns whether this node can serve, condition by condition.
     pub fn readiness(&self) -> Readiness {
         let core = &self.running.core;
         let status = self.status();
         Readiness {
             running: !core.stop.is_raised() && !core.is_draining(),
-            storage: core.fatal.latched().is_none() && core.watchdog.stall().is_none(),
+            storage: core.fatal.latched().is_none() && core.watchdog.stall().is_none() && !core.is_rolled_back(),
             leader: status.leader.is_some(),
             caught_up: status.committed_index > 0
                 && status.applied_index + READY_LAG_ENTRIES_MAX >= status.committed_index,

@@ -160,7 +160,7 @@ async fn tick(core: Arc<Core>) {
             return;
         }
         let old = core.guard.monotonic_ms().saturating_sub(ticked_ms) >= core.settings.cleanup_interval_ms;
-        if !core.leads() || !(old || is_due(&core)) {
+        if !core.leads() || core.is_rolled_back() || !(old || is_due(&core)) {
             continue;
         }
         let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };

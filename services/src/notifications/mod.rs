@@ -8,6 +8,7 @@
 //! An instance holds no essential state. It reads addresses and tickets when it writes an email, and a node signs reset
 //! and verification links at that moment. The broker keeps the events that are still to be sent.
 
+mod alerts;
 #[cfg(not(madsim))]
 mod attachments;
 mod brand;

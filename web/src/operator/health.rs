@@ -18,18 +18,12 @@ use crate::ui::when::MomentExt;
 pub type Outbox = OutboxView;
 
 pub trait OutboxExt {
-    /// Returns whether the broker has been unavailable for so long that an operator must act.
-    fn is_behind(&self) -> bool;
     /// Explains the number of waiting events.
     fn label(&self) -> &'static str;
     fn tone(&self) -> &'static str;
 }
 
 impl OutboxExt for Outbox {
-    fn is_behind(&self) -> bool {
-        self.waiting >= self.soft_max
-    }
-
     fn label(&self) -> &'static str {
         match self.waiting {
             waiting if waiting >= self.hard_max => "Full: no new locks are taken until the broker takes events again.",

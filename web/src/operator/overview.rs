@@ -1,14 +1,13 @@
-//! The operator's first page: whether all is well, today's sales, and what waits for a decision.
+//! The operator's first page: the shop's problems, today's sales, and what waits for a decision.
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::refunds::HeldRefunds;
+use holdfast_api::model::operator::cluster::ProblemView;
 use http::Uri;
 use serde::de::IgnoredAny;
 
 use super::cluster::{Cluster, ClusterExt};
 use super::desk::OperatorLayout;
-use super::health::{Outbox, OutboxExt};
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -18,6 +17,8 @@ use crate::ui::visit::Visit;
 
 /// Payments that need an operator: those in trouble, and those without a result for longer than a buyer may take.
 const TROUBLES: [&str; 2] = ["payments?state=troubled&", "payments?openForSeconds=1800&"];
+const PAYMENTS: &str = "/operator/payments";
+const OWED: &str = "/operator/payments#owed";
 /// Rows of a list that are counted.
 const COUNTED_MAX: usize = 20;
 
@@ -35,13 +36,23 @@ struct OverviewPage {
     cluster: Cluster,
     /// Since midnight UTC, by currency. `None` if the cluster has no such figures yet.
     today: Option<Vec<Takings>>,
+    problems: Vec<ProblemView>,
     tasks: Vec<Task>,
     checks: Vec<super::go_live::Check>,
 }
 
 impl OverviewPage {
-    fn is_well(&self) -> bool {
-        self.cluster.all_voters_answer() && self.tasks.is_empty()
+    /// Returns the page on which an operator deals with a problem, if there is one.
+    fn page_of(problem: &ProblemView) -> Option<&'static str> {
+        match problem.kind.as_str() {
+            "payments_failed" => Some(PAYMENTS),
+            "refunds_held" => Some(OWED),
+            "lost_charges" => Some("/operator/payments#lost"),
+            "shows_suspended" => Some("/operator/payments#suspended"),
+            "broker_fails" => Some("/operator/outbox"),
+            "member_down" => Some("/operator/system"),
+            _ => None,
+        }
     }
 
     fn tickets_today(&self) -> Count {
@@ -67,39 +78,17 @@ fn requests(count: usize, has_more: bool) -> Option<String> {
     }
 }
 
-/// Describes the refunds that wait for the shop's balance.
-async fn held_refunds(api: &Api) -> Option<String> {
-    let held: Vec<HeldRefunds> =
-        api.get("/api/operator/refunds-held?consistency=stale").uncounted().json().await.ok()?;
-    let sums: Vec<String> =
-        held.iter().map(|it| crate::ui::money::of_minor(it.amount_minor, it.currency.code())).collect();
-    let refunds = match held.iter().map(|it| it.refunds).sum() {
-        0 => return None,
-        1 => "1 refund".into(),
-        count => format!("{} refunds", Count(count)),
-    };
-    Some(format!("Stripe holds {refunds} ({}) until you add money to your balance.", sums.join(", ")))
-}
-
 async fn tasks(api: &Api) -> Vec<Task> {
     let (asked, has_more) = count(api, "refund-requests?").await;
     let mut has_trouble = false;
     for trouble in TROUBLES {
         has_trouble |= count(api, trouble).await.0 > 0;
     }
-    let has_lost = count(api, "lost-charges?").await.0 > 0;
-    let is_owed = count(api, "refunds-owed?").await.0 > 0;
-    let has_suspended = count(api, "suspended-shows?").await.0 > 0;
-    let outbox = api.get("/api/operator/outbox").uncounted().json::<Outbox>().await;
-    let is_behind = outbox.is_ok_and(|outbox| outbox.is_behind());
+    let is_owed = count(api, "refunds-owed?").await.0 > 0 || count(api, "lost-charges?").await.0 > 0;
     let tasks = [
-        ("/operator/payments#owed", held_refunds(api).await),
         ("/operator/refunds", requests(asked, has_more)),
-        ("/operator/payments", has_trouble.then(|| "Some payments have failed or are stuck.".into())),
-        ("/operator/payments#lost", has_lost.then(|| "A restore has left charges without an order.".into())),
-        ("/operator/payments#suspended", has_suspended.then(|| "A restore has undone a show's cancellation.".into())),
-        ("/operator/payments#owed", is_owed.then(|| "Buyers are still owed money.".into())),
-        ("/operator/outbox", is_behind.then(|| "Many events wait for the broker.".into())),
+        (PAYMENTS, has_trouble.then(|| "Some payments have failed, are disputed or are stuck.".into())),
+        (OWED, is_owed.then(|| "Buyers are still owed money.".into())),
     ];
     tasks.into_iter().filter_map(|(path, words)| Some(Task { path, words: words? })).collect()
 }
@@ -110,7 +99,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let cluster = visit.api.get("/api/operator/cluster").json().await?;
     let today = visit.api.get("/api/operator/takings?consistency=stale").uncounted().json().await.ok();
     let checks = super::go_live::checks(&visit, &cluster).await;
-    ok(&OverviewPage { chrome, desk, cluster, checks, today, tasks: tasks(&visit.api).await })
+    let problems = visit.api.get("/api/operator/problems").uncounted().json().await?;
+    ok(&OverviewPage { chrome, desk, cluster, problems, checks, today, tasks: tasks(&visit.api).await })
 }
 
 #[cfg(test)]

@@ -25,6 +25,8 @@ pub use segments::StoredSegment;
 
 /// The directory of the manifests.
 pub const MANIFESTS: &str = "backups";
+/// The object with which `doctor` tries the store.
+const PROBE: &str = "probe.json";
 /// The default timeout of a request.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 /// A request that carries megabytes may take this many times as long.
@@ -187,6 +189,13 @@ impl Store {
         let json = serde_json::to_vec_pretty(manifest).expect("a manifest is plain JSON");
         self.put(&manifest_path(&name), json).await?;
         Ok(name)
+    }
+
+    /// Writes a small object and removes it. Returns whether it got a version: such a store keeps what is removed.
+    pub async fn probe(&self) -> Result<bool, Failure> {
+        let written = self.call(self.timeout, self.objects.put(&Path::from(PROBE), "{}".into())).await?;
+        self.remove(PROBE).await?;
+        Ok(written.version.is_some_and(|version| version != "null"))
     }
 
     /// Removes a backup's manifest. Its files stay.

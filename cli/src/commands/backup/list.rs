@@ -23,13 +23,17 @@ pub async fn run(args: &StoreArgs) -> Result<(), Failure> {
     let reads = stream::iter(marks::drills(&store).await?).map(async |drill| marks::read_drill(&store, &drill).await);
     let drills: Vec<Option<DrillResult>> = reads.buffered(READS_MAX).try_collect().await?;
     let drills: BTreeMap<&str, &DrillResult> = drills.iter().flatten().map(|drill| (&*drill.backup, drill)).collect();
-    let reaches = reaches(&store, &catalog).await?;
+    let has_failed = |name: &str| drills.get(name).is_some_and(|drill| !drill.holds);
+    let mut reaches = reaches(&store, &catalog).await?;
+    // After a failed drill nothing is promised, unless a gap explains the failure.
+    reaches.retain(|name, reach| !has_failed(name) || reach.resumes_at.is_some());
     let backups = catalog.entries.iter().map(|entry| {
         let name = entry.name.as_str();
         (entry, drills.get(name).copied(), reaches.get(name))
     });
     // With several clusters there is no default.
-    let default = catalog.newest(&store, None).ok().and_then(|newest| reaches.get(newest.name.as_str()));
+    let newest = catalog.newest(&store, None).ok().map(|newest| newest.name.as_str());
+    let default = newest.and_then(|name| reaches.get(name));
     if args.json {
         let names: Vec<&String> = catalog.entries.iter().map(|entry| &entry.name).collect();
         let details: Vec<Value> = backups.map(|(entry, drill, reach)| details(entry, drill, reach)).collect();
@@ -40,6 +44,8 @@ pub async fn run(args: &StoreArgs) -> Result<(), Failure> {
         backups.for_each(|(entry, drill, reach)| say!("{}", line(entry, drill, reach)));
         if let Some(reach) = default {
             say_aside!("A restore {}.", reach_label(reach));
+        } else if newest.is_some_and(has_failed) {
+            say_aside!("The drill of the newest backup has failed. Make a new one, or restore another with --backup.");
         }
     }
     Ok(())

@@ -13,6 +13,7 @@ use holdfast_ledger::version::FIRST;
 use holdfast_raft::archive::Until;
 use serde_json::json;
 
+use crate::backup::archive::Archive;
 use crate::backup::create::{self, Created};
 use crate::backup::manifest::Manifest;
 use crate::backup::plan::{Wanted, parse_until};
@@ -179,6 +180,9 @@ async fn verify(args: &FromArgs) -> Result<(), Failure> {
         let message = format!("backup {name}: {count} of {all} files: {}", damaged.join("; "));
         return Err(Failure::new(Exit::Damaged, message));
     }
+    let catalog = catalog::Catalog::read(&store).await?;
+    let cluster = catalog.owner(&name).unwrap_or(&manifest.cluster_id);
+    Archive { store: &store, catalog: &catalog, cluster }.verify_after(manifest.position()).await?;
     let (files, bytes) = (manifest.files.len(), manifest.bytes());
     match args.store.json {
         true => say!("{}", json!({ "backup": name, "files": files, "bytes": bytes, "holds": true })),

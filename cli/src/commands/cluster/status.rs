@@ -64,7 +64,7 @@ pub async fn standing(reach: &OperatorArgs) -> Result<Plan, Failure> {
 /// Returns the problems that any of the nodes reports, each once. Nodes of an older build report none.
 pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
-    let query = |address| operators.request_at::<Health>(address, "/cluster/health", None::<&Value>);
+    let query = |address| operators.request_at::<Health>(address, "/cluster/health?all", None::<&Value>);
     let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
     let mut problems: Vec<Problem> = reports.into_iter().flatten().flat_map(|health| health.problems).collect();
     problems.sort_by_key(|problem| (problem.node_id, problem.kind));

@@ -16,7 +16,12 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 pub async fn check(settings: &Resolved) -> Option<Finding> {
     let place = &settings.backups.as_ref()?.to;
     Some(match read(place).await {
-        Ok(catalog) => match catalog.heads().len() {
+        Ok((catalog, keeps_versions)) => match catalog.heads().len() {
+            0 | 1 if keeps_versions => Finding::warning(
+                CHECK,
+                format!("{place} keeps versions, so pruning alone removes no erased personal data"),
+                "make sure that a lifecycle rule expires noncurrent versions",
+            ),
             0 | 1 => Finding::good(CHECK, format!("{place}: {} backups", catalog.entries.len())),
             clusters => Finding::warning(
                 CHECK,
@@ -29,17 +34,23 @@ pub async fn check(settings: &Resolved) -> Option<Finding> {
                 (false, _) => "mount its disk, or create the directory",
                 (true, Exit::CannotStart) => "create the bucket, or correct its name",
                 (true, Exit::Usage) => "correct the variable",
-                (true, _) => "check AWS_ENDPOINT, AWS_REGION, the keys and their permissions",
+                (true, _) => {
+                    "check AWS_ENDPOINT, AWS_REGION, the keys and their permissions; a bucket with Object Lock \
+                              needs AWS_CHECKSUM_ALGORITHM=sha256"
+                }
             };
             Finding::warning(CHECK, failure.message, remedy)
         }
     })
 }
 
-async fn read(place: &str) -> Result<Catalog, Failure> {
+/// Returns the backups, and whether the store keeps versions. A bucket must also take an upload and a removal.
+async fn read(place: &str) -> Result<(Catalog, bool), Failure> {
     let store = Store::open_with_timeout(place, false, TIMEOUT).await?;
     if !bucket::is_bucket(place) {
         directory::check_mounted(place)?;
     }
-    Catalog::read(&store).await
+    let catalog = Catalog::read(&store).await?;
+    let keeps_versions = bucket::is_bucket(place) && store.probe().await?;
+    Ok((catalog, keeps_versions))
 }

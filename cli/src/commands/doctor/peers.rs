@@ -36,7 +36,7 @@ pub async fn check(settings: &Resolved, runs: bool) -> Vec<Finding> {
 async fn of_running_node(operators: &Operators, address: &str) -> (Vec<(String, u64)>, Vec<Finding>) {
     let mut health = Health::default();
     for _ in 0..SAMPLES {
-        let Ok(sample) = operators.request_at::<Health>(address, "/cluster/health", None::<&Value>).await else {
+        let Ok(sample) = operators.request_at::<Health>(address, "/cluster/health?all", None::<&Value>).await else {
             break;
         };
         for (id, ms) in sample.round_trip_ms {

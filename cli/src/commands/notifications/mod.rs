@@ -99,6 +99,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let stopping = stop::flag(args.stop_with_stdin);
     let readiness = Readiness::new(&["api", service::NATS]);
     if let Some(smtp) = smtp {
+        tokio::spawn(probe_mail(smtp.clone()));
         tokio::spawn(watch_mail(smtp, readiness.clone()));
     }
     let served = match args.listen.map(|typed| typed.resolve("--listen")).transpose()? {
@@ -113,15 +114,19 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     };
     let watching = [
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
-        tokio::spawn(service::watch_nats(broker.clone(), readiness)),
+        tokio::spawn(service::watch_nats(broker.clone(), readiness.clone())),
+        tokio::spawn(service::report_failures(api.clone(), move || readiness.missing())),
     ];
     let usual = RetrySettings::default();
     let retry_settings = RetrySettings { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
-    Notifications::new(api, broker, post, sent, settings)
+    let notifications = Notifications::new(api, broker, post, sent, settings)
         .retry_settings(retry_settings)
-        .unconfirmed_per_day(args.unconfirmed_per_day)
-        .run(stopping)
-        .await;
+        .unconfirmed_per_day(args.unconfirmed_per_day);
+    tokio::select! {
+        biased;
+        () = notifications.run(stopping) => {}
+        () = notifications.alert_operators() => {}
+    }
     watching.iter().for_each(JoinHandle::abort);
     if let Some(served) = served {
         // Requests in flight complete, or end at their own timeout.
@@ -173,6 +178,14 @@ async fn watch_api(api: Signed, readiness: Readiness) {
         let response = api.get::<serde_json::Value>("/api/services/webhooks").await;
         readiness.set("api", response.is_ok());
         tokio::time::sleep(READY_INTERVAL).await;
+    }
+}
+
+/// Notices when a mail server that was unreachable is back. Never returns.
+async fn probe_mail(smtp: Arc<Smtp>) {
+    loop {
+        tokio::time::sleep(service::PROBE_INTERVAL).await;
+        smtp.probe().await;
     }
 }
 

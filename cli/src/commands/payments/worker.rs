@@ -15,6 +15,7 @@ use holdfast_services::health::{self, Readiness};
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::captures::FailedCaptures;
 use holdfast_services::payments::follow::{DURABLE, EventHandler};
+use holdfast_services::payments::stripe::Stripe;
 use holdfast_services::payments::webhook::Webhooks;
 use holdfast_services::payments::{BackoffSettings, Saga, Settings, sandbox_server};
 use holdfast_services::system_clock;
@@ -87,11 +88,14 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
             None
         }
     };
+    let (reported, stripe) = (readiness.clone(), opened.stripe.clone());
     let mut watching = vec![
+        tokio::spawn(service::report_failures(api.clone(), move || failing(&reported, stripe.as_deref()))),
         tokio::spawn(watch_api(saga.clone(), readiness.clone())),
         tokio::spawn(watching_account),
         tokio::spawn(captures.run()),
     ];
+    watching.extend(opened.stripe.clone().map(|stripe| tokio::spawn(probe_stripe(stripe))));
     watching.extend(broker.clone().map(|broker| tokio::spawn(service::watch_nats(broker, readiness))));
     let following = broker.map(|broker| {
         let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
@@ -128,5 +132,22 @@ async fn watch_api(saga: Saga, readiness: Readiness) {
         readiness.set("api", saga.is_cluster_reachable());
         readiness.set("provider", !saga.has_wrong_provider());
         tokio::time::sleep(READY_INTERVAL).await;
+    }
+}
+
+/// Returns the dependencies that fail. An outage of Stripe leaves the service ready, so that webhooks still reach it.
+fn failing(readiness: &Readiness, stripe: Option<&Stripe>) -> Vec<&'static str> {
+    readiness.missing().into_iter().chain(stripe.is_some_and(Stripe::is_failing).then_some("provider")).collect()
+}
+
+/// Notices when Stripe works again, also while nobody pays. Never returns.
+async fn probe_stripe(stripe: Arc<Stripe>) {
+    loop {
+        tokio::time::sleep(service::PROBE_INTERVAL).await;
+        if stripe.is_failing()
+            && let Err(why) = stripe.check().await
+        {
+            tracing::warn!(%why, "requests to Stripe still fail");
+        }
     }
 }

@@ -8,6 +8,8 @@ use std::time::{Duration, Instant};
 use holdfast_raft::archive::ArchiveStatus;
 use holdfast_raft::node::{Node, ProblemKind};
 
+use super::steps::Survey;
+use crate::backup::catalog::time;
 use crate::failure::Failure;
 
 /// The interval between two updates of the metric for a running backup.
@@ -19,10 +21,11 @@ const LAG_MAX: Duration = Duration::from_secs(10);
 
 /// The reasons why no backups are made, the most informative first, and the lag of the archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Cause {
+pub enum Cause {
     Store,
     Backup,
     Slow,
+    Prune,
     Archive,
 }
 
@@ -47,8 +50,37 @@ impl Health {
         };
         let of_backups = causes.range(..Cause::Archive).next().map(|(_, message)| message);
         let reported = of_backups.into_iter().chain(causes.get(&Cause::Archive)).cloned();
-        self.node.report_problem(ProblemKind::BackupsFail, reported.reduce(|first, next| format!("{first}; {next}")));
+        let reported = reported.reduce(|first, next| format!("{first}; {next}"));
+        let reported = reported.map(|it| {
+            format!(
+                "Buyers notice nothing yet, but the node's backups fail: {it}. Check the store with `holdfast doctor`."
+            )
+        });
+        self.node.report_problem(ProblemKind::BackupsFail, reported);
         before != message
+    }
+
+    pub fn has_failed(&self, cause: Cause) -> bool {
+        self.causes.lock().unwrap_or_else(PoisonError::into_inner).contains_key(&cause)
+    }
+
+    /// Reports whether old backups could be removed.
+    pub fn pruned(&self, failure: Option<Failure>) {
+        let message = failure.map(|failure| format!("old backups stay, and with them erased personal data: {failure}"));
+        if self.set(Cause::Prune, message.clone())
+            && let Some(message) = message
+        {
+            tracing::warn!("{message}");
+        }
+    }
+
+    /// Reports the backup whose drill was the last one, if that has failed.
+    pub fn drill(&self, failed: Option<&str>) {
+        let message = failed.map(|backup| format!(
+            "Sales may be lost with this server, because a drill could not restore backup {backup}. The leader makes \
+             a new one; if this lasts, `holdfast backup drill` names the cause."
+        ));
+        self.node.report_problem(ProblemKind::DrillFailed, message);
     }
 
     /// Reports whether the store can be read.
@@ -73,13 +105,12 @@ impl Health {
     }
 
     /// Reports the other running clusters that use the store, if they differ from those `before`.
-    pub fn other_clusters(&self, place: &str, before: &[String], others: &[String]) {
-        if others == before {
+    pub fn other_clusters(&self, place: &str, before: &Survey, survey: &Survey) {
+        metrics::gauge!("holdfast_backup_other_clusters").set(survey.others.len() as f64);
+        let message = sharing(place, survey);
+        if message == sharing(place, before) {
             return;
         }
-        metrics::gauge!("holdfast_backup_other_clusters").set(others.len() as f64);
-        let message = (!others.is_empty())
-            .then(|| format!("another cluster backs up to {place}: {}; give each its own store", others.join(", ")));
         match &message {
             Some(message) => tracing::error!("{message}"),
             None => tracing::info!("no other cluster backs up to {place} any more"),
@@ -93,7 +124,7 @@ impl Health {
         loop {
             let lag = archive.lag();
             metrics::gauge!("holdfast_archive_lag_seconds").set(lag.as_secs_f64());
-            let message = (lag > interval + LAG_MAX).then(|| {
+            let message = (lag > interval + LAG_MAX && self.node.readiness().storage).then(|| {
                 let cause = match archive.failure() {
                     Some(failure) => failure,
                     None if archive.needs_backup() => "it waits for the backup that it continues".into(),
@@ -130,4 +161,27 @@ impl Health {
         metrics::gauge!("holdfast_backup_running_seconds").set(0.0);
         self.set(Cause::Slow, None);
     }
+}
+
+/// Describes the other running clusters in the store, if there are any.
+fn sharing(place: &str, survey: &Survey) -> Option<String> {
+    let forget = |cluster| format!("`holdfast backup prune --from {place} --cluster {cluster} --keep 0`");
+    if let Some((parent, since_ms)) = &survey.running_parent {
+        return Some(format!(
+            "Tickets may be sold twice, because this shop was restored from cluster {parent}, which has written \
+             since. Its sales from {} on are missing here. Stop the old server, and run `holdfast payments \
+             reconcile`. Once you need its backups no more, run {}.",
+            time(*since_ms),
+            forget(parent)
+        ));
+    }
+    if let Some(child) = &survey.running_child {
+        return Some(format!(
+            "Tickets may be sold twice, because this shop was restored elsewhere, and another cluster backs up to \
+             {place}: {child}. If the shop has moved, stop this server. Otherwise stop that one, and run {}.",
+            forget(child)
+        ));
+    }
+    let others = survey.others.join(", ");
+    (!others.is_empty()).then(|| format!("another cluster backs up to {place}: {others}; give each its own store"))
 }

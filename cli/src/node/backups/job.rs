@@ -3,9 +3,11 @@
 //! Every node surveys the store regularly, and considers only its own cluster's backups. Backups may come faster than
 //! drills end, so each drill takes the newest backup. Its result is recorded in the store, where all nodes read it.
 //!
-//! The leader also makes a backup whenever the log archive needs one: at its beginning, and after a gap.
+//! The leader also makes a backup whenever the log archive needs one: at its beginning, and after a gap. It retries a
+//! failed backup, and replaces one whose drill has failed.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_raft::archive::ArchiveStatus;
@@ -14,7 +16,8 @@ use tokio::task::JoinSet;
 
 use super::client::StoreClient;
 use super::drills::{self, DRILL_MAX};
-use super::health::Health;
+use super::health::{Cause, Health};
+use super::rollback::{GuardedStore, RollbackGuard};
 use super::steps::{Step, Survey, Target};
 use super::turns::{self, Silence};
 use crate::backup::described;
@@ -24,8 +27,8 @@ use crate::failure::{Exit, Failure};
 
 /// How long a node waits at most before it makes the cluster's first backup, if no log archive asks for it sooner.
 const FIRST_WAIT: Duration = Duration::from_secs(600);
-/// The longest time between two surveys of the store.
-const SURVEY_INTERVAL: Duration = Duration::from_secs(60);
+/// The longest time between two surveys of the store. A problem is to begin and to end within a minute.
+const SURVEY_INTERVAL: Duration = Duration::from_secs(50);
 /// The shortest time between a backup and one for the log archive. After a failure, it is the interval of surveys.
 const GAP_BACKOFF: Duration = Duration::from_secs(10);
 /// The interval at which the leader checks whether the log archive needs a backup.
@@ -55,7 +58,10 @@ struct Job {
     store: StoreClient,
     health: Health,
     archive: ArchiveStatus,
-    status: std::sync::Arc<holdfast_api::app::backup_status::BackupStatus>,
+    status: Arc<holdfast_api::app::backup_status::BackupStatus>,
+    guard: Arc<RollbackGuard>,
+    /// When this node has last replaced a backup whose drill had failed.
+    replaced: Option<Instant>,
     /// The log archive gets no backup before this time.
     gap_backoff_ends: Instant,
     started_ms: u64,
@@ -75,13 +81,13 @@ pub fn known_store(data: &Path) -> Option<String> {
     std::fs::read_to_string(data.join(ESTABLISHED)).ok()
 }
 
-pub fn store_client(node: &Node, schedule: &Schedule, data: &Path) -> StoreClient {
-    StoreClient::new(Target {
+pub fn target(node: &Node, schedule: &Schedule, data: &Path) -> Target {
+    Target {
         place: schedule.to.clone(),
         cluster_id: format!("{:032x}", node.status().cluster_id),
         timeout: schedule.interval.clamp(TIMEOUT_MIN, TIMEOUT),
         is_established: known_store(data).is_some_and(|place| place == schedule.to),
-    })
+    }
 }
 
 /// Makes backups, or drills them, until it is dropped. Drills restore into a directory below `data`.
@@ -89,10 +95,10 @@ pub async fn run(
     node: Node,
     schedule: Schedule,
     data: PathBuf,
-    store: StoreClient,
+    GuardedStore { store, guard }: GuardedStore,
     health: Health,
     archive: ArchiveStatus,
-    status: std::sync::Arc<holdfast_api::app::backup_status::BackupStatus>,
+    status: Arc<holdfast_api::app::backup_status::BackupStatus>,
 ) {
     drills::remove_scratch(&data);
     let interval = schedule.interval;
@@ -104,6 +110,8 @@ pub async fn run(
         health: health.clone(),
         archive,
         status,
+        guard,
+        replaced: None,
         gap_backoff_ends: Instant::now(),
         started_ms: now_ms(),
         survey: Survey::default(),
@@ -112,7 +120,7 @@ pub async fn run(
         drilled: None,
         silence: Silence::from_now(),
     };
-    loop {
+    while !job.guard.has_stopped() {
         let drilled = tokio::select! {
             biased;
             Some(Ok(drilled)) = job.drilling.join_next() => Some(drilled),
@@ -141,9 +149,16 @@ impl Job {
         if is_readable && let Err(failure) = self.archive.review(&self.store).await {
             tracing::warn!(%failure, "the log archive cannot be listed");
         }
-        if self.is_backup_due() || self.archive.needs_backup() && Instant::now() >= self.gap_backoff_ends {
+        if is_readable && self.guard.check().await.is_err() && self.guard.has_stopped() {
+            return;
+        }
+        let is_urgent = self.archive.needs_backup()
+            || self.leads() && (self.health.has_failed(Cause::Backup) || self.needs_replacement());
+        if self.is_backup_due() || is_urgent && Instant::now() >= self.gap_backoff_ends {
             self.back_up().await;
             is_readable = self.survey().await;
+        } else if self.health.has_failed(Cause::Prune) {
+            self.prune().await;
         }
         if is_readable {
             self.start_drill();
@@ -167,7 +182,8 @@ impl Job {
         }
         // The next backup comes an interval later, and its drill may begin again on another node.
         show_drill(current_drill(&survey, (self.schedule.interval + DRILL_MAX) * 2));
-        self.health.other_clusters(&self.schedule.to, &self.survey.others, &survey.others);
+        self.health.other_clusters(&self.schedule.to, &self.survey, &survey);
+        self.health.drill(survey.failed_drill().filter(|_| self.leads()));
         self.silence.observe(survey.drill.as_ref().map(|drill| drill.backup.as_str()));
         self.survey = survey;
         true
@@ -184,15 +200,27 @@ impl Job {
         }
     }
 
+    fn leads(&self) -> bool {
+        let status = self.node.status();
+        status.leader == Some(status.node_id)
+    }
+
+    /// Returns whether the newest backup has failed its drill. The state itself may be the cause, so only one backup
+    /// is replaced in an interval.
+    fn needs_replacement(&self) -> bool {
+        self.survey.failed_drill().is_some_and(|failed| self.survey.newest.as_deref() == Some(failed))
+            && self.replaced.is_none_or(|at| at.elapsed() >= self.schedule.interval)
+    }
+
     /// Returns whether this node leads and the newest backup is old. So restarts and new leaders delay none.
     fn is_backup_due(&self) -> bool {
-        let (status, interval) = (self.node.status(), self.schedule.interval);
+        let interval = self.schedule.interval;
         let is_old = match self.survey.written_ms {
             Some(written_ms) => since(written_ms) >= interval,
             // An early first backup shows whether the settings are right.
             None => since(self.started_ms) >= interval.min(FIRST_WAIT),
         };
-        is_old && status.leader == Some(status.node_id) && self.attempted.is_none_or(|at| at.elapsed() >= interval)
+        is_old && self.leads() && self.attempted.is_none_or(|at| at.elapsed() >= interval)
     }
 
     /// Makes a backup and removes old ones.
@@ -206,24 +234,32 @@ impl Job {
             Ok(name) => name,
             Err(failure) => return self.health.backup_failed(&failure),
         };
+        if self.survey.failed_drill().is_some() {
+            // Without new entries, the backup has the name of the one that it replaces.
+            (self.replaced, self.drilled) = (Some(began), None);
+        }
         self.health.backup_succeeded();
         self.establish().await;
         metrics::gauge!("holdfast_backup_seconds").set(began.elapsed().as_secs_f64());
         tracing::info!(backup = %name, seconds = began.elapsed().as_secs(), "the state is backed up");
-        let Some(keep) = self.schedule.keep else { return };
-        match self.store.call::<usize>(Step::Prune { keep }).await {
-            Ok(removed) => tracing::debug!(removed, "old backups are removed"),
-            // The next prune removes the rest.
-            Err(failure) => tracing::warn!(%failure, "old backups stay"),
-        }
+        self.prune().await;
+    }
+
+    async fn prune(&self) {
+        let Some(keep) = self.schedule.keep.filter(|_| self.leads()) else { return self.health.pruned(None) };
+        self.health.pruned(self.store.call::<usize>(Step::Prune { keep }).await.err());
     }
 
     async fn copy(&mut self) -> Result<String, Failure> {
+        self.guard.check().await?;
         // The snapshot's files stay for as long as this is held.
         let backup = self.node.backup().await.map_err(|error| Failure::failed(format!("no snapshot: {error}")))?;
         let (directory, manifest) = (self.data.join(backup.directory()), Box::new(described(&backup).await?));
         let position = manifest.position();
-        self.store.call(Step::Copy { directory, manifest }).await.inspect(|_| self.archive.backed_up(position))
+        self.store
+            .call(Step::Copy { directory, manifest, repairs: self.survey.failed_drill().is_some() })
+            .await
+            .inspect(|_| self.archive.backed_up(position))
     }
 
     /// Starts a drill of the newest backup if it has had none, and it is this node's turn.

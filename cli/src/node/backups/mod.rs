@@ -8,6 +8,7 @@ mod client;
 mod drills;
 mod health;
 mod job;
+mod rollback;
 mod steps;
 mod tasks;
 mod turns;

@@ -38,8 +38,9 @@ pub enum Step {
     /// Returns a [`Survey`]. Another cluster counts if it has a backup later than `recent_ms`, and later than this
     /// cluster is known to have run: since its oldest backup, or since this node was started.
     Survey { started_ms: u64, recent_ms: u64 },
-    /// Copies the snapshot in `directory`, and returns the name of the backup.
-    Copy { directory: PathBuf, manifest: Box<Manifest> },
+    /// Copies the snapshot in `directory`, and returns the name of the backup. With `repairs`, it first reads the
+    /// files that the store already has, and replaces the corrupt ones.
+    Copy { directory: PathBuf, manifest: Box<Manifest>, repairs: bool },
     /// Returns the number of removed backups.
     Prune { keep: usize },
     /// Returns whether the backup still exists.
@@ -75,6 +76,17 @@ pub struct Survey {
     pub drill: Option<DrillResult>,
     /// The other running clusters that back up to this store.
     pub others: Vec<String>,
+    /// One of them that was restored from this cluster.
+    pub running_child: Option<String>,
+    /// The cluster that this one was restored from, if it has lately archived writes, and the time of the restore.
+    pub running_parent: Option<(String, u64)>,
+}
+
+impl Survey {
+    /// Returns the name of the newest backup that was drilled, if its drill has failed.
+    pub fn failed_drill(&self) -> Option<&str> {
+        self.drill.as_ref().filter(|drill| !drill.holds).map(|drill| drill.backup.as_str())
+    }
 }
 
 /// Runs a step. `content` has the bytes that came with it.
@@ -90,10 +102,20 @@ pub async fn run(target: &Target, step: Step, content: Bytes, cache: &mut Cache)
         Step::Survey { started_ms, recent_ms } => {
             *catalog = catalog.refreshed(&store).await?;
             let running_ms = catalog.oldest_ms(cluster).map_or(started_ms, |oldest_ms| oldest_ms.min(started_ms));
-            json!(survey(&store, catalog, cluster, running_ms.max(recent_ms)).await?)
+            let mut survey = survey(&store, catalog, cluster, running_ms.max(recent_ms)).await?;
+            if let Some(origin) = catalog.origin(cluster)
+                && (survey.others.contains(&origin.parent.cluster_id)
+                    || catalog.has_parent_written(&store, origin, recent_ms).await?)
+            {
+                survey.running_parent = Some((origin.parent.cluster_id.clone(), origin.written_ms));
+            }
+            json!(survey)
         }
-        Step::Copy { directory, manifest } => {
-            json!(create::copy(&Source::Local { directory, manifest: *manifest }, &store).await?.name)
+        Step::Copy { directory, manifest, repairs } => {
+            let source = Source::Local { directory, manifest: *manifest };
+            let created =
+                if repairs { create::replace(&source, &store).await } else { create::copy(&source, &store).await };
+            json!(created?.name)
         }
         Step::Prune { keep } => {
             *catalog = catalog.refreshed(&store).await?;
@@ -134,11 +156,15 @@ async fn survey(store: &Store, catalog: &Catalog, cluster: &str, others_since_ms
         None => None,
     };
     let latest_ms = now_ms() + CLOCK_TOLERANCE_MS;
+    let others: Vec<String> = catalog.others_since(cluster, others_since_ms).into_iter().map(Into::into).collect();
+    let is_child = |other: &&String| catalog.origin(other).is_some_and(|origin| origin.parent.cluster_id == cluster);
     Ok(Survey {
         newest: catalog.of(cluster).next_back().map(|entry| entry.name.clone()),
         written_ms: catalog.of(cluster).map(|entry| entry.written_ms).filter(|ms| *ms <= latest_ms).max(),
         drill,
-        others: catalog.others_since(cluster, others_since_ms).into_iter().map(str::to_string).collect(),
+        running_child: others.iter().find(is_child).cloned(),
+        running_parent: None,
+        others,
     })
 }
 
@@ -147,13 +173,25 @@ mod tests {
     use std::time::SystemTime;
 
     use super::*;
-    use crate::backup::fixtures::{A, B, date, empty_store, put};
+    use crate::backup::fixtures::{A, B, date, empty_store, put, put_segment, restore};
 
     async fn survey_of(store: &Store, cluster: &str) -> Survey {
         let (place, cluster_id) = (store.name().to_string(), cluster.to_string());
         let target = Target { place, cluster_id, timeout: Duration::from_secs(600), is_established: false };
         let step = Step::Survey { started_ms: now_ms(), recent_ms: 0 };
         serde_json::from_value(run(&target, step, Bytes::new(), &mut Cache::default()).await.unwrap()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_restored_cluster_and_its_running_parent_notice_each_other() {
+        let (dir, store) = empty_store().await;
+        put(&store, A, 0, 10, &[]).await;
+        put_segment(&store, A, 11, 20).await;
+        put(&store, B, restore(&store, A, B).await, 21, &[]).await;
+        assert_eq!(survey_of(&store, B).await.running_parent, None);
+        assert_eq!(survey_of(&store, A).await.running_child.as_deref(), Some(B));
+        date(&dir.path().join("archive").join(A), SystemTime::now() + Duration::from_secs(60));
+        assert_eq!(survey_of(&store, B).await.running_parent.unwrap().0, A);
     }
 
     #[tokio::test]

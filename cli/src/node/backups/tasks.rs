@@ -1,6 +1,7 @@
 //! The tasks of a node that has a backup store: the schedule of backups, the log archive, and the watch over its lag.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_raft::archive::{ArchiveStatus, Archiver};
@@ -8,11 +9,16 @@ use holdfast_raft::node::Node;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
+use super::client::StoreClient;
 use super::health::Health;
 use super::job::{self, Schedule};
+use super::rollback::{GuardedStore, RollbackGuard};
+use super::steps::Target;
 
 /// The timeout of the archiver's requests. A request that hangs delays all later segments.
 const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a starting node waits for the comparison with its store before it serves.
+const COMPARISON_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a stopping node waits for its last upload.
 const LAST_UPLOAD_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -22,6 +28,7 @@ pub struct Backups {
     /// Empty if the archive is turned off.
     archiver: JoinSet<()>,
     stop: oneshot::Sender<()>,
+    guard: Arc<RollbackGuard>,
 }
 
 impl Backups {
@@ -30,23 +37,42 @@ impl Backups {
         node: Node,
         schedule: Schedule,
         data: PathBuf,
-        status: std::sync::Arc<holdfast_api::app::backup_status::BackupStatus>,
+        status: Arc<holdfast_api::app::backup_status::BackupStatus>,
     ) -> Backups {
         let (health, archive) = (Health::new(node.clone()), ArchiveStatus::new(node.clone()));
-        let store = job::store_client(&node, &schedule, &data);
+        let target = job::target(&node, &schedule, &data);
+        let compared = Target { timeout: ARCHIVE_TIMEOUT.min(target.timeout), ..target.clone() };
+        let (store, guard) =
+            (StoreClient::new(target), Arc::new(RollbackGuard::new(node.clone(), compared, data.clone())));
         let (mut others, mut archiver, (stop, stopped)) = (JoinSet::new(), JoinSet::new(), oneshot::channel());
         if let Some(interval) = schedule.archive_interval {
-            let uploads = Archiver::new(archive.clone(), store.another(ARCHIVE_TIMEOUT));
+            let uploads = Archiver::new(
+                archive.clone(),
+                GuardedStore { store: store.another(ARCHIVE_TIMEOUT), guard: guard.clone() },
+            );
             archiver.spawn(uploads.run(interval, async move { _ = stopped.await }));
             others.spawn(health.clone().watch_archive(archive.clone(), interval));
         }
-        others.spawn(job::run(node, schedule, data, store, health, archive, status));
-        Backups { others, archiver, stop }
+        others.spawn(job::run(
+            node,
+            schedule,
+            data,
+            GuardedStore { store, guard: guard.clone() },
+            health,
+            archive,
+            status,
+        ));
+        Backups { others, archiver, stop, guard }
+    }
+
+    /// Waits a short time for the comparison with the store. If that fails, it is repeated before anything is uploaded.
+    pub async fn await_comparison(&self) {
+        let _ = tokio::time::timeout(COMPARISON_TIMEOUT, self.guard.check()).await;
     }
 
     /// Uploads the last entries, so that a restore after a clean stop loses nothing.
     pub async fn stop(self) {
-        let Backups { others, mut archiver, stop } = self;
+        let Backups { others, mut archiver, stop, .. } = self;
         drop((others, stop));
         if tokio::time::timeout(LAST_UPLOAD_TIMEOUT, archiver.join_next()).await.is_err() {
             tracing::warn!("the last entries are not archived: the backup store did not respond in time");

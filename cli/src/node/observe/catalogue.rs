@@ -95,9 +95,12 @@ pub const CATALOGUE: &[Metric] = &[
         .by(&["peer"]),
     histogram("holdfast_peer_round_trip_seconds", "Round-trip time of a small request to another voter").by(&["peer"]),
     counter("holdfast_leader_changes_total", "Leader changes that this node has seen"),
-    counter("holdfast_leader_suspicions_total", "Times that this node had evidence that its leader is gone: refused or silent")
-        .by(&["evidence"]),
-    gauge("holdfast_problems", "Current problems: disk_hangs, second_cluster, draining, stepped_down, elections_fail, move_unconfirmed, backups_fail, backup_store_shared, or snapshot_fails and replication_stalls on the leader")
+    counter(
+        "holdfast_leader_suspicions_total",
+        "Times that this node had evidence that its leader is gone: refused or silent",
+    )
+    .by(&["evidence"]),
+    gauge("holdfast_problems", "Current problems that this node has found. docs/operating/PROBLEMS.md lists the kinds")
         .by(&["kind"]),
     gauge("holdfast_fault", "1 if this node stops on a fault of its storage or a broken invariant, else 0"),
     // Proposals and their cost.
@@ -107,8 +110,12 @@ pub const CATALOGUE: &[Metric] = &[
     histogram("holdfast_log_sync_seconds", "Latency of a log write, including its sync"),
     histogram("holdfast_apply_seconds", "Time to apply one entry"),
     counter("holdfast_slow_operations_total", "Entries that took longer than the limit for slow operations"),
-    counter("holdfast_proposals_failed_total", "Proposals that ended without an outcome from the ledger").by(&["reason"]),
-    counter("holdfast_proposal_retries_total", "Proposals with an idempotency key that were retried after an unknown outcome"),
+    counter("holdfast_proposals_failed_total", "Proposals that ended without an outcome from the ledger")
+        .by(&["reason"]),
+    counter(
+        "holdfast_proposal_retries_total",
+        "Proposals with an idempotency key that were retried after an unknown outcome",
+    ),
     // Clocks.
     gauge("holdfast_clock_agreed", "1 if the voters' clocks agree; else 0, and time follows one monotonic clock"),
     gauge("holdfast_clock_offset_seconds", "How far a voter's clock is ahead of this node's").by(&["peer"]),
@@ -161,9 +168,15 @@ pub const CATALOGUE: &[Metric] = &[
     counter("holdfast_log_lines_dropped_total", "Log lines that were dropped because nobody read standard error"),
     gauge("holdfast_open_files", "Files and connections that this process has open"),
     gauge("holdfast_open_files_max", "Files and connections that this process may have open"),
-    gauge("holdfast_cache_bytes", "Memory of each cache and write buffer of the log and the state; each has a fixed limit")
-        .by(&["cache"]),
-    counter("holdfast_cache_generations_total", "Times that the cache of rows has filled half of its memory, and dropped its older half"),
+    gauge(
+        "holdfast_cache_bytes",
+        "Memory of each cache and write buffer of the log and the state; each has a fixed limit",
+    )
+    .by(&["cache"]),
+    counter(
+        "holdfast_cache_generations_total",
+        "Times that the cache of rows has filled half of its memory, and dropped its older half",
+    ),
     gauge("holdfast_disk_free_bytes", "Free space on the disk with the data directory"),
     gauge("holdfast_disk_bytes", "Size of the disk with the data directory"),
     gauge(
@@ -201,7 +214,9 @@ pub const CATALOGUE: &[Metric] = &[
     ),
     counter("holdfast_tls_reloads_total", "Certificate reloads: done, failed").by(&["outcome"]),
     // Services.
-    counter("holdfast_payments_steps_total", "Calls to the payment provider, by outcome").by(&["step", "outcome"]).of_services(),
+    counter("holdfast_payments_steps_total", "Calls to the payment provider, by outcome")
+        .by(&["step", "outcome"])
+        .of_services(),
     counter("holdfast_payments_webhooks_total", "Webhooks from the payment provider").by(&["status"]).of_services(),
     counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider does not know").of_services(),
     gauge("holdfast_payments_wrong_provider", "1 while the cluster has another provider than this process")

@@ -45,7 +45,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::extract::rejection::JsonRejection;
-use axum::extract::{DefaultBodyLimit, State};
+use axum::extract::{DefaultBodyLimit, RawQuery, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
@@ -102,9 +102,12 @@ async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>
     Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, ..status })
 }
 
-/// `GET /cluster/health`: the members' problems, and the round trip to each.
-async fn health(State(node): State<Node>) -> Json<Health> {
-    Json(node.health().await)
+/// `GET /cluster/health`: the members' problems, and the round trip to each. Older commands drop a response with a kind
+/// that they do not know, so the later kinds need `?all`.
+async fn health(State(node): State<Node>, RawQuery(query): RawQuery) -> Json<Health> {
+    let mut health = node.health().await;
+    health.problems.retain(|problem| query.as_deref() == Some("all") || problem.kind <= ProblemKind::LAST_OF_VERSION_7);
+    Json(health)
 }
 
 async fn join(

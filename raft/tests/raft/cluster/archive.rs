@@ -309,3 +309,33 @@ async fn segments_of_another_history_with_the_same_id_are_not_continued_or_repla
     let last = again.write("e").await;
     assert_eq!(replayed(&backup, &stores[1], Until::End).await, last);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_ledger_has_lost_the_history_of_a_store_that_is_ahead_or_contradicts_it() {
+    let register_key = async |node: &Node| {
+        let command = Command::RegisterNodeKey { key_id: "key".into(), public_key: vec![1; 32] };
+        let registered = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
+        registered.unwrap().outcome.settled.unwrap();
+    };
+    let (earlier, store) = (founded(without_ticks(), "anna").await, Store::default());
+    register_key(earlier.node(0)).await;
+    let later = founded(without_ticks(), "anna").await;
+    register_key(later.node(0)).await;
+    let lost = async |node: &Node| {
+        let archiver = Archiver::new(ArchiveStatus::new(node.clone()), store.clone());
+        archiver.lost_history().await.map(|end| end.map(|end| end.index))
+    };
+    assert_eq!(lost(earlier.node(0)).await, Ok(None), "the store is empty");
+    let archiving = Archiving::start(later.node(0), &store);
+    archiving.back_up().await;
+    tokio::time::sleep(Duration::from_secs(60)).await;
+    let (end, _) = archiving.write("sale").await;
+    assert_eq!([lost(later.node(0)).await, lost(earlier.node(0)).await], [Ok(None), Ok(Some(end))]);
+    for name in ["another", "history"] {
+        put(earlier.node(0), name).await;
+    }
+    assert!(hash(earlier.node(0)).await.0 > end);
+    assert_eq!(lost(earlier.node(0)).await, Ok(Some(end)));
+    store.content().is_unavailable = true;
+    assert!(lost(earlier.node(0)).await.is_err());
+}

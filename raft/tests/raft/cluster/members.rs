@@ -172,3 +172,15 @@ async fn a_learner_takes_a_members_place_in_one_step() {
     assert!(after.voters.contains(&new) && !after.members.contains(&old), "{after:?}");
     put(node, "anna").await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_member_learns_when_a_service_has_last_called_another_one() {
+    use holdfast_ledger::command::Service::{Notifications, Payments};
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    tokio::time::sleep(std::time::Duration::from_secs(10)).await;
+    cluster.node(2).note_service_call(Payments);
+    let is_silent = |service| cluster.node(0).silence_of(service).as_secs() >= 10;
+    assert_eq!([Payments, Notifications].map(is_silent), [true, true]);
+    cluster.node(0).learn_service_calls().await;
+    assert_eq!([Payments, Notifications].map(is_silent), [false, true]);
+}

@@ -20,7 +20,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
-use http::Method;
+use http::{Method, StatusCode};
 use serde::de::DeserializeOwned;
 use tracing::warn;
 
@@ -63,6 +63,7 @@ pub struct Stripe {
     pace: Pace,
     /// The key may not read disputes, which is logged.
     hides_disputes: AtomicBool,
+    is_failing: AtomicBool,
 }
 
 /// Settings that cannot be used.
@@ -105,7 +106,15 @@ impl Stripe {
         let http = builder.build().map_err(|error| StripeError(format!("HTTP client: {error}")))?;
         let url = url.trim_end_matches('/').to_string();
         let (secret_key, hides_disputes) = (secret_key.to_string(), AtomicBool::new(false));
-        let stripe = Stripe { http, url, secret_key, return_url: None, pace: Pace::new(0, 0), hides_disputes };
+        let stripe = Stripe {
+            http,
+            url,
+            secret_key,
+            return_url: None,
+            pace: Pace::new(0, 0),
+            hides_disputes,
+            is_failing: AtomicBool::new(false),
+        };
         Ok(stripe.sharing(ACCOUNT_RATE))
     }
 
@@ -178,6 +187,11 @@ impl Stripe {
         self.get::<ListBody<serde::de::IgnoredAny>>("/v1/payment_intents?limit=1").await.map(drop)
     }
 
+    /// Returns whether the last request got no response, a server error, or a rejection of the key.
+    pub fn is_failing(&self) -> bool {
+        self.is_failing.load(Ordering::Relaxed)
+    }
+
     /// Posts a form. If the idempotency key causes an error, the form is posted once more under another key.
     async fn post(
         &self,
@@ -219,7 +233,11 @@ impl Stripe {
     async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Response, ProviderError> {
         self.pace.enter(endpoint).await;
         let unreachable = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
-        let response = request.send().await.map_err(unreachable)?;
+        let response = request.send().await;
+        let works =
+            response.as_ref().is_ok_and(|it| !it.status().is_server_error() && it.status() != StatusCode::UNAUTHORIZED);
+        self.is_failing.store(!works, Ordering::Relaxed);
+        let response = response.map_err(unreachable)?;
         let status = response.status();
         let repeated = response.headers().get("idempotent-replayed");
         let is_repeated = repeated.is_some_and(|value| value.as_bytes() == b"true");

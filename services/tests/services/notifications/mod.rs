@@ -1,5 +1,6 @@
 //! Notifications, from an event on a broker to the emails and webhooks that follow.
 
+mod alerts;
 mod mails;
 mod notices;
 mod organisers;

@@ -12,10 +12,10 @@ use super::{leader_metric, output_of, sell, str_of};
 use crate::support::{TestDir, WAIT, assert_verified, cluster, holdfast, plan, text, until};
 
 /// One node with a store.
-struct ArchivingNode {
-    cluster: Cluster,
-    store: PathBuf,
-    dir: TestDir,
+pub struct ArchivingNode {
+    pub cluster: Cluster,
+    pub store: PathBuf,
+    pub dir: TestDir,
 }
 
 /// Returns the log index of the entry that made an entity.
@@ -29,7 +29,7 @@ fn assert_mentions(output: &Value, parts: &[&str]) {
 }
 
 impl ArchivingNode {
-    async fn open(interval_ms: &str) -> ArchivingNode {
+    pub async fn open(interval_ms: &str) -> ArchivingNode {
         ArchivingNode::open_in(TestDir::new(), interval_ms).await
     }
 
@@ -42,7 +42,7 @@ impl ArchivingNode {
         ArchivingNode { cluster, store, dir }
     }
 
-    fn backup(&self, args: &[&str], code: i32) -> Value {
+    pub fn backup(&self, args: &[&str], code: i32) -> Value {
         output_of(&[&["backup"], args, &["--from", str_of(&self.store)]].concat(), code)
     }
 
@@ -53,7 +53,7 @@ impl ArchivingNode {
     }
 
     /// Puts a ticket on sale, and waits until it is archived. Returns its id, and the end of the archive.
-    async fn sell(&self, seller: &str) -> (String, Value) {
+    pub async fn sell(&self, seller: &str) -> (String, Value) {
         let (ticket, mut reach) = (sell(&self.cluster, seller).await, Value::Null);
         until("it is archived", async || {
             reach = self.backup(&["list"], 0)["reaches"].clone();
@@ -64,7 +64,7 @@ impl ArchivingNode {
     }
 
     /// Returns the files of the segments, oldest first.
-    fn segments(&self) -> Vec<PathBuf> {
+    pub fn segments(&self) -> Vec<PathBuf> {
         let list = |dir: PathBuf| fs::read_dir(dir).expect("a directory").map(|entry| entry.expect("a file").path());
         let mut files: Vec<PathBuf> = list(self.store.join("archive")).flat_map(list).collect();
         files.sort();

@@ -3,6 +3,7 @@
 mod archive;
 mod disaster;
 mod issued;
+mod problems;
 mod shared_store;
 mod store_faults;
 

@@ -7,7 +7,7 @@ use holdfast_cli::testbed::cluster::Cluster;
 
 use super::{leader_metric, output_with, str_of, until};
 use crate::support::s3::S3;
-use crate::support::{TestDir, cluster, holdfast, holdfast_with, plan, text};
+use crate::support::{TestDir, WAIT, cluster, holdfast, holdfast_with, http, plan, text};
 
 const BACKUPS_FAIL: &str = "holdfast_problems{kind=\"backups_fail\"}";
 
@@ -88,4 +88,11 @@ async fn mistakes_in_the_settings_of_a_bucket_are_named() {
         "{findings}"
     );
     assert!(!findings.contains("<Code>"), "{findings}");
+
+    let doctor = [&doctor[..6], &["s3://backups/shop"], &listeners].concat();
+    let warns = || text(&holdfast_with(&doctor, &s3.variables()).stdout).contains("keeps versions");
+    assert!(!warns());
+    let versioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+    http(WAIT).put(format!("{}/backups?versioning", s3.url)).body(versioning).send().await.expect("a response");
+    assert!(warns());
 }

@@ -25,6 +25,21 @@ async fn until_counted(cluster: &Cluster, node: usize, kind: &str, count: u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_dead_voter_and_a_lost_quorum_are_problems_until_it_is_back() {
+    let dir = TestDir::new();
+    let mut cluster = cluster(dir.path(), 2).await;
+    let leader = cluster.wait_for_leader().await.expect("a leader");
+    cluster.kill(1 - leader);
+    for kind in ["member_down", "not_serving"] {
+        until_counted(&cluster, leader, kind, 1).await;
+    }
+    cluster.restart(1 - leader).expect("starts");
+    for kind in ["member_down", "not_serving"] {
+        until_counted(&cluster, leader, kind, 0).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_disk_hangs_transfers_leadership_and_counts_as_failed() {
     let dir = TestDir::new();
     let cluster = cluster(dir.path(), 3).await;

@@ -8,7 +8,7 @@ use crate::support::stand_in::StandIn;
 use crate::support::{TIMEOUT, TestDir, http};
 
 /// Starts a shop that sends its emails to the server at `smtp`.
-async fn shop(smtp: &StandIn, from: &str) -> Shop {
+pub async fn shop(smtp: &StandIn, from: &str) -> Shop {
     let dir = TestDir::new();
     let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
     let mut shop = Shop::closed(dir, stripe).await;
@@ -18,7 +18,7 @@ async fn shop(smtp: &StandIn, from: &str) -> Shop {
 }
 
 /// Requests a link to choose a new password.
-async fn ask_for_link(shop: &Shop, email: &str) {
+pub async fn ask_for_link(shop: &Shop, email: &str) {
     let reply = shop.people.client.send(ApiRequest::post("/api/users/reset", json!({ "email": email }))).await;
     assert!(reply.expect("a response").status < 300);
 }

@@ -13,6 +13,7 @@ mod mails;
 mod owed;
 mod postfix;
 mod printed;
+mod problems;
 mod provider;
 mod rates;
 mod receipts;

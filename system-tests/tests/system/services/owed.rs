@@ -20,6 +20,7 @@ async fn a_failed_refund_from_the_dashboard_is_owed_with_its_exact_amount() {
     shop.fail_last_refund(&again).await;
     shop.until_refunds(&again, &[("failed", 500)]).await;
     assert!(shop.page(PAYMENTS).await.contains("<strong>€5.00</strong> of order"));
+    assert_eq!(shop.operator_get("problems").await[0]["kind"], "payments_failed");
     shop.press(PAYMENTS, "/retry-refunds").await;
     shop.until_refunds(&again, &[("done", 500)]).await;
     assert_eq!(shop.paid_back(&again).await, 500);
@@ -33,6 +34,7 @@ async fn a_failed_refund_from_the_dashboard_is_owed_with_its_exact_amount() {
     let page = shop.page(PAYMENTS).await;
     assert!(page.contains("€30.00") && !page.contains("All is well"), "{page}");
     assert!(!shop.page("/operator").await.contains("All is well"));
+    assert_eq!(shop.operator_get("problems").await, json!([]), "a pending refund needs nobody");
     shop.fail_last_refund(&slow).await;
     shop.until_refunds(&slow, &[("failed", 3_000)]).await;
 

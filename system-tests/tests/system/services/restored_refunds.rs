@@ -73,6 +73,8 @@ async fn a_restore_suspends_a_cancelled_show_and_follows_resales() {
 
     let lock = shop.post(&late, &format!("/api/shows/{cancelled}/orders"), one).await;
     assert_eq!((lock.status, &lock.body["errors"][0]["code"]), (409, &json!("sale_suspended")));
+    let problems = shop.operator_get("problems").await.to_string();
+    assert!(problems.contains("lost_charges") && problems.contains("shows_suspended"), "{problems}");
     assert_eq!(shop.troubled().await, *std::slice::from_ref(&waiting.order));
     assert!(shop.page(PAYMENTS).await.contains(&format!("/sell/shows/{cancelled}/cancel")));
     shop.page(&format!("/sell/shows/{cancelled}/cancel")).await;

@@ -87,6 +87,11 @@ impl Server {
         Ok(())
     }
 
+    /// Returns whether the server greets, and accepts encryption and login. The next email can use the connection.
+    pub(super) fn probe(&self, envelope: &Envelope) -> bool {
+        self.connect(envelope).map(|connection| self.idle().push((Instant::now(), connection))).is_ok()
+    }
+
     fn idle(&self) -> MutexGuard<'_, Vec<(Instant, SmtpConnection)>> {
         self.idle.lock().expect("nothing panics while it holds the connections")
     }

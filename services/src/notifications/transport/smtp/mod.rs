@@ -10,12 +10,13 @@
 mod conversation;
 mod rejection;
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use lettre::address::Envelope;
 use tokio::sync::{Semaphore, oneshot};
 
 use self::conversation::Server;
@@ -35,6 +36,8 @@ pub struct Smtp {
     places: Semaphore,
     /// The last attempt has failed for a reason that concerns all emails.
     is_blocked: AtomicBool,
+    /// The envelope of the last attempt, if that got no connection.
+    unconnected: Mutex<Option<Envelope>>,
 }
 
 /// An invalid SMTP URL.
@@ -58,7 +61,12 @@ impl Smtp {
     /// The URL is not one of an SMTP server.
     pub fn with_timeout(url: &str, step: Duration) -> Result<Smtp, SmtpUrlError> {
         let server = Arc::new(Server::new(url, step).map_err(SmtpUrlError)?);
-        Ok(Smtp { server, places: Semaphore::new(CONNECTIONS_MAX), is_blocked: AtomicBool::new(false) })
+        Ok(Smtp {
+            server,
+            places: Semaphore::new(CONNECTIONS_MAX),
+            is_blocked: AtomicBool::new(false),
+            unconnected: Mutex::default(),
+        })
     }
 
     /// Returns whether the server is on this machine. Such a server usually accepts emails from `localhost`.
@@ -71,26 +79,43 @@ impl Smtp {
         self.is_blocked.load(Ordering::Relaxed)
     }
 
+    /// Connects again if the last attempt could not. An email's own retry may be minutes away.
+    pub async fn probe(&self) {
+        let Some(envelope) = self.unconnected().clone() else { return };
+        let (server, (result_tx, result_rx)) = (self.server.clone(), oneshot::channel());
+        let thread =
+            std::thread::Builder::new().name("smtp".into()).spawn(move || result_tx.send(server.probe(&envelope)));
+        if thread.is_ok() && result_rx.await == Ok(true) && self.unconnected().take().is_some() {
+            self.note(&Ok(()));
+        }
+    }
+
+    fn unconnected(&self) -> MutexGuard<'_, Option<Envelope>> {
+        self.unconnected.lock().expect("nothing panics while it holds the envelope")
+    }
+
     /// Sends an email on a separate thread, which the process does not join at exit.
     async fn send_on_thread(&self, email: Email) -> Result<(), DeliveryError> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let ((ready_tx, ready_rx), (result_tx, result_rx)) = (oneshot::channel(), oneshot::channel());
-        let server = self.server.clone();
+        let (server, envelope) = (self.server.clone(), email.envelope().clone());
         let conversation = move || {
             // The receivers are gone if the service has stopped.
             let _ =
                 result_tx.send(server.send(email.envelope(), email.bytes(), || ready_tx.send(()).unwrap_or_default()));
         };
         std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;
-        self.watch_greeting(ready_rx).await;
+        self.watch_greeting(ready_rx, envelope).await;
         result_rx.await.map_err(|_| broken())?
     }
 
     /// Notes a server that cannot be reached, or that stays silent, as one does that expects TLS at once.
-    async fn watch_greeting(&self, ready: oneshot::Receiver<()>) {
+    async fn watch_greeting(&self, ready: oneshot::Receiver<()>, envelope: Envelope) {
         let timeout = self.server.step_timeout / GREETING_DIVISOR;
         let greeted = tokio::time::timeout(timeout, ready).await;
-        if !matches!(greeted, Ok(Ok(()))) && !self.is_blocked.swap(true, Ordering::Relaxed) && greeted.is_err() {
+        let is_connected = matches!(greeted, Ok(Ok(())));
+        *self.unconnected() = (!is_connected).then_some(envelope);
+        if !is_connected && !self.is_blocked.swap(true, Ordering::Relaxed) && greeted.is_err() {
             tracing::error!(
                 "emails wait: the SMTP server has not greeted within {timeout:?}; check the host and the port in \
                  --smtp, and use smtps:// for a port that expects TLS at once"

@@ -1,0 +1,89 @@
+//! Finds the problems of the shop, and adds them to the node's list.
+//!
+//! That list decides whether the shop is well: for `/operator`, `/healthz`, `cluster status`, the metric and the emails
+//! to operators. Each node checks itself, and the leader also checks what all share. A condition that a restart causes
+//! too must last for a while before it is a problem.
+
+mod money;
+mod nodes;
+mod services;
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
+
+use holdfast_raft::node::{Problem, ProblemKind};
+use tokio::time::{Instant, sleep};
+
+use super::App;
+pub use services::Dependency;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(3);
+/// A restart of any part ends within this time.
+const RESTART_MAX: Duration = Duration::from_secs(30);
+
+/// What a node remembers between two checks.
+#[derive(Default)]
+pub struct Monitor(Mutex<Observations>);
+
+#[derive(Default)]
+struct Observations {
+    /// Since when each condition has held, and whether it is a problem by now.
+    conditions: BTreeMap<ProblemKind, (Instant, bool)>,
+    /// When a service has last reported that a dependency fails.
+    failures: BTreeMap<Dependency, Instant>,
+    /// The last published event at the previous check, if others were waiting.
+    waiting_after: Option<u64>,
+    /// Whether any member had a problem at the last check.
+    has_problems: bool,
+}
+
+impl Monitor {
+    fn lock(&self) -> MutexGuard<'_, Observations> {
+        self.0.lock().expect("nothing panics while it holds the observations")
+    }
+
+    /// Returns the result of the last check. It costs no request to other members.
+    pub fn has_problems(&self) -> bool {
+        self.lock().has_problems
+    }
+}
+
+impl App {
+    /// Checks the shop until it is dropped.
+    pub async fn run_monitor(self) {
+        loop {
+            nodes::check(&self).await;
+            services::check(&self).await;
+            let problems = self.problems().await;
+            self.monitor.lock().has_problems = !problems.is_empty();
+            sleep(CHECK_INTERVAL).await;
+        }
+    }
+
+    /// Returns the problems of all members that respond. A node that drains needs nobody, and is left out.
+    pub async fn problems(&self) -> Vec<Problem> {
+        // An operator who has just settled a payment sees the result at once.
+        money::check(self);
+        let mut problems = self.node.health().await.problems;
+        problems.retain(|problem| problem.kind != ProblemKind::Draining);
+        problems
+    }
+
+    /// Records whether a condition holds, with its `message`. It is a problem once it has held for `delay`.
+    pub fn observe(&self, kind: ProblemKind, delay: Duration, message: Option<String>) {
+        let mut observed = self.monitor.lock();
+        let (since, was_problem) = observed.conditions.remove(&kind).unwrap_or((Instant::now(), false));
+        let has_lasted = since.elapsed() >= delay;
+        if message.is_some() {
+            observed.conditions.insert(kind, (since, has_lasted));
+        }
+        let problem = message.filter(|_| has_lasted);
+        match (&problem, was_problem) {
+            (Some(message), false) => tracing::warn!(kind = kind.name(), "a problem has begun: {message}"),
+            (None, true) => tracing::info!(kind = kind.name(), "a problem has ended"),
+            _ => {}
+        }
+        self.node.report_problem(kind, problem);
+    }
+}

@@ -1,0 +1,58 @@
+//! Checks for money that needs a person. An open dispute or a pending refund ends by itself, and is no problem.
+
+use std::time::Duration;
+
+use holdfast_intake::display;
+use holdfast_ledger::entities::LostChargeStatus;
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::ProblemKind;
+
+use crate::app::{App, Ledger};
+
+const FAILED: &str = "Some buyers were not charged or refunded correctly. Decide about each at /operator/payments.";
+const LOST: &str =
+    "Buyers have paid for orders that a restore has lost. Refund or keep each charge at /operator/payments.";
+const SUSPENDED: &str = "A show is not on sale, because a restore has undone its cancellation. \
+    Cancel it again or resume its sale at /operator/payments.";
+
+type Check = fn(&Ledger) -> Result<Option<String>, StoreError>;
+
+pub(super) fn check(app: &App) {
+    let checks: [(ProblemKind, Check); 4] = [
+        (ProblemKind::RefundsHeld, refunds_held),
+        (ProblemKind::PaymentsFailed, |state| Ok(query::has_failed_payment(state)?.then(|| FAILED.into()))),
+        (ProblemKind::LostCharges, lost_charges),
+        (ProblemKind::ShowsSuspended, |state| {
+            Ok(query::shows_suspended(state, None, 1)?.rows.first().map(|_| SUSPENDED.into()))
+        }),
+    ];
+    let leads = app.node.stats().leads;
+    for (kind, check) in checks {
+        // A state that cannot be read stops the node, which is a problem of its own.
+        app.observe(kind, Duration::ZERO, if leads { app.node.read_now(check).ok().flatten() } else { None });
+    }
+}
+
+fn lost_charges(state: &Ledger) -> Result<Option<String>, StoreError> {
+    let unsettled = query::lost_charges_unsettled(state, None, PAGE_ROWS_MAX)?;
+    let is_open = unsettled.rows.iter().any(|(_, charge)| charge.status == LostChargeStatus::Open);
+    Ok((is_open || unsettled.next.is_some()).then(|| LOST.into()))
+}
+
+fn refunds_held(state: &Ledger) -> Result<Option<String>, StoreError> {
+    let held = query::refunds_held(state)?;
+    let refunds = match held.iter().map(|(_, sum)| sum.refunds).sum::<u64>() {
+        0 => return Ok(None),
+        1 => "1 refund".into(),
+        count => format!("{} refunds", display::in_groups(&count.to_string(), ',')),
+    };
+    let sums = held.iter().map(|(currency, sum)| {
+        display::money(&currency.display(sum.amount_minor).to_string(), currency.code(), ',', '.')
+    });
+    Ok(Some(format!(
+        "Stripe holds {refunds} ({}) until you add money to your balance.",
+        sums.collect::<Vec<_>>().join(", ")
+    )))
+}

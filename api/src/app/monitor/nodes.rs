@@ -1,0 +1,70 @@
+//! Checks that this node serves and has the right time, and that the other voters respond.
+
+use std::time::Duration;
+
+use holdfast_raft::node::{Node, ProblemKind};
+
+use super::RESTART_MAX;
+use crate::app::App;
+
+/// The largest difference between ledger time and the wall clock that is no problem, in seconds.
+const CLOCK_OFF_S_MAX: u64 = 5;
+/// A lone node has followed a step forward by then.
+const CLOCK_DELAY: Duration = Duration::from_secs(14);
+
+pub(super) async fn check(app: &App) {
+    app.observe(ProblemKind::ClockOff, CLOCK_DELAY, clock_off(app.node.ledger_ahead_ms() / 1_000));
+    app.observe(ProblemKind::NotServing, RESTART_MAX, not_serving(&app.node));
+    app.observe(ProblemKind::MemberDown, RESTART_MAX, members_down(&app.node).await);
+}
+
+fn clock_off(ahead_s: i64) -> Option<String> {
+    let seconds = ahead_s.unsigned_abs();
+    let (side, remedy) = match ahead_s > 0 {
+        true => ("ahead of", "If it is right, restart the node. No lock expires until the clock has caught up."),
+        false => ("behind", "If it is right, check those of the other nodes."),
+    };
+    (seconds > CLOCK_OFF_S_MAX).then(|| {
+        format!(
+            "Sales may open and end at the wrong time, because ledger time is {seconds} s {side} this machine's clock. \
+         Synchronise the clock with NTP. {remedy}"
+        )
+    })
+}
+
+fn not_serving(node: &Node) -> Option<String> {
+    let (readiness, fault) = (node.readiness(), node.stats().fault);
+    // A disk that hangs, a rollback and a second cluster are problems of their own.
+    let cause = match fault {
+        Some(fault) => format!("it has stopped on a fault: {fault}. Delete nothing, and run `holdfast verify`"),
+        None if readiness.leader && readiness.commits || !readiness.running => return None,
+        None => {
+            "it reaches no quorum. Start the nodes that `holdfast cluster status` names, or repair the network".into()
+        }
+    };
+    Some(format!("Nobody can buy at this node, because {cause}."))
+}
+
+async fn members_down(node: &Node) -> Option<String> {
+    if !node.stats().leads {
+        return None;
+    }
+    let live = node.progress().await.ok()?.live;
+    let down = node.status().members.into_iter().filter(|(id, _, votes)| *votes && !live.contains(id));
+    let down = down.map(|(id, ..)| format!("node {id}")).reduce(|first, next| format!("{first} and {next}"))?;
+    Some(format!(
+        "A further failure may stop sales, because the leader does not reach {down}. Start or replace {down}."
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_clock_is_off_in_either_direction() {
+        assert_eq!([-5, 0, 5].map(clock_off), [None, None, None]);
+        assert!(clock_off(7_200).unwrap().contains("7200 s ahead of"));
+        assert!(clock_off(-6).unwrap().contains("6 s behind"));
+    }
+}

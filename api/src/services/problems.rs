@@ -1,0 +1,62 @@
+//! The services' part in the list of problems: they report what fails for them, and email the list to operators.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::Service;
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::{HeaderMap, StatusCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::app::App;
+use crate::app::monitor::Dependency;
+use crate::extract::body::JsonBody;
+use crate::extract::precondition;
+use crate::extract::roles::ServiceCaller;
+use crate::model::operator::cluster::ProblemView;
+use crate::wire::error::ApiError;
+use crate::wire::headers::json;
+
+#[derive(Deserialize, ToSchema)]
+struct FailureReport {
+    /// The dependencies that fail at the moment.
+    #[serde(default)]
+    failing: Vec<Dependency>,
+}
+
+#[derive(Serialize, ToSchema)]
+struct ProblemsToEmail {
+    problems: Vec<ProblemView>,
+    /// The email addresses of the operators who may act.
+    recipients: Vec<String>,
+}
+
+/// `POST /api/services/problems`: reports the dependencies that fail for a service. It is repeated while they do.
+#[utoipa::path(
+    post, path = "/api/services/problems", tag = "services", security(("service" = [])), request_body = FailureReport,
+    responses((status = 200, description = "The node has taken note"))
+)]
+pub async fn report_failures(
+    State(app): State<App>,
+    _: ServiceCaller,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    precondition::check_untagged(&headers)?;
+    let FailureReport { failing } = body.parse()?;
+    failing.into_iter().for_each(|dependency| app.monitor.note_failure(dependency));
+    Ok(json(StatusCode::OK, &serde_json::Map::new(), app.node.status().applied_index))
+}
+
+/// `GET /api/services/problems`: returns the shop's problems, and who is told of them. It needs no leader.
+#[utoipa::path(
+    get, path = "/api/services/problems", tag = "services", security(("service" = [])),
+    responses((status = 200, description = "The problems and the recipients", body = ProblemsToEmail))
+)]
+pub async fn problems_to_email(State(app): State<App>, caller: ServiceCaller) -> Result<Response, ApiError> {
+    caller.require(Service::Notifications)?;
+    let seen = app.read(Consistency::Stale, query::administrator_addresses).await?;
+    let problems = app.problems().await.into_iter().map(Into::into).collect();
+    Ok(json(StatusCode::OK, &ProblemsToEmail { problems, recipients: seen.value }, seen.index))
+}

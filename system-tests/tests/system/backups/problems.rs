@@ -1,0 +1,120 @@
+//! What a lone node learns from its store: that its own disk has gone back, and that its backup is broken.
+
+use std::fs;
+use std::process::Command;
+
+use serde_json::json;
+
+use super::archive::ArchivingNode;
+use super::{output_of, sell, str_of};
+use crate::support::{WAIT, holdfast, http, text, until};
+
+impl ArchivingNode {
+    /// Returns a stopped node whose data directory is from before its last sale, and that ticket.
+    async fn rolled_back() -> (ArchivingNode, String) {
+        let mut node = ArchivingNode::open("100").await;
+        let (data, snapshot) = (node.cluster.members[0].data.clone(), node.dir.path().join("snapshot"));
+        node.cluster.stop_all();
+        assert!(Command::new("cp").arg("-a").args([&data, &snapshot]).status().unwrap().success());
+        node.start().await;
+        let (ticket, _) = node.sell("anna").await;
+        node.cluster.stop_all();
+        fs::remove_dir_all(&data).unwrap();
+        fs::rename(snapshot, data).unwrap();
+        (node, ticket)
+    }
+
+    async fn start(&mut self) {
+        self.cluster.restart(0).unwrap();
+        until("it is ready", async || self.status_of("/readyz").await == Some(200)).await;
+    }
+
+    async fn status_of(&self, path: &str) -> Option<u16> {
+        Some(http(WAIT).get(format!("{}{path}", self.cluster.urls()[0])).send().await.ok()?.status().as_u16())
+    }
+
+    /// Waits until the node has stopped selling. Returns the commands that its problem names.
+    async fn until_halted(&self) -> Vec<String> {
+        let (operator, mut line) = (self.cluster.members[0].operator.to_string(), None);
+        until("the rollback is a problem", async || {
+            let status = text(&holdfast(&["cluster", "status", "--operator", &operator]).stdout);
+            line = status.lines().find(|line| line.contains("return to a snapshot")).map(String::from);
+            line.is_some() && self.status_of("/healthz").await == Some(503)
+        })
+        .await;
+        let write = http(WAIT).post(format!("{}/api/users/guest", self.cluster.urls()[0])).json(&json!({}));
+        assert_eq!(write.send().await.unwrap().status(), 503);
+        line.unwrap().split('`').filter_map(|part| part.strip_prefix("holdfast ")).map(String::from).collect()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rolled_back_node_sells_nothing_and_names_the_command_that_brings_the_sales_back() {
+    let (mut node, ticket) = ArchivingNode::rolled_back().await;
+    let segments = node.segments();
+    node.cluster.restart(0).unwrap();
+    let commands = node.until_halted().await;
+    node.cluster.stop_all();
+    assert_eq!(node.segments(), segments);
+    fs::remove_dir_all(&node.cluster.members[0].data).unwrap();
+    output_of(&commands[0].split(' ').collect::<Vec<_>>(), 0);
+    node.start().await;
+    assert_eq!(node.status_of(&format!("/api/tickets/{ticket}")).await, Some(200));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rolled_back_node_sells_until_its_store_responds_and_can_give_the_sales_up() {
+    let (mut node, _) = ArchivingNode::rolled_back().await;
+    let (segments, away) = (node.segments(), node.dir.path().join("away"));
+    fs::rename(&node.store, &away).unwrap();
+    node.start().await;
+    let tickets = [sell(&node.cluster, "ben").await, sell(&node.cluster, "carl").await];
+    fs::rename(&away, &node.store).unwrap();
+    let commands = node.until_halted().await;
+    node.cluster.stop_all();
+    assert_eq!(node.segments(), segments);
+    assert_eq!(output_of(&commands[1].split(' ').collect::<Vec<_>>(), 0)["lineage"], 1);
+    node.start().await;
+    assert_eq!(node.status_of(&format!("/api/tickets/{}", tickets[1])).await, Some(200));
+    node.sell("dora").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_whose_drill_has_failed_is_replaced_with_its_corrupt_files() {
+    let mut node = ArchivingNode::open("100").await;
+    node.sell("anna").await;
+    node.cluster.stop_all();
+    let future = holdfast(&["backup", "drill", "--from", str_of(&node.store), "--until", "2099-01-01T00:00:00Z"]);
+    assert!(text(&future.stderr).contains("--until is in the future"), "{future:?}");
+    node.backup(&["verify"], 0);
+    fs::write(node.segments().pop().unwrap(), "corrupt").unwrap();
+    node.backup(&["verify"], 6);
+    for blob in fs::read_dir(node.store.join("blobs")).unwrap().flatten() {
+        fs::write(blob.path(), vec![0; blob.metadata().unwrap().len() as usize]).unwrap();
+    }
+    node.backup(&["drill"], 6);
+    assert!(node.backup(&["list"], 0)["reaches"].is_null());
+    node.start().await;
+    until("a restore is promised again", async || !node.backup(&["list"], 0)["reaches"].is_null()).await;
+    node.backup(&["restore", "--data", str_of(&node.dir.path().join("restored"))], 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_prune_that_fails_is_a_problem_until_one_succeeds() {
+    let mut node = ArchivingNode::open("100").await;
+    node.cluster.stop_all();
+    // A prune removes nothing while it cannot read what a backup in progress needs.
+    let mark = node.store.join("creating/0.json");
+    fs::create_dir_all(mark.parent().unwrap()).unwrap();
+    fs::write(&mark, "{").unwrap();
+    node.cluster.members[0]
+        .env
+        .extend(["HOLDFAST_BACKUP_KEEP", "HOLDFAST_BACKUP_INTERVAL_S"].map(|name| (name, "1".into())));
+    node.start().await;
+    sell(&node.cluster, "anna").await;
+    let operator = node.cluster.members[0].operator.to_string();
+    let status = || text(&holdfast(&["cluster", "status", "--operator", &operator]).stdout);
+    until("it is a problem", async || status().contains("old backups stay")).await;
+    fs::remove_file(mark).unwrap();
+    until("it has ended", async || !status().contains("PROBLEM")).await;
+}
