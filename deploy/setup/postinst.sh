@@ -1,5 +1,6 @@
 #!/bin/sh
 # Makes the account of the units. It starts nothing, because a node first needs its settings.
+# An upgrade restarts the units that are running, the node first.
 set -e
 
 if [ "$1" = configure ] && ! getent passwd holdfast >/dev/null; then
@@ -11,4 +12,9 @@ if [ "$1" = configure ] && ! getent passwd holdfast >/dev/null; then
 fi
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || true
+    if [ "$1" = configure ] && [ -n "${2-}" ]; then
+        for unit in holdfast holdfast-payments holdfast-notifications; do
+            systemctl try-restart "$unit" || echo "$unit has not restarted: see journalctl -u $unit" >&2
+        done
+    fi
 fi

@@ -24,13 +24,16 @@ const DOMAIN: &str = "tickets.example.org";
 const ON_FAILURE: &str = "set -o pipefail\n\
     trap '[ $? = 0 ] || tail -n 30 /var/log/{holdfast*,responses,nats,nginx/error}.log >&2' EXIT\n";
 
-/// Returns the page's commands. `settings` follow its own, and a ticket is sold before its last block.
+/// Returns the page's commands. `settings` follow its own, and a ticket is sold before its checks and its upgrade.
 fn script(settings: &str) -> String {
     let read = |path: &str| fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect(path);
     let (doubles, page) = (read("tests/system/namespaces/first_sale.sh"), read("../docs/selling/FIRST-SALE.md"));
     let blocks = blocks(&page);
-    let [first, middle @ .., last] = blocks.as_slice() else { panic!("the page has no commands") };
-    format!("{ON_FAILURE}{doubles}{first}{settings}\n{}sell_a_ticket\n{last}", middle.concat())
+    let [first, middle @ .., checks, upgrade] = blocks.as_slice() else { panic!("the page has no commands") };
+    format!(
+        "{ON_FAILURE}{doubles}{first}{settings}\n{}sell_a_ticket\n{checks}before_upgrade\n{upgrade}after_upgrade",
+        middle.concat()
+    )
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,7 +7,7 @@ apt-get() {
     [ "$1 $2" = 'install -y' ]
     for package in "${@:3}"; do
         case $package in
-        ./holdfast_*.deb) dpkg --install "$package" ;;
+        ./holdfast_*.deb) PATH=/usr/local/bin:$PATH dpkg --install "$package" ;;
         nats-server)
             id nats || useradd --system --user-group nats
             install nats-server /usr/sbin/
@@ -23,7 +23,7 @@ apt-get() {
                 >/etc/nginx/nginx.conf
             /usr/sbin/nginx
             ;;
-        certbot | curl) ;;
+        certbot | curl | systemd-timesyncd) ;;
         *) echo "E: Unable to locate package $package" >&2 && return 100 ;;
         esac
     done
@@ -36,6 +36,7 @@ systemctl() {
         setpriv --reuid nats --regid nats --clear-groups /usr/sbin/nats-server -c /etc/nats-server.conf >/var/log/nats.log 2>&1 &
         until grep -q 'Server is ready' /var/log/nats.log; do kill -0 $!; sleep 0.1; done
         ;;
+    'enable systemd-time-wait-sync') ;;
     'reload nginx') /usr/sbin/nginx -s reload ;;
     *) /usr/local/bin/systemctl "$@" ;;
     esac
@@ -123,4 +124,17 @@ sell_a_ticket() {
     [ "$(curl -s -o /dev/null -w '%{redirect_url}' "http://$DOMAIN/shows/$show")" = "https://$DOMAIN/shows/$show" ]
     passes_challenge "$DOMAIN" /var/www/html
     [ -z "$(find /etc/holdfast -type f -perm /o=r ! -name node.toml)" ]
+}
+
+# The package's scripts call systemctl only on a machine that has booted with systemd.
+before_upgrade() {
+    mkdir -p /run/systemd/system /run/before
+    cp /run/holdfast*.pid /run/before/
+}
+
+after_upgrade() {
+    for unit in holdfast holdfast-payments holdfast-notifications; do
+        [ "$(cat /run/$unit.pid)" != "$(cat /run/before/$unit.pid)" ]
+    done
+    eventually checklist_has '"provider":"stripe_live"'
 }

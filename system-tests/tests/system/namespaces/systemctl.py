@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Stands in for systemctl on a machine without systemd: starts services as their units demand.
 
-It knows `daemon-reload` and `enable --now NAME…`, and the settings that Holdfast's units have. By the rules of systemd.exec(5) and
+It knows `daemon-reload`, `enable --now NAME…` and `try-restart NAME`, and the settings that Holdfast's units have.
+By the rules of systemd.exec(5) and
 systemd.service(5), a start fails if the user does not exist, if a file of variables is missing whose name has no dash before it, and
 if a service of `Type=notify` does not report that it is ready. With `ProtectSystem=strict`, a service may write to its
 `StateDirectory` only.
@@ -12,7 +13,9 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import select
 import shlex
+import signal
 import socket
 import subprocess
 import sys
@@ -56,12 +59,13 @@ def start(name: str) -> None:
     confined = f"set -e; {own} mount -o remount,bind,ro /; exec setpriv {identity} {unit['ExecStart']}"
     reports = Path(f"/run/{name}.notify")
     notify = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    reports.unlink(missing_ok=True)
     notify.bind(str(reports))
     reports.chmod(0o777)
     notify.settimeout(START_S)
     environment = {"PATH": "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin", "NOTIFY_SOCKET": str(reports)}
     with open(f"/var/log/{name}.log", "ab") as log:
-        subprocess.Popen(
+        process = subprocess.Popen(
             ["unshare", "--mount", "sh", "-c", confined],
             env=environment | variables(unit["EnvironmentFile"]),
             stdin=subprocess.DEVNULL,
@@ -69,11 +73,22 @@ def start(name: str) -> None:
             stderr=log,
             start_new_session=True,
         )
+    Path(f"/run/{name}.pid").write_text(str(process.pid))
     try:
         while unit["Type"] == "notify" and b"READY=1" not in notify.recv(4096):
             pass
     except TimeoutError:
         sys.exit(f"{name} does not report that it is ready: {Path(log.name).read_text()}")
+
+
+def try_restart(name: str) -> None:
+    """Stops a service that was started, and starts it again."""
+    record = Path(f"/run/{name}.pid")
+    if record.exists():
+        process = os.pidfd_open(int(record.read_text()))
+        signal.pidfd_send_signal(process, signal.SIGTERM)
+        select.select([process], [], [], START_S)
+        start(name)
 
 
 match sys.argv[1:]:
@@ -82,5 +97,7 @@ match sys.argv[1:]:
     case ["enable", "--now", *services] if services:
         for service in services:
             start(service)
+    case ["try-restart", service]:
+        try_restart(service)
     case other:
         sys.exit(f"not known here: {other}")
