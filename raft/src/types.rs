@@ -67,6 +67,7 @@ openraft::declare_raft_types!(
         NodeId = NodeId,
         Node = NodeRecord,
         LeaderId = openraft::impls::leader_id_std::LeaderId<Self::Term, Self::NodeId>,
+        MembershipEdit = crate::membership_step::MembershipStep,
         AsyncRuntime = crate::runtime::Runtime,
 );
 

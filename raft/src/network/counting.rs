@@ -31,12 +31,11 @@ use bytes::BytesMut;
 use futures_util::future::try_join_all;
 use holdfast_ledger::planted::{Bug, at_work};
 use openraft::metrics::RaftServerMetrics;
-use openraft::raft::AppendEntriesResponse;
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 
 use super::Links;
-use super::message::{self, VoteReply, method};
+use super::message::{self, AppendReply, VoteReply, method};
 use crate::format;
 use crate::session::{Lane, Session};
 use crate::types::{LogId, NodeId, NodeRecord, StoredMembership, TypeConfig, Vote};
@@ -141,8 +140,8 @@ impl Links {
         loop {
             let response = self.call(id, record, lane, method::APPEND, &request, timeout).await.ok()?;
             match message::decode_appended(response).ok()? {
-                AppendEntriesResponse::Conflict => TypeConfig::sleep(RETRY_INTERVAL).await,
-                response => return Some(matches!(response, AppendEntriesResponse::Success)),
+                AppendReply::Conflict => TypeConfig::sleep(RETRY_INTERVAL).await,
+                response => return Some(matches!(response, AppendReply::Success)),
             }
         }
     }

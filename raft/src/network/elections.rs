@@ -128,10 +128,10 @@ impl Links {
     /// Sends the request for a vote to the voters, and resolves once a quorum has granted it or all have responded.
     async fn canvass(&self, vote: Vote, last_log_id: Option<LogId>) {
         let Some(raft) = self.raft.get() else { return };
-        let mut request = VoteRequest::<TypeConfig>::new(vote, last_log_id);
+        let mut request = VoteMessage::from(&VoteRequest::new(vote, last_log_id));
         let transferred_term = self.elections.state().transferred_term;
         request.leadership_transfer = transferred_term.is_some_and(|term| term + 1 == vote.leader_id.term);
-        let request = &format::encode(&VoteMessage::from(&request));
+        let request = &format::encode(&request);
         let configs = raft.server_metrics().borrow_watched().membership_config.membership().get_joint_config().clone();
         // Opening a session needs the Raft task, which waits for this. The pre-votes have opened those that work.
         let sessions =

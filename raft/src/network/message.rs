@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use holdfast_ledger::State;
 use holdfast_ledger::storage::store::Read;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse};
+use openraft::raft::{
+    AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::format::{self, FormatError, LogIdRecord, VoteRecord};
@@ -213,7 +215,7 @@ pub fn put_append(out: &mut BytesMut, vote: &Vote, prev: Option<LogId>, commit: 
 
 /// Returns `commit` unless it is of a later term than `vote`.
 ///
-/// In this version of openraft, a replication stream that stalls over two elections can pick up the commit position of
+/// In builds up to 0.3.0, a replication stream that stalls over two elections can pick up the commit position of
 /// a later leadership. With it, a follower would apply entries of the stream's term that were never committed. Both
 /// sides filter, because the other one may run an older build.
 pub fn own_commit(vote: &Vote, commit: Option<LogId>) -> Option<LogId> {
@@ -240,21 +242,41 @@ pub fn get_append(mut from: Bytes) -> Result<AppendEntriesRequest<TypeConfig>, M
     Ok(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })
 }
 
+/// The response to an append. A conflict has no hint, because older builds could not read one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum AppendReply {
+    Success,
+    PartialSuccess(Option<LogId>),
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl From<AppendResult<TypeConfig>> for AppendReply {
+    /// Converts the result of this node's Raft task, which takes an append whole or not at all.
+    fn from(result: AppendResult<TypeConfig>) -> AppendReply {
+        match result {
+            Ok(_) => AppendReply::Success,
+            Err(AppendError::Conflict { .. }) => AppendReply::Conflict,
+            Err(AppendError::HigherVote(vote)) => AppendReply::HigherVote(vote),
+        }
+    }
+}
+
 const APPENDED: u8 = 0;
 const APPENDED_PART: u8 = 1;
 const CONFLICT: u8 = 2;
 const HIGHER_VOTE: u8 = 3;
 
-pub fn encode_appended(response: &AppendEntriesResponse<TypeConfig>) -> Bytes {
+pub fn encode_appended(response: &AppendReply) -> Bytes {
     let mut out = BytesMut::with_capacity(18);
     match response {
-        AppendEntriesResponse::Success => out.put_u8(APPENDED),
-        AppendEntriesResponse::PartialSuccess(upto) => {
+        AppendReply::Success => out.put_u8(APPENDED),
+        AppendReply::PartialSuccess(upto) => {
             out.put_u8(APPENDED_PART);
             put_log_id(&mut out, *upto);
         }
-        AppendEntriesResponse::Conflict => out.put_u8(CONFLICT),
-        AppendEntriesResponse::HigherVote(vote) => {
+        AppendReply::Conflict => out.put_u8(CONFLICT),
+        AppendReply::HigherVote(vote) => {
             out.put_u8(HIGHER_VOTE);
             put_vote(&mut out, vote);
         }
@@ -262,12 +284,12 @@ pub fn encode_appended(response: &AppendEntriesResponse<TypeConfig>) -> Bytes {
     out.freeze()
 }
 
-pub fn decode_appended(mut from: Bytes) -> Result<AppendEntriesResponse<TypeConfig>, MessageError> {
+pub fn decode_appended(mut from: Bytes) -> Result<AppendReply, MessageError> {
     let response = match from.try_get_u8()? {
-        APPENDED => AppendEntriesResponse::Success,
-        APPENDED_PART => AppendEntriesResponse::PartialSuccess(get_log_id(&mut from)?),
-        CONFLICT => AppendEntriesResponse::Conflict,
-        HIGHER_VOTE => AppendEntriesResponse::HigherVote(get_vote(&mut from)?),
+        APPENDED => AppendReply::Success,
+        APPENDED_PART => AppendReply::PartialSuccess(get_log_id(&mut from)?),
+        CONFLICT => AppendReply::Conflict,
+        HIGHER_VOTE => AppendReply::HigherVote(get_vote(&mut from)?),
         tag => return Err(MessageError::Tag(tag)),
     };
     nothing_left(&from)?;
@@ -279,7 +301,8 @@ pub fn decode_appended(mut from: Bytes) -> Result<AppendEntriesResponse<TypeConf
 pub struct VoteMessage {
     pub vote: VoteRecord,
     last_log_id: Option<LogIdRecord>,
-    leadership_transfer: bool,
+    /// The leader of the previous term has asked the candidate to campaign.
+    pub leadership_transfer: bool,
 }
 
 impl From<&VoteRequest<TypeConfig>> for VoteMessage {
@@ -287,16 +310,14 @@ impl From<&VoteRequest<TypeConfig>> for VoteMessage {
         VoteMessage {
             vote: request.vote.into(),
             last_log_id: request.last_log_id.map(LogIdRecord::from),
-            leadership_transfer: request.leadership_transfer,
+            leadership_transfer: request.leadership_transfer_from.is_some(),
         }
     }
 }
 
 impl From<VoteMessage> for VoteRequest<TypeConfig> {
     fn from(message: VoteMessage) -> VoteRequest<TypeConfig> {
-        let mut request = VoteRequest::new(message.vote.into(), message.last_log_id.map(LogId::from));
-        request.leadership_transfer = message.leadership_transfer;
-        request
+        VoteRequest::new(message.vote.into(), message.last_log_id.map(LogId::from))
     }
 }
 
@@ -431,10 +452,10 @@ mod tests {
     #[test]
     fn answers_to_appends_survive_encoding() {
         for response in [
-            AppendEntriesResponse::Success,
-            AppendEntriesResponse::PartialSuccess(Some(LogId::new_term_index(1, 2))),
-            AppendEntriesResponse::Conflict,
-            AppendEntriesResponse::HigherVote(Vote::new(5, 2)),
+            AppendReply::Success,
+            AppendReply::PartialSuccess(Some(LogId::new_term_index(1, 2))),
+            AppendReply::Conflict,
+            AppendReply::HigherVote(Vote::new(5, 2)),
         ] {
             assert_eq!(decode_appended(encode_appended(&response)), Ok(response));
         }

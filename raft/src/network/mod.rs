@@ -29,8 +29,8 @@ use openraft::RPCTypes;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError, StreamAppendResult,
-    TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 
 pub use elections::ElectingLog;
@@ -133,17 +133,10 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
+    ) -> Result<AppendResult<TypeConfig>, RPCError<TypeConfig>> {
         let input = Box::pin(stream::once(async { request }));
         let mut responses = RaftNetworkV2::stream_append(self, input, option).await?;
-        match responses.next().await {
-            Some(response) => Ok(match response? {
-                Ok(_) => AppendEntriesResponse::Success,
-                Err(StreamAppendError::Conflict(_)) => AppendEntriesResponse::Conflict,
-                Err(StreamAppendError::HigherVote(vote)) => AppendEntriesResponse::HigherVote(vote),
-            }),
-            None => Err(NetworkError::new(&RequestError::Lost).into()),
-        }
+        responses.next().await.unwrap_or_else(|| Err(NetworkError::new(&RequestError::Lost).into()))
     }
 
     fn stream_append<'s, S>(
@@ -152,7 +145,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         option: RPCOption,
     ) -> BoxFuture<
         's,
-        Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>,
+        Result<BoxStream<'s, Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>,
     >
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
@@ -167,7 +160,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let (vote, last_log_id) = (request.vote, request.last_log_id.map(LogIdRecord::from));
         let elections = &self.links.elections;
-        // openraft drops this future at its timeout.
+        // openraft may stop waiting before this request ends.
         elections.note_response(self.target, "did not respond in time: check its disk and the network".into());
         let response = self.request_vote(method::VOTE, request, option).await;
         match &response {

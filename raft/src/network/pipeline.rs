@@ -12,13 +12,13 @@ use futures_util::stream::{self, BoxStream, StreamExt};
 use holdfast_ledger::planted::{self, Bug, at_work};
 use openraft::errors::{RPCError, Unreachable};
 use openraft::network::RPCOption;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 use openraft::{EntryPayload, RPCTypes};
 
 use super::counting::Promise;
-use super::message::{self, method};
+use super::message::{self, AppendReply, method};
 use super::pace::Delivered;
 use super::pieces::Pieces;
 use super::{LinkError, Peer};
@@ -26,7 +26,7 @@ use crate::format;
 use crate::session::{Call, Lane, Session};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
-type AppendResult = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type AppendResult = Result<openraft::raft::AppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// A build that takes no pieces gets a long entry whole. Its timeout allows for this many bytes per second.
 const WHOLE_ENTRY_BYTES_PER_S: usize = 64 << 10;
@@ -256,17 +256,17 @@ where
             return None;
         }
         let outcome = match message::decode_appended(body) {
-            Ok(AppendEntriesResponse::Success) => Ok(sent.last),
-            Ok(AppendEntriesResponse::PartialSuccess(upto)) if (sent.prev..=sent.last).contains(&upto) => Ok(upto),
-            Ok(AppendEntriesResponse::PartialSuccess(_)) => {
+            Ok(AppendReply::Success) => Ok(sent.last),
+            Ok(AppendReply::PartialSuccess(upto)) if (sent.prev..=sent.last).contains(&upto) => Ok(upto),
+            Ok(AppendReply::PartialSuccess(_)) => {
                 return Some(Err(peer.malformed("it acknowledges entries that were not sent").into()));
             }
-            Ok(AppendEntriesResponse::Conflict) => match sent.prev {
+            Ok(AppendReply::Conflict) => match sent.prev {
                 Some(prev) => Err(prev),
                 None => return Some(Err(peer.malformed("the beginning of the log conflicts").into())),
             },
-            Ok(AppendEntriesResponse::HigherVote(vote)) => {
-                return Some(Ok(Err(StreamAppendError::HigherVote(vote))));
+            Ok(AppendReply::HigherVote(vote)) => {
+                return Some(Ok(Err(AppendError::HigherVote(vote))));
             }
             Err(error) => return Some(Err(peer.malformed(error).into())),
         };
@@ -286,10 +286,7 @@ where
         if *lane == Lane::Log {
             note_delivery(matched, 0);
         }
-        // openraft credits a response to every request that ends at its entry, also to an empty one that was sent later.
-        // An old response would then confirm this leader for a new read, so the later response reports the entry.
-        let is_repeated = self.in_flight.front().is_some_and(|next| next.last == matched);
-        (sent.ends_request && !is_repeated).then_some(Ok(Ok(matched)))
+        sent.ends_request.then_some(Ok(Ok(matched)))
     }
 
     /// Reports that the follower lacks the entry `prev`. If it has acknowledged that entry, its disk went back or another
@@ -298,7 +295,7 @@ where
         let Peer { links, target, .. } = self.peer;
         let matched = links.floors.matched(*target, sent.vote.leader_id.term);
         if matched.is_none_or(|matched| matched.index() < prev.index()) || at_work(Bug::AcceptSecondProcess) {
-            return Ok(Err(StreamAppendError::Conflict(prev)));
+            return Ok(Err(AppendError::Conflict { log_id: prev, hint: None }));
         }
         tracing::error!(node_id = target, index = prev.index(), "a peer has lost an entry that it had acknowledged");
         // The next handshake compares the peer with its floor.

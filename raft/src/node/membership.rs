@@ -13,6 +13,7 @@ use openraft_rt::WatchReceiver as _;
 use super::{Core, JoinRequest, ManageError, Progress, Unavailable};
 use crate::format;
 use crate::membership_plan::{Change, ChangeRefusal, Plan, View};
+use crate::membership_step::MembershipStep;
 use crate::network::LinkError;
 use crate::network::message::{ManageMessage, ManageResponse, method};
 use crate::node_ids;
@@ -260,18 +261,30 @@ impl Core {
 
     /// Changes the membership, if it is still the one that was written at `at`.
     ///
-    /// A leader must first commit an entry of its own term, which this version of openraft does not check. Otherwise two
-    /// leaders could end one joint configuration in different ways, one by `Resume` and one by `Undo`, and both would
-    /// have a quorum. So the change is conditional on the term of the last committed entry being the current one.
+    /// A leader must first commit an entry of its own term. Otherwise two leaders could end one joint configuration in
+    /// different ways, one by `Resume` and one by `Undo`, and both would have a quorum. So the change is conditional on
+    /// the term of the last committed entry being the current one.
     async fn write(&self, change: Members, retain: bool, at: Option<LogId>) -> Result<(), ManageError> {
-        let unchanged = Precondition::LastMembershipLogId { last_membership_log_id: at };
         let try_until = TypeConfig::now() + self.settings.leader_wait();
         loop {
             let changed = match self.metrics().local_committed {
                 Some(last) => {
                     let own_term = Precondition::CommittedLeaderId { committed_leader_id: *last.committed_leader_id() };
-                    let conditions = [unchanged.clone(), own_term];
-                    self.raft.change_membership_if(change.clone(), retain, conditions).await.map_err(manage_error)
+                    let step = |at| {
+                        let unchanged = Precondition::LastMembershipLogId { last_membership_log_id: at };
+                        self.raft.change_membership_if(
+                            MembershipStep(change.clone()),
+                            retain,
+                            [unchanged, own_term.clone()],
+                        )
+                    };
+                    let mut written = step(at).await;
+                    if let Ok(first) = &written
+                        && first.membership.as_ref().is_some_and(|it| it.get_joint_config().len() > 1)
+                    {
+                        written = step(Some(first.log_id)).await;
+                    }
+                    written.map_err(manage_error)
                 }
                 None => Err(ChangeRefusal::InProgress.into()),
             };

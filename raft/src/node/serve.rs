@@ -9,7 +9,7 @@ use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::Versions;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, VoteRequest};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
@@ -19,7 +19,8 @@ use crate::failure_detector::Contact;
 use crate::format::{self, VoteRecord};
 use crate::membership_plan::{Change, ChangeRefusal};
 use crate::network::message::{
-    self, Addresses, ManageMessage, ResponsesWithRows, TransferMessage, TransferRefusal, VoteMessage, VoteReply, method,
+    self, Addresses, AppendReply, ManageMessage, ResponsesWithRows, TransferMessage, TransferRefusal, VoteMessage,
+    VoteReply, method,
 };
 use crate::network::pieces::Assembly;
 use crate::proposer::GroupResult;
@@ -138,9 +139,9 @@ async fn append(core: Arc<Core>, peer: NodeId, lane: Lane, body: Bytes) -> PeerR
     }
     let response = match lane == Lane::Control && request.entries.is_empty() && !at_work(Bug::DropLateVotes) {
         true => heartbeat(&core, request).await?,
-        false => core.raft.append_entries(request).await.map_err(stopped)?,
+        false => core.raft.append_entries(request).await.map_err(stopped)?.into(),
     };
-    if !matches!(response, AppendEntriesResponse::HigherVote(_)) {
+    if !matches!(response, AppendReply::HigherVote(_)) {
         core.heard_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     }
     Ok(message::encode_appended(&response))
@@ -148,10 +149,7 @@ async fn append(core: Arc<Core>, peer: NodeId, lane: Lane, body: Bytes) -> PeerR
 
 /// Responds to a heartbeat. openraft waits until all earlier entries are synced, so that slow disks would cost the leader
 /// its lease. But a heartbeat acknowledges no entry. It only says that this node has not voted in a later term.
-async fn heartbeat(
-    core: &Core,
-    request: AppendEntriesRequest<TypeConfig>,
-) -> Result<AppendEntriesResponse<TypeConfig>, PeerFailure> {
+async fn heartbeat(core: &Core, request: AppendEntriesRequest<TypeConfig>) -> Result<AppendReply, PeerFailure> {
     let (vote, prev) = (request.vote, request.prev_log_id);
     let still_follows = async {
         TypeConfig::sleep(Duration::from_millis(core.settings.heartbeat_ms / 10)).await;
@@ -161,8 +159,8 @@ async fn heartbeat(
     };
     tokio::select! {
         biased;
-        response = core.raft.append_entries(request) => response.map_err(stopped),
-        true = still_follows => Ok(AppendEntriesResponse::Success),
+        response = core.raft.append_entries(request) => response.map(AppendReply::from).map_err(stopped),
+        true = still_follows => Ok(AppendReply::Success),
     }
 }
 
@@ -170,7 +168,13 @@ async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     core.links.elections.note_rival(request.vote.term);
-    let response = core.raft.vote(request.into()).await.map_err(stopped)?;
+    let mut converted = VoteRequest::from(request);
+    if request.leadership_transfer {
+        // The message does not name the leader that transfers, but a term has only one.
+        let own = core.raft.with_raft_state(|state| *state.vote_ref()).await.map_err(stopped)?;
+        converted.leadership_transfer_from = (own.leader_id.term + 1 == request.vote.term).then_some(own);
+    }
+    let response = core.raft.vote(converted).await.map_err(stopped)?;
     Ok(format::encode(&VoteReply::from(response)))
 }
 

@@ -142,7 +142,7 @@ impl Core {
         self.links.elections.abstain(timeout * ABSTAINS_ELECTIONS);
         let beyond_the_log = Some(LogId::new_term_index(term + 1, 0));
         let mut request = VoteRequest::new(Vote::new(term + 1, to), beyond_the_log);
-        request.leadership_transfer = true;
+        request.leadership_transfer_from = Some(vote);
         let transfer = format::encode(&TransferMessage::from(&TransferLeaderRequest::new(vote, to, None)));
         let asking = self.links.call(to, record, Lane::Control, method::TRANSFER_LEADER, &transfer, timeout);
         // If the successor is not reached, the election timeout does the same.

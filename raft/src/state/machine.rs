@@ -56,8 +56,7 @@ impl StateMachine {
     }
 
     /// Returns a machine that stops at an entry which does not follow the last applied one, and at a snapshot which is
-    /// behind it. This version of openraft can apply entries ahead of a snapshot that waits in its queue. A node always
-    /// checks; openraft's test suite applies entries with gaps.
+    /// behind it. A node always checks; openraft's test suite applies entries with gaps.
     pub(crate) fn in_sequence(self) -> StateMachine {
         StateMachine { checks_sequence: true, ..self }
     }
