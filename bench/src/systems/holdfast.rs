@@ -93,9 +93,12 @@ impl HoldfastCluster {
             let log = PathBuf::from(format!("{}-{number}.log", dir.display()));
             let mut process = Process::start(program, &args, &log)?;
             let first = nodes.first().map_or(operator, |first| first.operator);
+            // The second node votes only once the third one has joined.
             let all_vote = |reply: &Reply| {
                 let status = serde_json::from_slice::<Status>(&reply.body);
-                status.is_ok_and(|it| it.ready && it.members.iter().filter(|member| member.voter).count() == number)
+                status.is_ok_and(|it| {
+                    it.ready && it.members.iter().filter(|member| member.voter || number < count).count() == number
+                })
             };
             wait_for(&mut process, (first, "/cluster/status"), "all nodes vote", all_vote).await?;
             let is_ready = |reply: &Reply| reply.status == StatusCode::OK;
