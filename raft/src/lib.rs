@@ -34,7 +34,6 @@ pub mod identity;
 pub mod inspect;
 pub mod log_store;
 pub mod membership_plan;
-mod membership_step;
 mod network;
 pub mod new_cluster;
 pub mod node;

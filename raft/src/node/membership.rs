@@ -13,7 +13,6 @@ use openraft_rt::WatchReceiver as _;
 use super::{Core, JoinRequest, ManageError, Progress, Unavailable};
 use crate::format;
 use crate::membership_plan::{Change, ChangeRefusal, Plan, View};
-use crate::membership_step::MembershipStep;
 use crate::network::LinkError;
 use crate::network::message::{ManageMessage, ManageResponse, method};
 use crate::node_ids;
@@ -21,6 +20,7 @@ use crate::proposer::Leader;
 use crate::proposer::batch::Group;
 use crate::raise::{self, RaiseMessage, RaisePlan};
 use crate::session::{Lane, RequestError};
+use crate::types::membership_step::MembershipStep;
 use crate::types::{Intent, LogId, NodeId, NodeRecord, TypeConfig};
 use crate::version::Build;
 

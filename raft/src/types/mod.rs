@@ -3,6 +3,8 @@
 //! The type configuration of openraft. Its serde forms are not a stable format, so [`format`](crate::format) encodes
 //! everything that is stored or sent.
 
+pub(crate) mod membership_step;
+
 use std::fmt;
 
 use bytes::Bytes;
@@ -67,7 +69,7 @@ openraft::declare_raft_types!(
         NodeId = NodeId,
         Node = NodeRecord,
         LeaderId = openraft::impls::leader_id_std::LeaderId<Self::Term, Self::NodeId>,
-        MembershipEdit = crate::membership_step::MembershipStep,
+        MembershipEdit = membership_step::MembershipStep,
         AsyncRuntime = crate::runtime::Runtime,
 );
 
