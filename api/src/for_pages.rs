@@ -1,7 +1,7 @@
 //! What the HTML pages need besides the routes. They read and change the ledger only through those.
 
+pub use crate::extract::gate_token::GATE_TOKEN;
 pub use crate::routes::branding::DEFAULT_NAME as DEFAULT_SHOP_NAME;
-pub use crate::routes::door::staff::GATE_TOKEN;
 pub use crate::routes::payments::PRICE_FAULTS;
 pub use crate::routes::room::{cookie as room_cookie, cookie_name as room_cookie_name};
 pub use crate::routes::shows::transcode::transcode;
@@ -9,7 +9,7 @@ pub use crate::routes::signed_ticket::CalendarKey;
 pub use crate::routes::signed_ticket::check::Rejection;
 pub use crate::wire::colour::Colour;
 pub use crate::wire::error::obstacle_message;
-pub use crate::wire::headers::{IDEMPOTENCY_REPLAYED, NEXT_CURSOR, REQUEST_ID, Tag};
+pub use crate::wire::headers::{IDEMPOTENCY_REPLAYED, NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag};
 
 /// Reading a bounded request body.
 pub mod body {

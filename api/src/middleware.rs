@@ -13,8 +13,9 @@ use tokio::time::Instant;
 use crate::app::App;
 use crate::app::arrivals::Arrival;
 use crate::app::fair_share::{self, Work};
-use crate::app::limits::{Budget, Peer};
+use crate::app::limits::{Budget, Client, Peer};
 use crate::app::metering::Meter;
+use crate::app::route_rules::RouteRules;
 use crate::cors;
 use crate::extract::csrf;
 use crate::extract::session::{self, Caller, Identity};
@@ -35,24 +36,22 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
         return response;
     }
     let mut _turn = None;
-    if let Some(peer) = peer_in_rush(&app, &request) {
-        let headers = request.headers();
-        if session::service(&app, headers).await.is_none() {
-            // It waits here, where it has none of the slots that other buyers need.
-            _turn = app.shares.turn(peer, Work::Requests).await;
-            if _turn.is_none() {
-                return shed(&app, &request.into_parts().0, fair_share::WAIT_MAX.as_secs());
-            }
+    let (parts, body) = request.into_parts();
+    if let Some(peer) = peer_in_rush(&app, &parts)
+        && session::service(&app, &parts.headers).await.is_none()
+    {
+        // It waits here, where it has none of the slots that other buyers need.
+        _turn = app.shares.turn(session::client::of(&app, peer, &parts).await, Work::Requests).await;
+        if _turn.is_none() {
+            return shed(&app, &parts, fair_share::WAIT_MAX.as_secs());
         }
     }
-    let Some(arrival) = Arrival::of(request.method(), request.uri().path()) else { return next.run(request).await };
+    let Some(arrival) = app.routes.of(&parts).arrival() else {
+        return next.run(Request::from_parts(parts, body)).await;
+    };
     match app.arrivals.admit(arrival, app.priority.order_wait()) {
         Ok(in_flight) => {
-            let request = match arrival {
-                Arrival::Begin => request.map(|body| app.arrivals.count_once_sent(body)),
-                Arrival::Stream | Arrival::Look => request,
-            };
-            let (parts, body) = request.into_parts();
+            let body = if arrival == Arrival::Begin { app.arrivals.count_once_sent(body) } else { body };
             // Without a leader, requests wait for the election and not for the CPU.
             let needs_slot = app.priority.is_limited(arrival)
                 && app.node.status().leader.is_some()
@@ -67,7 +66,6 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
             response
         }
         Err(retry_after_s) => {
-            let (parts, body) = request.into_parts();
             // The notifications service reads tickets through the public route. Shedding it would delay buyers' emails.
             if session::service(&app, &parts.headers).await.is_some() {
                 return next.run(Request::from_parts(parts, body)).await;
@@ -81,9 +79,9 @@ pub async fn admit_arrival(State(app): State<App>, request: Request, next: Next)
 }
 
 /// Returns the address of a request that has to keep to its [share](fair_share) of the node.
-fn peer_in_rush(app: &App, request: &Request) -> Option<Peer> {
-    let Peer(peer) = request.extensions().get::<Peer>().copied().filter(|_| app.shares.is_rush())?;
-    let visitor = Some(Peer(app.settings.trusted_proxies.visitor(peer, request.headers())));
+fn peer_in_rush(app: &App, parts: &Parts) -> Option<Peer> {
+    let Peer(peer) = parts.extensions.get::<Peer>().copied().filter(|_| app.shares.is_rush())?;
+    let visitor = Some(Peer(app.settings.trusted_proxies.visitor(peer, &parts.headers)));
     visitor.filter(|_| app.limiter.applies_to(visitor))
 }
 
@@ -108,7 +106,12 @@ fn shed(app: &App, parts: &Parts, retry_after_s: u64) -> Response {
     let (path, request_id) = (parts.uri.path(), request_id(app, &parts.headers));
     let mut response = if path.starts_with("/api/") {
         let wants_problem_json = wants_problem_json(&parts.headers);
-        let asked = RequestFacts { path, request_id: request_id.to_str().unwrap_or_default(), wants_problem_json };
+        let asked = RequestFacts {
+            path,
+            is_original: false,
+            request_id: request_id.to_str().unwrap_or_default(),
+            wants_problem_json,
+        };
         ApiError::from(Unavailable::Overloaded).retry_after(retry_after_s).render(&asked)
     } else {
         overloaded_page(parts.method.is_safe(), retry_after_s)
@@ -175,7 +178,7 @@ fn decided_at(response: &Response, is_safe: bool) -> Option<u64> {
 }
 
 /// Returns the label of a method in metrics. Clients can invent methods, and each would create another time series.
-fn known(method: &Method) -> &'static str {
+pub fn known(method: &Method) -> &'static str {
     let usual = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
     usual.into_iter().find(|name| *name == method.as_str()).unwrap_or("other")
 }
@@ -190,7 +193,8 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
     let origin = cors::listed_origin(app, &parts);
     let is_of_other_site = origin.is_some() && cors::is_of_other_site(&parts.headers);
 
-    let admitted = admit(app, &mut parts).await;
+    let rules = app.routes.of(&parts);
+    let admitted = admit(app, &mut parts, rules).await;
     let (mut response, budget, renewed) = match admitted {
         Ok(admitted) => {
             let preflight = origin.as_ref().and_then(|_| cors::preflight(&parts));
@@ -205,7 +209,7 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
     if let Some(error) = response.extensions_mut().remove::<ApiError>() {
         let clears_session = error.clears_session();
         let request_id = request_id.to_str().unwrap_or_default();
-        let asked = RequestFacts { path: uri.path(), request_id, wants_problem_json };
+        let asked = RequestFacts { path: uri.path(), is_original: rules.is_original, request_id, wants_problem_json };
         response = error.render(&asked);
         if clears_session {
             response.headers_mut().insert(header::SET_COOKIE, session::cookie_cleared(app));
@@ -229,9 +233,9 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
 }
 
 /// Runs the handler, and charges its processing time to the address that `charged` names.
-async fn run(app: &App, charged: Option<Peer>, request: Request, next: Next) -> Response {
-    let Some(peer) = charged else { return next.run(request).await };
-    let meter = Meter { limiter: app.limiter.clone(), shares: app.shares.clone(), peer };
+async fn run(app: &App, charged: Option<Client>, request: Request, next: Next) -> Response {
+    let Some(client) = charged else { return next.run(request).await };
+    let meter = Meter { limiter: app.limiter.clone(), shares: app.shares.clone(), client };
     let is_read = request.method().is_safe();
     let response = meter.run(is_read, next.run(request)).await.unwrap_or_else(IntoResponse::into_response);
     let size = response.body().size_hint();
@@ -278,20 +282,20 @@ fn secure(app: &App, headers: &mut HeaderMap) {
 /// A request that passed all checks.
 struct Admitted {
     budget: Option<Budget>,
-    /// The IP address that is charged for the processing time; `None` for services and unlimited addresses.
-    charged: Option<Peer>,
+    /// The client who is charged for the processing time; `None` for services and unlimited addresses.
+    charged: Option<Client>,
     /// A cookie with a fresh token, if the current one is past half of its lifetime.
     renewed: Option<HeaderValue>,
 }
 
 /// Applies the rate limits, authenticates the request, and adds the caller to its extensions.
-async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Option<Budget>)> {
+async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitted, (ApiError, Option<Budget>)> {
     let peer = see_through_proxies(app, parts);
     let limited = peer.filter(|_| app.limiter.applies_to(peer));
-    if let Some(peer) = peer.filter(|_| is_new_visitor(parts)) {
+    if let Some(peer) = peer.filter(|_| is_new_visitor(parts, rules)) {
         app.visitor_addresses.note(peer);
     }
-    let mut budget = None;
+    let (mut budget, mut charged) = (None, None);
     let mut count = |taken: Budget| {
         budget = Some(taken);
         taken.check().map_err(|error| (error, budget))
@@ -303,10 +307,11 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
     if let Some(service) = service {
         count(app.limiter.service(service))?;
     } else if let Some(peer) = limited {
-        let is_sign_in = parts.method == Method::POST && takes_credentials(parts.uri.path());
-        let processing = app.limiter.processing(peer, 0);
-        let counted = count(if processing.exceeded { processing } else { app.limiter.address(peer) });
-        let counted = if is_sign_in { counted.and_then(|()| count(app.limiter.credentials(peer))) } else { counted };
+        let client = *charged.insert(session::client::of(app, peer, parts).await);
+        let processing = app.limiter.processing(client, 0);
+        let counted = count(if processing.exceeded { processing } else { app.limiter.address(client) });
+        let counted =
+            if rules.takes_credentials { counted.and_then(|()| count(app.limiter.credentials(peer))) } else { counted };
         if counted.is_err() {
             app.settings.trusted_proxies.report_limit(peer.0, &parts.headers, app.now_s());
         }
@@ -337,7 +342,7 @@ async fn admit(app: &App, parts: &mut Parts) -> Result<Admitted, (ApiError, Opti
     if !matches!(identity, Identity::Anonymous) {
         parts.extensions.insert(identity);
     }
-    Ok(Admitted { budget, charged: limited.filter(|_| service.is_none()), renewed })
+    Ok(Admitted { budget, charged, renewed })
 }
 
 /// Replaces the peer address and the host with those that a trusted proxy forwards. Returns the client's address.
@@ -361,17 +366,8 @@ fn is_old(app: &App, caller: &Caller) -> bool {
 }
 
 /// Returns whether a request is of a kind that each visitor sends about once.
-fn is_new_visitor(parts: &Parts) -> bool {
-    let path = parts.uri.path();
-    parts.method == Method::POST && (takes_credentials(path) || path.ends_with("/room/tokens"))
-}
-
-/// Returns whether a path checks a password, sends an email or creates a user.
-fn takes_credentials(path: &str) -> bool {
-    matches!(
-        path.strip_prefix("/api/users/"),
-        Some("signup" | "signin" | "reset" | "reset/confirm" | "guest" | "guest/link" | "guest/claim" | "find-tickets")
-    )
+fn is_new_visitor(parts: &Parts, rules: RouteRules) -> bool {
+    rules.takes_credentials || (parts.method == Method::POST && parts.uri.path().ends_with("/room/tokens"))
 }
 
 /// Returns the client's request id if it is safe to echo, otherwise a new one.

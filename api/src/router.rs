@@ -4,11 +4,11 @@ use axum::Router;
 use axum::middleware::from_fn_with_state;
 use tower::Layer;
 use tower_http::normalize_path::NormalizePathLayer;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
     admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, shows, signed_ticket,
@@ -18,8 +18,8 @@ use crate::wire::error::ApiError;
 use crate::{middleware, openapi, operator, services};
 
 /// Returns all routes, each with its description.
-fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
+fn routes() -> ApiRoutes {
+    ApiRoutes::default()
         .merge(users::routes())
         .merge(tickets::routes())
         .merge(shows::routes())
@@ -48,11 +48,11 @@ fn routes() -> OpenApiRouter<App> {
         .merge(events::routes())
         .merge(payments::routes())
         .merge(services::routes())
-        .routes(routes!(cluster::status))
-        .routes(routes!(health::live))
-        .routes(routes!(health::ready))
-        .routes(routes!(health::well))
-        .routes(routes!(health::version))
+        .route(routes!(cluster::status), Need::SignIn, Load::Exempt)
+        .route(routes!(health::live), Need::SignIn, Load::Exempt)
+        .route(routes!(health::ready), Need::SignIn, Load::Exempt)
+        .route(routes!(health::well), Need::SignIn, Load::Exempt)
+        .route(routes!(health::version), Need::SignIn, Load::Exempt)
         .merge(openapi::routes())
 }
 
@@ -71,18 +71,12 @@ pub fn router_with_pages(app: App, pages: fn(Router, App) -> Router) -> Router {
 
 /// Returns the routes of the API with their middleware.
 fn api(app: &App) -> Router {
-    openapi::describe_with(|| routes().into_openapi());
-    let (router, described) = routes().split_for_parts();
-    for (route, item) in &described.paths.paths {
-        let methods = [
-            ("GET", &item.get),
-            ("PUT", &item.put),
-            ("POST", &item.post),
-            ("DELETE", &item.delete),
-            ("PATCH", &item.patch),
-        ];
-        let present = methods.into_iter().filter(|(_, operation)| operation.is_some());
-        present.for_each(|(method, _)| RequestMetrics::begin(method, route));
+    openapi::describe_with(routes);
+    let (router, declared) = routes().finish();
+    let (router, described) = router.split_for_parts();
+    for (method, route, rules) in declared {
+        RequestMetrics::begin(middleware::known(&method), &route);
+        app.routes.declare(method, &route, rules);
     }
     router
         .route_layer(from_fn_with_state(Bodiless::of(&described), no_body::reject))
@@ -94,15 +88,12 @@ fn api(app: &App) -> Router {
 
 /// Adds what comes before all routes of a site.
 fn served(site: Router, app: App) -> Router {
+    // Shedding a request must cost next to nothing, so only routing comes before it. Simulated time does not depend on
+    // the CPU, so latency there does not indicate overload.
+    let site = if cfg!(madsim) { site } else { site.layer(from_fn_with_state(app, middleware::admit_arrival)) };
     // An unknown path is looked up again without its trailing slash.
     let trimmed = NormalizePathLayer::trim_trailing_slash().layer(site.clone());
-    let site = site.reset_fallback().fallback_service(trimmed);
-    // Simulated time does not depend on the CPU, so latency there does not indicate overload.
-    if cfg!(madsim) {
-        return site;
-    }
-    // Shedding a request must cost next to nothing, so only routing comes before it.
-    site.layer(from_fn_with_state(app, middleware::admit_arrival))
+    site.reset_fallback().fallback_service(trimmed)
 }
 
 /// Handles requests for an unknown path.

@@ -84,3 +84,8 @@ pub fn has_guest_addresses(version: Version) -> bool {
 pub fn has_authorized_charges(version: Version) -> bool {
     Feature::AuthorizedCharges.enabled(version)
 }
+
+/// Without them, an address that is given with a payment or a transfer applies to all that the guest has.
+pub fn has_order_addresses(version: Version) -> bool {
+    Feature::OrderAddresses.enabled(version)
+}

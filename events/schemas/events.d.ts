@@ -384,6 +384,8 @@ export interface UserCreated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -398,6 +400,8 @@ export interface UserUpdated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -412,6 +416,8 @@ export interface UserBanned {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -581,6 +587,8 @@ export interface UserApiKeyCreated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -929,6 +937,8 @@ export interface UserSalesSummarised {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -994,6 +1004,8 @@ export interface UserTicketsRequested {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -1107,6 +1119,22 @@ export interface CategoryDeleted {
   version: number;
 }
 
+/** A correction has moved tickets from this user's address to another. */
+export interface UserTicketsMoved {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
+  /** The address was verified. */
+  verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
 /** The body of each type of event, by the header `ce-type`. */
 export interface Events {
   'ticket:created': TicketCreated;
@@ -1156,6 +1184,7 @@ export interface Events {
   'user:test_email_requested': UserTestEmailRequested;
   'show:deleted': ShowDeleted;
   'category:deleted': CategoryDeleted;
+  'user:tickets_moved': UserTicketsMoved;
 }
 
 export type EventType = keyof Events;

@@ -94,6 +94,10 @@ pub enum More {
         issued: Option<crate::entities::Issued>,
         refund: NamedRefund,
     },
+    /// The order that a user has lost by `user:tickets_moved`. Since version 8 of the cluster.
+    MovedOrder {
+        order: OrderId,
+    },
 }
 
 /// The refund that has changed an order, as it was then.

@@ -86,6 +86,7 @@ event_types! {
     UserTestEmailRequested = "user:test_email_requested" since Organisers,
     ShowDeleted = "show:deleted" since Productions,
     CategoryDeleted = "category:deleted" since Productions,
+    UserTicketsMoved = "user:tickets_moved" since OrderAddresses,
 }
 
 impl EventType {

@@ -233,6 +233,8 @@ pub const GUEST_RECEIVED_MAX: u32 = 100;
 pub const GUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 /// The number of orders of one guest. Joining an account moves them in one entry.
 pub const GUEST_ORDERS_MAX: u32 = 50;
+/// The further addresses whose orders a guest's sessions can open. Older orders open by their emailed links.
+pub const COMPANIONS_MAX: usize = 16;
 /// How long a called rank can be exchanged for a pass while the room is not full, in milliseconds.
 pub const ROOM_TURN_MS: u64 = 10 * 60 * 1_000;
 /// The lifetime of a pass, in milliseconds.

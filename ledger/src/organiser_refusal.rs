@@ -34,6 +34,12 @@ pub enum OrganiserRefusal {
     HasSoldShow {
         show: crate::id::ShowId,
     },
+    /// The caller's API key is for another organiser. Since version 8 of the cluster, like the next two.
+    KeyForOther,
+    /// The request or its key names an organiser on whose staff the caller is not.
+    NotOnStaff,
+    /// The caller has changed their address to the invited one, and has not confirmed it.
+    AddressNotConfirmed,
 }
 
 /// A field of a profile.

@@ -111,6 +111,10 @@ pub enum Reply {
     Organiser {
         organiser: UserId,
     },
+    /// The guest who has an order now. Since version 8 of the cluster.
+    Holder {
+        user: UserId,
+    },
 }
 
 /// The field with the invalid input.

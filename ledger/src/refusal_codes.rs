@@ -139,7 +139,7 @@ refusal_codes! {
     NotOnSale { reason: Closed::Suspended, .. } => "sale_suspended", "The show's sale is suspended after a restore";
     CounterPriceChanged { .. } => "counter_price_changed", "A price differs from the one that the box office sent";
     AddressNotCorrectable => "address_not_correctable",
-        "The buyer has an account or tickets of other sellers, so only they or an operator can change their address";
+        "The order was bought with an account, or has tickets of other sellers";
     DisputeOpen => "dispute_open", "A disputed payment cannot be paid back in another way";
     RefundSent => "refund_sent", "Only a refund that is owed or has failed can be withdrawn";
     NotOnInvoice => "not_on_invoice", "Only an order on invoice can be ended as not paid";
@@ -218,6 +218,12 @@ refusal_codes! {
         "The account was created after the waiting room's cut-off";
     Room(RoomRefusal::StaleAdvance) => "stale_advance", "Another advance of the waiting room came first";
     Organiser(OrganiserRefusal::SellerNotApproved) => "seller_not_approved", "Only approved accounts may sell";
+    Organiser(OrganiserRefusal::KeyForOther) => "key_for_other_organiser",
+        "The API key was created for another organiser";
+    Organiser(OrganiserRefusal::NotOnStaff) => "not_on_staff",
+        "The request or its API key names an organiser on whose staff the caller is not";
+    Organiser(OrganiserRefusal::AddressNotConfirmed) => "address_not_confirmed",
+        "The caller has changed their address to the invited one, and has not confirmed it";
     Organiser(OrganiserRefusal::RoleTooLow) => "role_too_low",
         "The caller's role on the organiser's staff does not allow this";
     Organiser(OrganiserRefusal::InvitationNotFound) => "invitation_not_found",

@@ -159,6 +159,11 @@ features! {
     TaxNotes = 8,
     /// A node reads the problems of the whole shop. This depends on its build, not on the cluster.
     ShopProblems = 8,
+    /// An address applies to one order or transfer, and every session that has proved an address stays.
+    OrderAddresses = 8,
+    /// Requests and API keys name their organiser. A new role applies at once, and only an organiser who may sell has
+    /// emails sent.
+    NamedOrganisers = 8,
 }
 
 impl Feature {

@@ -108,6 +108,15 @@ impl Client {
         Client::with_roles(Roles { seller: true, operator_read: true, operator_admin: true }).await
     }
 
+    /// Returns a client with a new API key of this one's user, in place of their session.
+    pub async fn key(&mut self, scopes: &[&str]) -> Client {
+        let key = self.post("/api/users/me/keys", json!({"name": "Program", "scopes": scopes})).await.is(201).body;
+        Client {
+            cookie: None,
+            ..self.with("authorization", format!("Bearer {}", key["token"].as_str().expect("a token")))
+        }
+    }
+
     /// Returns the signed-in user's id.
     pub async fn user_id(&mut self) -> String {
         self.get("/api/users/currentuser").await.body["currentUser"]["id"].as_str().expect("signed in").to_string()

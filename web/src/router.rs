@@ -4,13 +4,13 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
 use holdfast_api::App;
 use holdfast_api::for_pages::middleware;
-use http::{Method, Uri, header};
+use http::{Method, header};
 use tower::ServiceExt;
 
 use crate::client::error::PageError;
+use crate::ui::routes::{Load, PageRoutes, form_page};
 use crate::ui::state::Pages;
 use crate::ui::{assets, brand, chrome, visit};
 use crate::{account, door, operator, seller, shop, wallet};
@@ -23,14 +23,16 @@ pub fn router(app: App) -> Router {
 /// Returns the pages, in front of the API that they are clients of. They also handle browsers' requests for unknown
 /// paths.
 fn around(api: Router, app: App) -> Router {
-    let pages = Pages::new(api.clone(), app.clone());
-    let routes = Router::new()
+    let routes = PageRoutes::default()
         .merge(shop::routes())
         .merge(wallet::routes())
         .merge(seller::routes())
         .merge(door::routes())
         .merge(account::routes())
-        .merge(operator::routes())
+        .merge(operator::routes());
+    let pages = Pages::new(api.clone(), app.clone(), routes.form_pages());
+    let routes = routes
+        .finish(&pages)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(pages.clone(), visit::open))
         .layer(from_fn_with_state(app.clone(), middleware::outermost))
@@ -39,7 +41,9 @@ fn around(api: Router, app: App) -> Router {
         .layer(DefaultBodyLimit::disable())
         .with_state(pages.clone());
     // Polls are the same for all visitors, so they open no visit.
-    let polls = Router::new().route("/shows/{id}/seats/free", get(shop::shows::live::free_seats));
+    let polls = PageRoutes::default()
+        .page("/shows/{id}/seats/free", Load::Stream, shop::shows::live::free_seats)
+        .finish(&pages);
     let routes =
         routes.merge(polls.layer(from_fn_with_state(app.clone(), middleware::outermost)).with_state(pages.clone()));
     let nowhere = Router::new()
@@ -75,9 +79,10 @@ async fn no_page(State(_): State<Pages>) -> PageError {
 
 /// Handles methods that a path does not support. A path that only accepts a form redirects to the form's page, so
 /// visitors can open and reload the URL that a submission left in the address bar.
-async fn no_method(State(_): State<Pages>, method: Method, uri: Uri) -> Response {
-    let page = visit::form_page(uri.path());
-    if [Method::GET, Method::HEAD].contains(&method) && page != uri.path() {
+async fn no_method(State(pages): State<Pages>, request: Request) -> Response {
+    let path = request.uri().path();
+    let page = form_page(&pages, request.extensions(), path);
+    if [Method::GET, Method::HEAD].contains(request.method()) && page != path {
         visit::go(page)
     } else {
         PageError::no_page().into_response()

@@ -24,7 +24,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use axum::body::Body;
-use http::{HeaderMap, Method};
+use http::HeaderMap;
 use http_body_util::BodyExt;
 use tokio::time::Instant;
 
@@ -61,37 +61,6 @@ pub enum Arrival {
 }
 
 impl Arrival {
-    /// Classifies a request; `None` if it always passes.
-    pub fn of(method: &Method, path: &str) -> Option<Arrival> {
-        let mut rest = path.trim_matches('/').split('/');
-        let steps: [&str; 5] = std::array::from_fn(|_| rest.next().unwrap_or_default());
-        if *method == Method::POST {
-            return begins(steps).then_some(Arrival::Begin);
-        }
-        if *method != Method::GET && *method != Method::HEAD {
-            return None;
-        }
-        match steps {
-            // The check of a ticket at the door.
-            ["api", "tickets", "verify", "", ..] => None,
-            ["api", "tickets", "events", "", ..] | ["api", "tickets", _, "events", ""] => Some(Arrival::Stream),
-            // The polls of a seat map.
-            ["shows", _, "seats", "free", ""] => Some(Arrival::Stream),
-            ["api", "shows", _, "offers" | "sections", ""] => Some(Arrival::Look),
-            ["shows", _, "room", "", ..] | ["api", "shows", _, "room", "record"] => Some(Arrival::Look),
-            ["", ..]
-            | ["api", "tickets", _, "", ..]
-            | ["api", "shows", _, "" | "seats" | "tickets", ""]
-            | ["shows", _, "" | "seats", "", ..]
-            | ["auth", "signup", "", ..]
-            | ["api", "shows", _, "resale", ""]
-            | ["shows", _, "resale", "", ..]
-            | ["events", _, _, "", ..]
-            | ["tickets", _, "", ..] => Some(Arrival::Look),
-            _ => None,
-        }
-    }
-
     /// Returns the load, as a multiple of capacity, at which shedding of this kind starts. Streams are shed first,
     /// because pages work without them. Orders are shed last, because most buyers were already admitted to a page.
     fn shed_from(self) -> f64 {
@@ -106,29 +75,6 @@ impl Arrival {
     fn shed_share(self, load: f64) -> f64 {
         ((load - self.shed_from()) / GROWTH).clamp(0.0, 1.0)
     }
-}
-
-/// Returns whether a POST to this path starts new work.
-fn begins(steps: [&str; 5]) -> bool {
-    matches!(
-        steps,
-        ["api", "orders", "", ..]
-            | ["api", "tickets", "" | "bulk", "", ..]
-            | ["api", "tickets", _, "line" | "watch", ""]
-            | ["api", "tickets", _, "resale", ""]
-            | ["api", "transfers", "", ..]
-            | ["api", "shows", _, "room", "tokens" | "passes"]
-            | ["shows", _, "room", "join" | "enter", ""]
-            | ["shows", _, "resale", "hold", ""]
-            | ["api", "users", "signup" | "guest", "", ..]
-            | ["api", "shows", "", ..]
-            | ["api", "shows", _, "orders" | "waiting-list" | "seats" | "plan", ""]
-            | ["shows", _, "hold" | "best" | "seats" | "wait", "", ..]
-            | ["auth", "signup", "", ..]
-            | ["events", _, _, "hold", ""]
-            | ["tickets", "new", "", ..]
-            | ["tickets", _, "buy" | "join" | "watch", "", ..]
-    )
 }
 
 /// A node's throughput of new requests, and for how long their latency has exceeded the target.
@@ -346,47 +292,5 @@ mod tests {
         assert_eq!((retry_after_s(0.0, 0.0), retry_after_s(0.0, 0.99)), (2, 6));
         assert_eq!((retry_after_s(0.5, 0.0), retry_after_s(0.5, 0.99)), (4, 12));
         assert_eq!((retry_after_s(1.0, 0.0), retry_after_s(1.0, 0.99)), (10, 30));
-    }
-
-    #[test]
-    fn only_something_new_is_an_arrival() {
-        let get = |path| Arrival::of(&Method::GET, path);
-        let post = |path| Arrival::of(&Method::POST, path);
-        for page in ["/", "/tickets/5f", "/tickets/5f/", "/events/Opera/2027", "/api/tickets", "/api/tickets/5f"] {
-            assert_eq!(get(page), Some(Arrival::Look), "{page}");
-        }
-        assert_eq!(Arrival::of(&Method::HEAD, "/"), Some(Arrival::Look));
-        for stream in ["/api/tickets/events", "/api/tickets/5f/events"] {
-            assert_eq!(get(stream), Some(Arrival::Stream), "{stream}");
-        }
-        for new in
-            ["/api/orders", "/api/users/signup", "/api/tickets/bulk", "/tickets/5f/buy", "/events/Opera/2027/hold"]
-        {
-            assert_eq!(post(new), Some(Arrival::Begin), "{new}");
-        }
-        for page in ["/shows/5f", "/shows/5f/seats", "/api/shows", "/api/shows/5f", "/api/shows/5f/seats"] {
-            assert_eq!(get(page), Some(Arrival::Look), "{page}");
-        }
-        for new in ["/api/shows", "/api/shows/5f/orders", "/api/users/guest", "/shows/5f/best"] {
-            assert_eq!(post(new), Some(Arrival::Begin), "{new}");
-        }
-        assert_eq!((post("/api/users/guest/link"), post("/api/shows/5f/publish")), (None, None));
-        for kept in
-            ["/livez", "/readyz", "/orders", "/orders/5f", "/api/orders/5f", "/api/orders/5f/events", "/auth/signin"]
-        {
-            assert_eq!(get(kept), None, "{kept}");
-        }
-        for door in ["/verify", "/api/tickets/verify"] {
-            assert_eq!((get(door), post(door)), (None, None), "{door}");
-        }
-        for kept in ["/", "/api/payments", "/orders/5f/pay", "/api/orders/5f/extend", "/api/users/signin", "/webhooks"]
-        {
-            assert_eq!(post(kept), None, "{kept}");
-        }
-        for path in ["/api/operator/orders", "/api/services/payments", "/operator/users", "/api/cluster"] {
-            assert_eq!((get(path), post(path)), (None, None), "{path}");
-        }
-        assert_eq!(Arrival::of(&Method::DELETE, "/api/orders/5f"), None);
-        assert_eq!(Arrival::of(&Method::PUT, "/api/tickets/5f"), None);
     }
 }

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep, timeout};
 
-use super::limits::{Peer, Quota};
+use super::limits::{Client, Quota};
 
 /// During a rush, an address has this fraction of its `processing` budget for each core. With the default budget, that
 /// is one second a minute.
@@ -50,7 +50,7 @@ pub enum Work {
     Bulk,
 }
 
-type DebtKey = ([u8; 8], Work);
+type DebtKey = (Client, Work);
 
 /// The debts of all addresses on one node.
 pub struct FairShares {
@@ -104,13 +104,13 @@ impl FairShares {
     }
 
     /// Adds time that an address has used to its debt.
-    pub fn charge(&self, peer: Peer, work: Work, cost: Duration) {
-        self.charge_at((peer.network(), work), cost, Instant::now());
+    pub fn charge(&self, client: impl Into<Client>, work: Work, cost: Duration) {
+        self.charge_at((client.into(), work), cost, Instant::now());
     }
 
     /// Waits until an address may begin more work. Returns `None` after [`WAIT_MAX`].
-    pub async fn turn(&self, peer: Peer, work: Work) -> Option<Turn<'_>> {
-        let key = (peer.network(), work);
+    pub async fn turn(&self, client: impl Into<Client>, work: Work) -> Option<Turn<'_>> {
+        let key = (client.into(), work);
         let queue = self.usage().debt(key, self.share, Instant::now()).queue.clone();
         let wait = async {
             let _first = queue.lock().await;
@@ -195,8 +195,9 @@ impl Drop for Turn<'_> {
 #[cfg(all(test, not(madsim)))]
 mod tests {
     use super::*;
+    use crate::app::limits::ClientKind;
 
-    const HEAVY: DebtKey = ([0xff; 8], Work::Requests);
+    const HEAVY: DebtKey = (Client { network: [0xff; 8], kind: ClientKind::Visitor }, Work::Requests);
     const MS: Duration = Duration::from_millis(1);
 
     /// Returns the shares of a node with two cores and the default budget.
@@ -206,7 +207,7 @@ mod tests {
 
     /// Lets a new address use a millisecond.
     fn visit(shares: &FairShares, visitor: u32, now: Instant) {
-        shares.charge_at((u64::from(visitor).to_be_bytes(), Work::Requests), MS, now);
+        shares.charge_at((Client { network: u64::from(visitor).to_be_bytes(), ..HEAVY.0 }, Work::Requests), MS, now);
     }
 
     /// Returns the time that an address gets in a minute if it asks for 10 ms every 10 ms, after a minute of the same.

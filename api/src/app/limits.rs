@@ -35,6 +35,28 @@ impl Peer {
     }
 }
 
+/// The holder of a budget and of a share. Gates, staff and sellers' programs often use the audience's network, so each
+/// kind has its own at every address. Anybody can create more of them, so single ones have none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Client {
+    pub network: [u8; 8],
+    pub kind: ClientKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum ClientKind {
+    Visitor,
+    Gate,
+    Staff,
+    SellerKey,
+}
+
+impl From<Peer> for Client {
+    fn from(peer: Peer) -> Client {
+        Client { network: peer.network(), kind: ClientKind::Visitor }
+    }
+}
+
 /// A number of requests in a number of seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Quota {
@@ -205,8 +227,8 @@ impl Limiter {
     }
 
     /// Counts a request of an address.
-    pub fn address(&self, peer: Peer) -> Budget {
-        self.per_address.take(self.keys.hash_one(network(peer.0)), 1, self.now_s())
+    pub fn address(&self, client: impl Into<Client>) -> Budget {
+        self.per_address.take(self.keys.hash_one(client.into()), 1, self.now_s())
     }
 
     /// Counts a sign-up or sign-in of an address.
@@ -249,8 +271,8 @@ impl Limiter {
     }
 
     /// Counts the time that a request of an address has taken to process.
-    pub fn processing(&self, peer: Peer, cost_ms: u32) -> Budget {
-        self.processing.take(self.keys.hash_one(network(peer.0)), cost_ms, self.now_s())
+    pub fn processing(&self, client: impl Into<Client>, cost_ms: u32) -> Budget {
+        self.processing.take(self.keys.hash_one(client.into()), cost_ms, self.now_s())
     }
 
     /// Returns the milliseconds of processing that an address has in a window.

@@ -19,7 +19,7 @@ use futures_util::{StreamExt, stream};
 use tokio::time::{Instant, sleep};
 
 use super::fair_share::{FairShares, Turn, WAIT_MAX, Work};
-use super::limits::{Limiter, Peer};
+use super::limits::{Client, Limiter};
 use crate::wire::error::ApiError;
 
 /// The number of bytes of a response that count as a millisecond, for compressing and sending them.
@@ -37,7 +37,7 @@ thread_local! {
 pub struct Meter {
     pub limiter: Arc<Limiter>,
     pub shares: Arc<FairShares>,
-    pub peer: Peer,
+    pub client: Client,
 }
 
 /// Ends the metering of one poll, also if the poll panics.
@@ -110,10 +110,10 @@ impl Meter {
 
     async fn next_part(&self, parts: &mut BodyDataStream) -> Option<Result<Bytes, axum::Error>> {
         let _turn = loop {
-            let budget = self.limiter.processing(self.peer, 0);
+            let budget = self.limiter.processing(self.client, 0);
             if budget.exceeded {
                 sleep(Duration::from_secs(budget.reset_s.into())).await;
-            } else if let Some(turn) = self.shares.turn(self.peer, Work::Bulk).await {
+            } else if let Some(turn) = self.shares.turn(self.client, Work::Bulk).await {
                 break turn;
             }
         };
@@ -122,13 +122,13 @@ impl Meter {
 
     /// Returns 429 if the address has used up its budget.
     pub fn check(&self) -> Result<(), ApiError> {
-        self.limiter.processing(self.peer, 0).check()
+        self.limiter.processing(self.client, 0).check()
     }
 
     /// Charges time. The budget counts whole milliseconds, so most requests cost it nothing.
     pub fn charge(&self, work: Work, cost: Duration) {
-        self.limiter.processing(self.peer, u32::try_from(cost.as_millis()).unwrap_or(u32::MAX));
-        self.shares.charge(self.peer, work, cost);
+        self.limiter.processing(self.client, u32::try_from(cost.as_millis()).unwrap_or(u32::MAX));
+        self.shares.charge(self.client, work, cost);
     }
 
     /// Charges the sending of a response.
@@ -141,7 +141,7 @@ impl Meter {
     /// Waits until the address may begin bulk work. Returns 503 if its share does not allow that in time.
     pub async fn bulk_turn(&self) -> Result<Turn<'_>, ApiError> {
         let message = "Many people want tickets right now, so uploads and large files have to wait; nothing was done";
-        let turn = self.shares.turn(self.peer, Work::Bulk).await;
+        let turn = self.shares.turn(self.client, Work::Bulk).await;
         turn.ok_or_else(|| ApiError::undone("overloaded", message).retry_after(WAIT_MAX.as_secs()))
     }
 }
@@ -154,6 +154,7 @@ pub(super) mod tests {
     use futures_util::future::join_all;
 
     use super::*;
+    use crate::app::limits::Peer;
     use crate::app::limits::{Quota, RateLimits};
 
     /// Returns the meter of an address that has `left_ms` of its budget left.
@@ -162,7 +163,7 @@ pub(super) mod tests {
         let limiter = Arc::new(Limiter::new(RateLimits { per_address, ..RateLimits::default() }));
         let peer = Peer(address.parse().unwrap());
         limiter.processing(peer, 24_000 - left_ms);
-        Meter { shares: Arc::new(FairShares::new(limiter.processing_quota(), 2)), limiter, peer }
+        Meter { shares: Arc::new(FairShares::new(limiter.processing_quota(), 2)), limiter, client: peer.into() }
     }
 
     #[tokio::test]

@@ -18,6 +18,7 @@ pub mod password;
 pub mod priority;
 pub mod request_metrics;
 pub mod rooms;
+pub mod route_rules;
 pub mod scans;
 pub mod sections;
 pub mod service_token;
@@ -159,6 +160,7 @@ pub struct Shared {
     pub venue_maps: sections::MapCache,
     pub ledger_clock: LedgerClock,
     pub streams: Slots,
+    pub routes: route_rules::RouteTable,
     pub arrivals: Arrivals,
     pub priority: priority::Priority,
     pub checks: Checks,
@@ -258,6 +260,7 @@ impl App {
             venue_maps: sections::map_cache(),
             ledger_clock: LedgerClock::default(),
             streams: Slots::default(),
+            routes: Default::default(),
             arrivals: Arrivals::default(),
             priority,
             checks: Checks::default(),

@@ -99,7 +99,7 @@ impl WorkerPool {
     /// Waits until a job of the running request may begin.
     async fn begin(&self, user: Option<UserId>) -> Result<Running, ApiError> {
         let (meter, work) = (Meter::current(), self.limits.work);
-        let slot = self.enqueue(user, meter.as_ref().map(|meter| meter.peer.network()))?;
+        let slot = self.enqueue(user, meter.as_ref().map(|meter| meter.client.network))?;
         let mut charged = None;
         if let (Some(meter), Some((_, turn))) = (meter, slot.address.clone()) {
             let turn = turn.lock_owned().await;

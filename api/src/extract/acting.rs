@@ -1,6 +1,6 @@
 //! The seller for whom a caller reads: themselves, or an organiser on whose staff they are.
 
-use holdfast_ledger::entities::Permission;
+use holdfast_ledger::entities::{Permission, Principal};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -28,8 +28,10 @@ pub async fn seller_in(
     permission: Permission,
     freshness: Consistency,
 ) -> Result<UserId, ApiError> {
-    permitted(app, caller, permission, freshness, |state, user| Ok(query::door_of_user(state, user, show)?.seller))
-        .await
+    permitted(app, caller, permission, freshness, |state, principal| {
+        Ok(query::door_of_user(state, principal, show)?.seller)
+    })
+    .await
 }
 
 async fn permitted(
@@ -37,17 +39,21 @@ async fn permitted(
     caller: &Caller,
     permission: Permission,
     freshness: Consistency,
-    seller: impl Fn(&Ledger, UserId) -> Result<UserId, StoreError> + Send + Sync,
+    seller: impl Fn(&Ledger, Principal) -> Result<UserId, StoreError> + Send + Sync,
 ) -> Result<UserId, ApiError> {
-    let user = caller.signed_in.user;
+    let principal = caller.principal();
     // Most users are on no staff. Their stale reads need no leader.
-    if app.read(freshness, |state| query::memberships(state, user)).await?.value.is_empty() {
-        return Ok(user);
+    let works_alone = |state: &Ledger| {
+        Ok(query::memberships(state, principal.user)?.is_empty()
+            && query::workplace(state, principal)? == principal.user)
+    };
+    if app.read(freshness, works_alone).await?.value {
+        return Ok(principal.user);
     }
     // Only a linearizable read is sure to see a removal.
     let read = |state: &Ledger| {
-        let seller = seller(state, user)?;
-        Ok(query::permit(state, user, seller, permission)?.map(|()| seller))
+        let seller = seller(state, principal)?;
+        Ok(query::permit(state, principal, seller, permission)?.map(|()| seller))
     };
     let seen = app.read(Consistency::Linearizable, read).await?;
     seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))

@@ -15,6 +15,7 @@ use crate::extract::session::Caller;
 use crate::extract::{contested, precondition};
 use crate::wire::cards;
 use crate::wire::error::ApiError;
+use crate::wire::headers::ORGANISER_ID;
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
@@ -54,6 +55,20 @@ pub async fn once(
     }
 }
 
+/// Like [`once`], for a command that differs on a retry, because it has a new secret or depends on the state. The key
+/// covers `request` instead.
+pub async fn once_for(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    request: &[u8],
+    command: Command,
+) -> Result<Result<Done, RefusedCommand>, ApiError> {
+    let key = key(headers, request)?;
+    precondition::check(app, caller, headers, key.as_ref(), &command).await?;
+    app.propose(caller.actor(), key, command).await
+}
+
 /// Returns the command that the same request becomes in a cluster below version 6.
 fn superseded(command: &Command) -> Option<Command> {
     match command {
@@ -85,7 +100,8 @@ pub fn key(headers: &HeaderMap, request: &[u8]) -> Result<Option<IdempotencyKey>
         let message = "Idempotency-Key must not be a card number: use a random one";
         return Err(ApiError::bad_field("Idempotency-Key", "raw_card_number", message));
     }
-    Ok(Some(IdempotencyKey { key, request_hash: xxh3_128(request) }))
+    let organiser = headers.get(ORGANISER_ID).map_or(0, |organiser| xxh3_128(organiser.as_bytes()));
+    Ok(Some(IdempotencyKey { key, request_hash: xxh3_128(request) ^ organiser }))
 }
 
 /// Reads a structured-field string (RFC 9651), or a bare key, which most clients send.

@@ -26,8 +26,12 @@ use crate::wire::headers::MIN_INDEX;
 pub mod acting;
 pub mod address_quota;
 pub mod body;
+pub mod change;
 mod contested;
 pub mod csrf;
+pub mod declared;
+pub mod gate_token;
+pub mod holder;
 pub mod idempotency;
 pub mod no_body;
 pub mod paging;
@@ -164,7 +168,7 @@ impl Limited {
         if self.0.is_some() {
             app.limiter.bulk_rows(caller.signed_in.user, rows).check()?;
         }
-        meter.shares.charge(meter.peer, Work::Bulk, ROW_COST.saturating_mul(u32::try_from(rows).unwrap_or(u32::MAX)));
+        meter.shares.charge(meter.client, Work::Bulk, ROW_COST.saturating_mul(u32::try_from(rows).unwrap_or(u32::MAX)));
         Ok(())
     }
 }

@@ -14,17 +14,16 @@ use http::{HeaderValue, StatusCode, Uri, header};
 use serde::Serialize;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::freshness;
-use crate::extract::{PageQuery, QueryOf};
+use crate::extract::{PageQuery, QueryOf, freshness};
 use crate::wire::error::ApiError;
 use crate::wire::headers::{NEXT_CURSOR, json};
 
 /// Number of rows in a page if the caller gives no `limit`.
 const PAGE_ROWS_DEFAULT: usize = 50;
-/// Maximum number of rows in a page of a door's lists, which gates load whole.
+/// Maximum number of rows in a page of the lists that can be loaded whole.
 pub const LONG_PAGE_ROWS_MAX: usize = 1_000;
 /// Maximum number of rows in a list that is requested without `limit` and `cursor`.
-const WHOLE_ROWS_MAX: usize = 1_000;
+const WHOLE_ROWS_MAX: usize = LONG_PAGE_ROWS_MAX;
 /// The maximum number of index pages that are read for one response. A page has few rows if the filter excludes most of
 /// them, such as tickets whose events have begun.
 const PAGES_MAX: usize = 25;

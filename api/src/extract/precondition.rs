@@ -4,7 +4,7 @@
 //! changes the version is compared here, just before the command is proposed.
 
 use holdfast_ledger::command::{Command, IdempotencyKey, Target};
-use holdfast_ledger::entities::{Permission, Show, ShowStatus};
+use holdfast_ledger::entities::{Permission, Principal, Show, ShowStatus};
 use holdfast_ledger::id::{PaymentId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -46,7 +46,7 @@ pub async fn check(
             Some(key) => query::is_remembered(state, caller.signed_in.user, &key.key)?,
             None => false,
         };
-        let is_compared = !is_repeat && is_entitled(state, caller.signed_in.user, command, &entity)?;
+        let is_compared = !is_repeat && is_entitled(state, caller.principal(), command, &entity)?;
         Ok(if is_compared { version(state, &entity, wanted)? } else { None })
     };
     let seen = match entity {
@@ -91,9 +91,10 @@ fn compare(present: &Reading<Option<u64>>, wanted: u64) -> Result<(), ApiError> 
     }
 }
 
-/// Returns whether `user` may send the command for this entity. Others get the ledger's rejection, and learn no version
+/// Returns whether a user may send the command for this entity. Others get the ledger's rejection, and learn no version
 /// (RFC 9110, section 13.2.1).
-fn is_entitled(state: &Ledger, user: UserId, command: &Command, entity: &Target) -> Result<bool, StoreError> {
+fn is_entitled(state: &Ledger, principal: Principal, command: &Command, entity: &Target) -> Result<bool, StoreError> {
+    let user = principal.user;
     let is_for_buyers = matches!(
         command,
         Command::JoinLine { .. }
@@ -103,12 +104,12 @@ fn is_entitled(state: &Ledger, user: UserId, command: &Command, entity: &Target)
     );
     let owner = match entity {
         Target::Ticket(id) if !is_for_buyers => match query::ticket(state, *id)? {
-            Some(ticket) if query::may(state, user, ticket.seller, Permission::View)? => Some(user),
+            Some(ticket) if query::may(state, principal, ticket.seller, Permission::View)? => Some(user),
             ticket => ticket.map(|ticket| ticket.seller),
         },
         // A 412 would tell anybody that a draft exists.
         Target::Show(id) => match query::show(state, *id)?.filter(|it| it.status == ShowStatus::Draft) {
-            Some(Show { organiser: Some(id), .. }) if !query::may(state, user, id, Permission::View)? => Some(id),
+            Some(Show { organiser: Some(id), .. }) if !query::may(state, principal, id, Permission::View)? => Some(id),
             _ => None,
         },
         Target::Order(id) => query::order(state, *id)?.map(|order| order.user),

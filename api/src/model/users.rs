@@ -52,6 +52,10 @@ pub struct KeyView<'a> {
     #[schema(value_type = EntityId)]
     pub id: ApiKeyId,
     pub name: Cow<'a, str>,
+    /// The only organiser for whom the key acts. A key from before cluster version 8 follows its user's workplace.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub organiser_id: Option<UserId>,
     /// Any of `read`, `sell` and `buy`.
     pub scopes: Vec<Cow<'static, str>>,
     #[schema(value_type = Time)]

@@ -34,6 +34,8 @@ const GENERAL: &[&str] = &[
     "not_owner",
     "forbidden",
     "role_too_low",
+    "not_on_staff",
+    "key_for_other_organiser",
     "seller_not_approved",
     "account_required",
     "key_not_allowed",
@@ -198,7 +200,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     (
         "post /api/organisers/staff/accept",
         &[
-            "already_staff invitation_expired invitation_for_other invitation_not_found invitation_used",
+            "address_not_confirmed already_staff invitation_expired invitation_for_other invitation_not_found invitation_used",
             "link_invalid too_many_organisers",
         ],
     ),
@@ -422,6 +424,10 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ),
     ("put /api/shows/{id}/orders/{orderId}/email", &["address_not_correctable user_not_found"]),
     ("post /api/shows/{id}/orders/{orderId}/resend", &["email_required user_not_found"]),
+    (
+        "put /api/orders/{id}/email",
+        &["not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"],
+    ),
     ("put /api/orders/{id}/name", &["order_cancelled order_expired show_not_found"]),
     ("get /api/sales/totals", &["sales_not_recorded"]),
     ("get /api/sales/shows", &["sales_not_recorded"]),

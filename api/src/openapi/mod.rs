@@ -20,12 +20,11 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http::header;
 use serde_json::{Map, Value, json};
-use utoipa::openapi::OpenApi;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
-use crate::extract::session::{self, api_key::Need};
+use crate::extract::declared::{ApiRoutes, Declarations, Load, Need};
+use crate::extract::session;
 use crate::wire::error::FieldError;
 use crate::wire::shapes::Problem;
 
@@ -36,8 +35,11 @@ const TAGGED: [&str; 8] =
 /// The path parameters that are entity ids. Others are strings.
 const ID_PARTS: [&str; 2] = ["id", "categoryId"];
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(show)).routes(routes!(docs::page)).routes(routes!(docs::file))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::SignIn, Load::Exempt)
+        .route(routes!(docs::page), Need::SignIn, Load::Exempt)
+        .route(routes!(docs::file), Need::SignIn, Load::Exempt)
 }
 
 /// `GET /api/openapi.json`: returns the OpenAPI 3.1 document of this API.
@@ -54,10 +56,10 @@ async fn show(State(app): State<App>) -> Response {
 }
 
 /// Describes all routes. The router passes it in, because this module is below the router.
-static DESCRIBE: OnceLock<fn() -> OpenApi> = OnceLock::new();
+static DESCRIBE: OnceLock<fn() -> ApiRoutes> = OnceLock::new();
 
 /// Sets the function that describes all routes. It is called when the document is first requested.
-pub fn describe_with(describe: fn() -> OpenApi) {
+pub fn describe_with(describe: fn() -> ApiRoutes) {
     DESCRIBE.get_or_init(|| describe);
 }
 
@@ -66,8 +68,9 @@ fn document(session_cookie: &'static str) -> Bytes {
     static DOCUMENTS: Mutex<BTreeMap<&str, Bytes>> = Mutex::new(BTreeMap::new());
     let encode = || {
         let describe = DESCRIBE.get().expect("the router sets it before it serves");
-        let mut document = serde_json::to_value(describe()).expect("an OpenAPI document has a JSON form");
-        complete(&mut document);
+        let (router, declared) = describe().finish();
+        let mut document = serde_json::to_value(router.into_openapi()).expect("an OpenAPI document has a JSON form");
+        complete(&mut document, &declared);
         document["components"]["securitySchemes"]["session"]["name"] = json!(session_cookie);
         let mut text = serde_json::to_vec_pretty(&document).expect("JSON has a text form");
         text.push(b'\n');
@@ -90,7 +93,7 @@ const HEADERS: [(&str, &str, &str); 8] = [
 ];
 
 /// Adds the parts that every operation has.
-fn complete(document: &mut Value) {
+fn complete(document: &mut Value, declared: &Declarations) {
     document["openapi"] = json!("3.1.0");
     document["info"] = json!({
         "title": "Holdfast",
@@ -110,7 +113,7 @@ fn complete(document: &mut Value) {
         "session": {"type": "apiKey", "in": "cookie", "name": "session",
             "description": "The cookie that a sign-in sets: session, or __Host-session if the service is reached by HTTPS."},
         "bearer": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT",
-            "description": "The same token in the Authorization header."},
+            "description": "The same token in the Authorization header. With either, staff name their organiser in the header Organiser-Id."},
         "apiKey": {"type": "http", "scheme": "bearer", "bearerFormat": "hfk_…",
             "description": "The token of an API key, with which a client acts for a user. The scopes are read, sell and buy."},
         "gate": {"type": "apiKey", "in": "header", "name": "Gate-Token",
@@ -126,20 +129,16 @@ fn complete(document: &mut Value) {
         .collect::<Map<_, _>>()
         .into();
     let mut shared = Map::new();
-    let paths = document["paths"].as_object_mut().into_iter().flatten();
-    for (path, item) in paths {
-        for method in METHODS {
-            if let Some(operation) = item.get_mut(method) {
-                complete_operation(method, path, operation, &mut shared);
-            }
-        }
+    for (method, path, rules) in declared {
+        let method = method.as_str().to_lowercase();
+        complete_operation(&method, path, rules.need, &mut document["paths"][path][&method], &mut shared);
     }
     document["components"]["responses"] = Value::Object(shared);
     requests::complete_schemas(document);
 }
 
 /// Completes one operation. Responses that many operations have go to `shared`, and the operation refers to them.
-fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &mut Map<String, Value>) {
+fn complete_operation(method: &str, path: &str, need: Need, operation: &mut Value, shared: &mut Map<String, Value>) {
     operation["operationId"] = json!(operation_id(method, path));
     operation["x-error-codes"] = json!(error_codes::of_operation(method, path));
     describe(operation);
@@ -172,8 +171,11 @@ fn complete_operation(method: &str, path: &str, operation: &mut Value, shared: &
     let ways = operation["security"].as_array().cloned().unwrap_or_default();
     let (open, ways): (Vec<Value>, Vec<Value>) = ways.into_iter().partition(is_open);
     if let Some(roles) = ways.first().and_then(|way| way.get("session")).cloned() {
-        let key = Some(Need::of(method == "get", path).scopes()).filter(|scopes| !scopes.is_empty());
-        let key = key.map(|scopes| json!({"apiKey": scopes}));
+        let key = Some(need.scopes()).filter(|scopes| !scopes.is_empty());
+        let key = key
+            .into_iter()
+            .chain((need == Need::SellOrRead).then(|| Need::Read.scopes()))
+            .map(|scopes| json!({"apiKey": scopes}));
         let signed_in = [json!({"session": roles}), json!({"bearer": roles})];
         let security = open.into_iter().chain(signed_in).chain(key).chain(ways.into_iter().skip(1)).collect();
         operation["security"] = Value::Array(security);

@@ -11,7 +11,18 @@ use crate::extract::{PARAMETER_CHARACTERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES};
 
 const SCHEMAS: &str = "#/components/schemas/";
 /// The lists whose pages may have [`LONG_PAGE_ROWS_MAX`] rows.
-const LONG_LISTS: [&str; 2] = ["/api/shows/{id}/door-list", "/api/shows/{id}/guests"];
+const LONG_LISTS: &[&str] = &[
+    "/api/operator/orders",
+    "/api/operator/users",
+    "/api/shows/{id}/orders",
+    "/api/shows/{id}/gates",
+    "/api/orders",
+    "/api/shows/{id}/dates",
+    "/api/shows/{id}/tickets",
+    "/api/tickets",
+    "/api/shows/{id}/door-list",
+    "/api/shows/{id}/guests",
+];
 /// The request bodies whose times need an offset, because they are not times at a venue.
 const WITHOUT_VENUE: [&str; 2] = ["NewRoom", "OfflineScan"];
 

@@ -80,6 +80,7 @@ pub async fn change(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<ChangeBody, DeploymentView>();
     let ChangeBody { provider, relays_events } = body.parse_known()?;
     let command = Command::SetDeployment { provider: provider.map(Into::into), relays_events };
     let done = idempotency::once(&app, &caller, &headers, command).await??;

@@ -19,7 +19,7 @@ use utoipa::IntoParams;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::no_body::OptionalBody;
-use crate::extract::paging::Paging;
+use crate::extract::paging::{LongListing, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::orders::OrderView;
@@ -118,7 +118,7 @@ pub async fn search(
     _: OperatorReader,
     QueryOf(query): QueryOf<OrdersQuery>,
     QueryOf(PartQuery { part }): QueryOf<PartQuery>,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     if let Some(part) = part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
         return with_part(&app, &listing, part, Wanted { status: query.status()?, id: None }).await;

@@ -81,6 +81,7 @@ pub async fn set_ceiling(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<CeilingBody, CeilingView>();
     let CeilingBody { passes_per_second: passes_per_s } = body.parse_known()?;
     if !(1..=ROOM_CEILING_MAX).contains(&passes_per_s) {
         return Err(ApiError::bad_field("passesPerSecond", "invalid", format!("Must be 1 to {ROOM_CEILING_MAX}")));

@@ -99,10 +99,12 @@ pub async fn set_policy(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let Reading { value: (saved, _), version, .. } = app.read(Consistency::Linearizable, policy_of).await?;
+    let ShowPolicy { approval_required, shows_per_organiser_max } = saved;
+    let body = body.over::<PolicyView, _>(&PolicyView { approval_required, shows_per_organiser_max, sellers: None });
     let PolicyView { approval_required, shows_per_organiser_max, sellers } = body.parse_known()?;
     let policy = ShowPolicy { approval_required, shows_per_organiser_max };
     // Below version 7 anybody sells, so a client may send back what it has read.
-    let version = app.read(Consistency::Linearizable, |_| Ok(())).await?.version;
     let command = match sellers.filter(|it| *it == SellersName::Approved || versions::has_organisers(version)) {
         Some(sellers) => Command::SetSellerPolicy { policy, sellers: sellers.into() },
         None => Command::SetShowPolicy(policy),
@@ -168,7 +170,11 @@ pub async fn set_organiser(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (user, OrganiserView { approved, shows_max, .. }) = (path_id(&id, "id")?, body.parse_known()?);
+    let user = path_id(&id, "id")?;
+    let Organiser { approved, shows_max, shows } =
+        app.read(Consistency::Linearizable, |state| query::organiser(state, user)).await?.value;
+    let body = body.over::<OrganiserView, _>(&OrganiserView { approved, shows_max, shows });
+    let OrganiserView { approved, shows_max, .. } = body.parse_known()?;
     let done =
         idempotency::once(&app, &caller, &headers, Command::SetOrganiser { user, approved, shows_max }).await??;
     Ok(marked(organiser_response(app.read_own(done.index, |state| organiser_of(state, user)).await?)?, done.replayed))

@@ -19,7 +19,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Paging;
+use crate::extract::paging::{LongListing, Paging};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::operator::accounts::AccountView;
@@ -73,7 +73,7 @@ pub async fn search(
     State(app): State<App>,
     _: OperatorReader,
     QueryOf(query): QueryOf<UsersQuery>,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     if let Some(part) = query.part.as_deref().map(str::trim).filter(|part| !part.is_empty()) {
         return with_part(&app, &listing, part).await;
@@ -185,6 +185,7 @@ pub async fn set_roles(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<RolesBody, AccountView>();
     let user = path_id(&id, "id")?;
     let RolesBody { roles } = body.parse_known()?;
     if roles.iter().any(|role| !ROLES.contains(&role.as_str())) {
@@ -224,6 +225,7 @@ pub async fn correct_email(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<EmailBody, AccountView>();
     let user = path_id(&id, "id")?;
     let email = {
         let mut errors = FieldErrors::default();

@@ -16,11 +16,11 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
@@ -29,8 +29,12 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(admit, undo))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(admit), Need::Sell, Load::Exempt)
+        .original()
+        .route(routes!(undo), Need::Sell, Load::Exempt)
+        .original()
 }
 
 /// The ticket's order, and the gate.
@@ -89,8 +93,9 @@ async fn check_dispute(app: &App, caller: &Caller, ticket: TicketId, order: Orde
     let user = caller.signed_in.user;
     let find = |state: &Ledger| {
         let seller = query::ticket(state, ticket)?.map(|ticket| ticket.seller);
-        let is_seller = seller
-            .map_or(Ok(false), |seller| query::may(state, user, seller, holdfast_ledger::entities::Permission::Door))?;
+        let is_seller = seller.map_or(Ok(false), |seller| {
+            query::may(state, caller.principal(), seller, holdfast_ledger::entities::Permission::Door)
+        })?;
         let may_admit = is_seller || query::user(state, user)?.is_some_and(|user| user.roles.operator_admin);
         let Some(order) = query::order(state, order)?.filter(|_| may_admit) else { return Ok(false) };
         is_charged_back(state, &order)

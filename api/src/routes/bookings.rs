@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
-use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Permission, TaxRate};
+use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Permission, Principal, TaxRate};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
@@ -14,10 +14,10 @@ use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery};
@@ -26,8 +26,12 @@ use crate::wire::error::{ApiError, refused};
 use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(bookings)).routes(routes!(booking_totals))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(bookings), Need::Read, Load::Exempt).route(
+        routes!(booking_totals),
+        Need::Read,
+        Load::Exempt,
+    )
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -56,9 +60,9 @@ impl PeriodQuery {
 }
 
 /// Returns the organiser whose bookings a user reads, or why they cannot.
-fn seller_of(state: &Ledger, user: UserId) -> Result<Result<UserId, ApiError>, StoreError> {
-    let seller = query::workplace(state, user)?;
-    if let Err(refusal) = query::permit(state, user, seller, Permission::Sales)? {
+fn seller_of(state: &Ledger, principal: Principal) -> Result<Result<UserId, ApiError>, StoreError> {
+    let seller = query::workplace(state, principal)?;
+    if let Err(refusal) = query::permit(state, principal, seller, Permission::Sales)? {
         return Ok(Err(refused(&refusal, state.meta().now_ms)));
     }
     if !query::bookings_are_complete(state) {
@@ -109,7 +113,7 @@ async fn bookings(
     mut listing: Paging,
 ) -> Result<Response, ApiError> {
     let period = period.read()?;
-    let seller = required(listing.read_first(&app, |state| seller_of(state, caller.signed_in.user)).await?)?;
+    let seller = required(listing.read_first(&app, |state| seller_of(state, caller.principal())).await?)?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit: usize| {
         let Page { rows, next } = query::bookings_of_seller(state, seller, period, after, limit)?;
         let rows = rows.into_iter().map(|(order, booking)| view(state, order, booking));
@@ -161,7 +165,7 @@ async fn booking_totals(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let period = period.read()?;
-    let seller = required(app.read(freshness, |state| seller_of(state, caller.signed_in.user)).await?)?;
+    let seller = required(app.read(freshness, |state| seller_of(state, caller.principal())).await?)?;
     let (mut totals, mut after) = (Totals::default(), None::<Cursor>);
     loop {
         // One read per page, so that a long period does not delay applying entries.

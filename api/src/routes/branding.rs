@@ -11,12 +11,12 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::{self, JsonBody};
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency};
 use crate::model::organisers::SellersName;
@@ -29,12 +29,13 @@ use crate::wire::shapes::{File, IdempotencyParam, Problem};
 /// The name of a shop that has not been given one.
 pub const DEFAULT_NAME: &str = "Holdfast";
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(show))
-        .routes(routes!(logo))
-        .routes(routes!(set))
-        .routes(routes!(set_logo, remove_logo))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::SignIn, Load::Exempt)
+        .route(routes!(logo), Need::SignIn, Load::Exempt)
+        .route(routes!(set), Need::SignIn, Load::Exempt)
+        .route(routes!(set_logo), Need::SignIn, Load::Exempt)
+        .route(routes!(remove_logo), Need::SignIn, Load::Exempt)
 }
 
 /// The shop's branding.
@@ -79,9 +80,12 @@ fn read(state: &Ledger) -> Result<(Branding, SellersName), holdfast_ledger::stor
 }
 
 fn respond(seen: Reading<(Branding, SellersName)>) -> Response {
-    let (Branding { version, name, colour, logo }, sellers) = seen.value;
+    json(StatusCode::OK, &view(seen.value), seen.index)
+}
+
+fn view((Branding { version, name, colour, logo }, sellers): (Branding, SellersName)) -> BrandingView {
     let colour = colour.map(Colour);
-    let view = BrandingView {
+    BrandingView {
         name: name.unwrap_or(DEFAULT_NAME.into()),
         version,
         colour: colour.map(|colour| colour.to_string()),
@@ -92,8 +96,7 @@ fn respond(seen: Reading<(Branding, SellersName)>) -> Response {
             height: logo.height,
         }),
         sellers: Some(sellers).filter(|sellers| *sellers == SellersName::Approved),
-    };
-    json(StatusCode::OK, &view, seen.index)
+    }
 }
 
 /// `GET /api/branding`: returns the shop's name, colour and logo.
@@ -168,9 +171,12 @@ async fn set(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.over::<BrandingBody, _>(&view(app.read(Consistency::Linearizable, read).await?.value));
     let new = {
         let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
-        let name = filled(given.name).and_then(|name| errors.line(Some(name), "name", SHOP_NAME_CHARS_MAX));
+        let name = filled(given.name)
+            .and_then(|name| errors.line(Some(name), "name", SHOP_NAME_CHARS_MAX))
+            .filter(|name| name != DEFAULT_NAME);
         let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
         let colour = errors.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
         errors.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?

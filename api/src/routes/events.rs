@@ -18,23 +18,20 @@ use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::QueryOf;
-use crate::extract::freshness;
-use crate::extract::paging;
-use crate::extract::roles::OperatorReader;
-use crate::extract::roles::ServiceCaller;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::roles::{OperatorReader, ServiceCaller};
 use crate::extract::session::Identity;
+use crate::extract::{QueryOf, freshness, paging};
 use crate::routes::live::{Frame, Reader, Watched, respond};
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::headers::json as json_response;
 use crate::wire::shapes::Problem;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(feed))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(feed), Need::SignIn, Load::Exempt)
 }
 
 /// A caller who may read all events: an operator, or a service.

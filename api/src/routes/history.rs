@@ -6,12 +6,13 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::Change;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query::{self, Cursor};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::paging::Paging;
-use crate::extract::session::{Caller, Identity};
+use crate::extract::session::Identity;
 use crate::extract::{PageQuery, PathText};
 use crate::model::tickets::ChangeView;
 use crate::routes::orders::owned;
@@ -19,8 +20,11 @@ use crate::routes::shows::visible_ticket;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(of_ticket)).routes(routes!(of_order))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(of_ticket), Need::Read, Load::Exempt)
+        .route(routes!(of_order), Need::Read, Load::Exempt)
+        .original()
 }
 
 /// `GET /api/tickets/:id/history`: returns the changes of a ticket.
@@ -52,7 +56,7 @@ async fn of_ticket(
 )]
 async fn of_order(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     listing: Paging,
 ) -> Result<Response, ApiError> {

@@ -1,54 +1,110 @@
-//! Tells a buyer that no email will come for their order. Only the notifications service knows when an address has had
+//! The address of an order, and whether its email will come.
+//!
+//! Only the notifications service knows when an address has had
 //! its emails of the day, so it records that in the ledger. Requires cluster version 7.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::id::OrderId;
+use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
+use http::HeaderMap;
 use http::StatusCode;
+use serde::Deserialize;
 use serde::Serialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::orders::owned;
 use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
+use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
-use crate::wire::fields::path_id;
+use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::json;
+use crate::wire::shapes::IfMatchParam;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(show)).routes(routes!(withhold))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::Read, Load::Exempt)
+        .route(routes!(correct), Need::SignIn, Load::Exempt)
+        .route(routes!(withhold), Need::SignIn, Load::Exempt)
 }
 
 /// The email that confirms an order.
 #[derive(Serialize, ToSchema)]
 struct OrderEmail {
+    /// The address to which it goes. Empty until a guest has given one.
+    email: String,
     /// `true`: it is not sent, because the address is unverified and has had its emails about free tickets today.
     withheld: bool,
 }
 
-/// `GET /api/orders/:id/email`: returns whether the confirmation of one of the caller's orders was withheld. That is
-/// decided soon after the order completes, and raises its version.
+/// `GET /api/orders/:id/email`: returns the address of one of the caller's orders, and whether its confirmation was
+/// withheld. That is decided soon after the order completes, and raises its version.
 #[utoipa::path(
     get, path = "/api/orders/{id}/email", tag = "orders", security(("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The state of the email", body = OrderEmail))
 )]
 async fn show(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
-    let id = path_id(&id, "orderId")?;
-    let read = |state: &Ledger| Ok((query::order(state, id)?, query::is_email_withheld(state, id)?));
+    respond(&app, &caller, path_id(&id, "orderId")?, freshness).await
+}
+
+async fn respond(app: &App, caller: &Caller, id: OrderId, freshness: Consistency) -> Result<Response, ApiError> {
+    let read = |state: &Ledger| {
+        let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
+        Ok((query::order(state, id)?, OrderEmail { email, withheld: query::is_email_withheld(state, id)? }))
+    };
     let seen = app.read(freshness, read).await?;
-    let (order, withheld) = seen.value;
-    owned(order, &caller, seen.index)?;
-    Ok(json(StatusCode::OK, &OrderEmail { withheld }, seen.index))
+    let (order, email) = seen.value;
+    owned(order, caller, seen.index)?;
+    Ok(json(StatusCode::OK, &email, seen.index))
+}
+
+#[derive(Deserialize, ToSchema)]
+struct OrderEmailChange<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    email: Raw<'a>,
+}
+
+impl Members for OrderEmailChange<'_> {
+    const KNOWN: &'static [&'static str] = &["email", "withheld"];
+}
+
+/// `PUT /api/orders/:id/email`: corrects the address of one of a guest's orders. Its tickets are sent there with new
+/// codes, and the old address is told. The guest's other orders stay as they are. Requires cluster version 8.
+#[utoipa::path(
+    put, path = "/api/orders/{id}/email", tag = "orders", security(("session" = [])), params(IfMatchParam),
+    request_body = OrderEmailChange, responses((status = 200, description = "The address", body = OrderEmail))
+)]
+async fn correct(
+    State(app): State<App>,
+    Holder(caller): Holder,
+    limited: Limited,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (order, mut errors) = (path_id(&id, "orderId")?, FieldErrors::default());
+    let email = new_email(body.parse_known::<OrderEmailChange>()?.email, &mut errors);
+    let command = Command::SetOrderEmail { order, email: errors.settle(email)?, tagged: Default::default() };
+    address_quota::take_email(&app, limited).await?;
+    let done = precondition::propose(&app, &caller, &headers, command).await??;
+    let caller = if let Reply::Holder { user } = done.reply { caller.as_holder(user) } else { caller };
+    respond(&app, &caller, order, Consistency::AtLeast(done.index)).await
 }
 
 /// `POST /api/services/orders/:id/withhold-email`: records that the confirmation of an order is not sent. Requires

@@ -27,13 +27,14 @@ use std::borrow::Cow;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::extract::{Fresh, PathText, ReadQuery, holder, idempotency};
 use crate::model::orders::OrderView;
 use crate::model::payments::{NextAction, PaymentView};
 use crate::routes::orders::{self};
@@ -165,8 +166,12 @@ fn decision(payment: &Payment, order: &Order) -> Decision {
     }
 }
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(pay)).routes(routes!(show))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(pay), Need::Buy, Load::Exempt)
+        .original()
+        .route(routes!(show), Need::Read, Load::Exempt)
+        .original()
 }
 
 /// `POST /api/payments` `{token, orderId}`: pays for an order. Returns 201 when the order is complete, and 402 when the
@@ -200,7 +205,8 @@ pub async fn pay(
 ) -> Result<Response, ApiError> {
     let (body, mut field_errors) = (body.parse_known::<PayBody>()?, FieldErrors::default());
     let order = fields::id::<OrderId>(body.order_id);
-    let free = match order {
+    let mut caller = holder::of(&app, caller, order.map(|order| order.0)).await?;
+    let mut free = match order {
         Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
         None => None,
     };
@@ -218,7 +224,18 @@ pub async fn pay(
                 _ => false,
             }))
         };
-        users::set_contact(&app, &caller, email, is_payable).await?;
+        if let Some(email) = users::given_address(&app, &caller, email, is_payable).await? {
+            let command = Command::SetOrderEmail { order, email, tagged: Default::default() };
+            match app.propose(caller.actor(), None, command).await? {
+                Ok(Done { reply: Reply::Holder { user }, .. }) => (caller, free) = (caller.as_holder(user), None),
+                Err(rejected) if matches!(rejected.refusal, Refusal::Invalid { .. } | Refusal::TooMany { .. }) => {
+                    return Err(rejected.into());
+                }
+                // A concurrent request has changed the order, and the payment's own result says how.
+                Err(_) => caller = holder::of(&app, caller, Some(order.0)).await?,
+                Ok(_) => {}
+            }
+        }
     }
     if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
         return orders::respond(&app, StatusCode::OK, order, seen, None).await;
@@ -357,7 +374,7 @@ pub fn payment_and_order(state: &Ledger, id: PaymentId) -> Result<Found, StoreEr
 )]
 pub async fn show(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
     Fresh(freshness): Fresh,

@@ -86,13 +86,18 @@ async fn count_guess(
 /// The reader of a show's categories.
 #[derive(Clone, Copy)]
 pub struct Audience<'a> {
-    /// The organiser's staff see every category, price and code.
+    /// The organiser's staff see every category and price.
     pub is_staff: bool,
+    pub sees_codes: bool,
     pub code: Option<&'a str>,
     pub now_ms: u64,
 }
 
 impl Audience<'_> {
+    pub fn organiser(now_ms: u64) -> Audience<'static> {
+        Audience { is_staff: true, sees_codes: true, code: None, now_ms }
+    }
+
     pub fn sees(&self, category: &Category) -> bool {
         self.is_staff || category.is_visible(self.code)
     }
@@ -107,7 +112,7 @@ impl Audience<'_> {
             limit: price.rules.limit,
             left: price.left(),
             needs_code: price.rules.code.is_some().then_some(true),
-            code: price.rules.code.as_deref().filter(|_| self.is_staff).map(Cow::from),
+            code: price.rules.code.as_deref().filter(|_| self.sees_codes).map(Cow::from),
             closed: category.check_prices(&[Some(price.name.as_str())], access).err().map(Into::into),
         }
     }

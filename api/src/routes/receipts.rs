@@ -7,18 +7,18 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Issuer, Permission, Sale};
-use holdfast_ledger::id::{OrderId, UserId};
+use holdfast_ledger::entities::{Booking, BookingKind, BookingMethod, Issuer, Permission, Principal, Sale};
+use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, BookingRecord};
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
-use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::model::bookings::{BookingLineView, IssuerView, MethodView, RateView, ReceiptKind, ReceiptView};
 use crate::model::sales::CauseView;
@@ -27,8 +27,12 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(receipts)).routes(routes!(receipts_to_send))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(receipts), Need::Read, Load::Exempt).route(
+        routes!(receipts_to_send),
+        Need::SignIn,
+        Load::Exempt,
+    )
 }
 
 impl From<BookingMethod> for MethodView {
@@ -150,15 +154,19 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
 }
 
 /// Returns the documents that a user may see: all for the buyer, and for staff those of their organiser.
-fn visible(state: &Ledger, id: OrderId, user: UserId) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
+fn visible(
+    state: &Ledger,
+    id: OrderId,
+    principal: Principal,
+) -> Result<Result<Vec<ReceiptView>, ApiError>, StoreError> {
     let Some(order) = query::order(state, id)? else { return Ok(Err(ApiError::not_found("order_not_found"))) };
     let mut bookings = Vec::new();
     for booking in query::bookings_of_order(state, id)? {
-        if order.user == user || query::may(state, user, booking.seller, Permission::FindOrders)? {
+        if order.user == principal.user || query::may(state, principal, booking.seller, Permission::FindOrders)? {
             bookings.push(booking);
         }
     }
-    if order.user != user && bookings.is_empty() {
+    if order.user != principal.user && bookings.is_empty() {
         return Ok(Err(ApiError::not_owner()));
     }
     documents(state, id, &bookings).map(Ok)
@@ -172,12 +180,12 @@ fn visible(state: &Ledger, id: OrderId, user: UserId) -> Result<Result<Vec<Recei
 )]
 async fn receipts(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
-    let seen = app.read(freshness, |state| visible(state, id, caller.signed_in.user)).await?;
+    let seen = app.read(freshness, |state| visible(state, id, caller.principal())).await?;
     let views = seen.value.map_err(|error| error.log_index(seen.index))?;
     Ok(json(StatusCode::OK, &views, seen.index))
 }

@@ -13,15 +13,14 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use http::HeaderMap;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::acting;
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, PathText, idempotency};
+use crate::extract::{PageQuery, PathText, acting, idempotency};
 use crate::model::refunds::{RequestView, RequestedView};
 use crate::model::seat::SeatView;
 use crate::routes::refund_requests::ReasonBody;
@@ -30,8 +29,11 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list)).routes(routes!(grant)).routes(routes!(refuse))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(list), Need::SellOrRead, Load::Exempt)
+        .route(routes!(grant), Need::Sell, Load::Exempt)
+        .route(routes!(refuse), Need::Sell, Load::Exempt)
 }
 
 struct Requested {
@@ -104,7 +106,9 @@ async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result
     let seller = acting::workplace(&app, &caller, Permission::Refunds, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit| -> Result<Page<OpenRequest>, StoreError> {
         let Page { rows, next } = query::refund_requests_of_seller(state, seller, after, limit)?;
-        let rows = rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;
+        let mut rows: Vec<_> =
+            rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;
+        rows.iter_mut().filter(|_| !caller.sees_secrets).for_each(|row| (row.email, row.name) = (None, None));
         Ok(Page { rows, next })
     };
     Ok(listing.respond(&listing.read(&app, read).await?, OpenRequest::view))

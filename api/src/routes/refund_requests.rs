@@ -13,12 +13,12 @@ use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
-use crate::extract::session::Caller;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::orders::respond;
@@ -29,8 +29,8 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::marked;
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(ask))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(ask), Need::Buy, Load::Exempt).original()
 }
 
 /// The reason for a request, or for its refusal.
@@ -119,7 +119,7 @@ pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {
 )]
 async fn ask(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,

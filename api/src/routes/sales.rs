@@ -16,21 +16,20 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::PageQuery;
-use crate::extract::acting;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
+use crate::extract::{PageQuery, acting};
 use crate::model::sales::{CauseView, RefundView, SaleView};
 use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
 use crate::wire::error::ApiError;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(list), Need::Read, Load::Exempt)
 }
 
 impl From<RefundCause> for CauseView {

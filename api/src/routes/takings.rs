@@ -19,15 +19,14 @@ use holdfast_raft::node::Consistency;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::acting;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::paging::Paging;
 use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
+use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, acting};
 use crate::model::takings::{RefundSumView, RefundSumsView, ShowMoneyView, TakingsView};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -38,9 +37,15 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How far back the shop's takings are added up, in days.
 const SINCE_DAYS_MAX: u64 = 32;
 
-pub fn routes() -> OpenApiRouter<App> {
-    let of_sellers = OpenApiRouter::new().routes(routes!(totals)).routes(routes!(by_show)).routes(routes!(by_day));
-    of_sellers.routes(routes!(of_show)).routes(routes!(by_hour)).routes(routes!(of_shop))
+pub fn routes() -> ApiRoutes {
+    let of_sellers = ApiRoutes::default()
+        .route(routes!(totals), Need::Read, Load::Exempt)
+        .route(routes!(by_show), Need::Read, Load::Exempt)
+        .route(routes!(by_day), Need::Read, Load::Exempt);
+    of_sellers
+        .route(routes!(of_show), Need::SellOrRead, Load::Exempt)
+        .route(routes!(by_hour), Need::SellOrRead, Load::Exempt)
+        .route(routes!(of_shop), Need::SignIn, Load::Exempt)
 }
 
 impl TakingsView {

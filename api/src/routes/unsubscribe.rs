@@ -11,12 +11,12 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::app::token::Purpose;
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PathTexts, precondition, session};
 use crate::versions;
@@ -25,8 +25,12 @@ use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::IfMatchParam;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(link)).routes(routes!(unsubscribe))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(link), Need::SignIn, Load::Exempt).route(
+        routes!(unsubscribe),
+        Need::SignIn,
+        Load::Exempt,
+    )
 }
 
 /// The claims of a link.

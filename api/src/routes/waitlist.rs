@@ -16,10 +16,10 @@ use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, idempotency};
 use crate::model::seat::SeatView;
@@ -29,8 +29,12 @@ use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 use crate::wire::statuses;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(show, join, leave)).routes(routes!(list))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::Read, Load::Exempt)
+        .route(routes!(join), Need::Buy, Load::Begin)
+        .route(routes!(leave), Need::Buy, Load::Exempt)
+        .route(routes!(list), Need::Read, Load::Exempt)
 }
 
 /// The caller's place in the line for a ticket.

@@ -6,10 +6,10 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::app::{App, Ledger};
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, idempotency};
@@ -20,8 +20,12 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(show, watch, unwatch)).routes(routes!(list))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::Read, Load::Exempt)
+        .route(routes!(watch), Need::Buy, Load::Begin)
+        .route(routes!(unwatch), Need::Buy, Load::Exempt)
+        .route(routes!(list), Need::Read, Load::Exempt)
 }
 
 /// `GET /api/tickets/:id/watch`: returns whether the caller watches it.
@@ -93,7 +97,12 @@ async fn act(app: &App, caller: &Caller, headers: &HeaderMap, command: Command) 
 )]
 async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result<Response, ApiError> {
     let user = caller.signed_in.user;
-    let seen = listing.read(&app, |state, after, limit| query::watches_of_user(state, user, after, limit)).await?;
+    let find = |state: &Ledger, after: Option<&query::Cursor>, limit| {
+        let query::Page { rows, next } = query::watches_of_user(state, user, after, limit)?;
+        let rows = rows.into_iter().map(|row| Ok((row.0, super::shows::as_seen_by(state, row, Some(&caller))?)));
+        Ok(query::Page { rows: rows.collect::<Result<_, _>>()?, next })
+    };
+    let seen = listing.read(&app, find).await?;
     let views = Views::new(seen.version, seen.now_ms);
     Ok(listing.respond(&seen, |(id, ticket)| views.of(*id, ticket)))
 }

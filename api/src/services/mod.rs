@@ -22,40 +22,43 @@ mod transfers;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::version::FIRST;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::wire::error::{ApiError, refused};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(payments::list))
-        .routes(routes!(payments::show))
-        .routes(routes!(payments::record))
-        .routes(routes!(payments::of_order))
-        .routes(routes!(deployment::show, deployment::record))
-        .routes(routes!(instances::attend))
-        .routes(routes!(problems::problems_to_email, problems::report_failures))
-        .routes(routes!(lost_charges::list, lost_charges::record))
-        .routes(routes!(lost_charges::record_refunded))
-        .routes(routes!(lost_charges::report_lost_charge))
-        .routes(routes!(lost_charges::record_lost_movements))
-        .routes(routes!(restores::event_lineage))
-        .routes(routes!(directory::order))
-        .routes(routes!(confirmation::confirmation))
-        .routes(routes!(notices::show))
-        .routes(routes!(directory::contact))
-        .routes(routes!(directory::link))
-        .routes(routes!(sales_summaries::sales_summary))
-        .routes(routes!(transfers::invitation))
-        .routes(routes!(organisers::organiser_link))
-        .routes(routes!(organisers::record_test_email))
-        .routes(routes!(directory::watchers))
-        .routes(routes!(directory::webhooks))
-        .routes(routes!(sellers::sellers))
-        .routes(routes!(directory::remove_webhook))
-        .routes(routes!(directory::disable_webhook))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(payments::list), Need::SignIn, Load::Exempt)
+        .route(routes!(payments::show), Need::SignIn, Load::Exempt)
+        .route(routes!(payments::record), Need::SignIn, Load::Exempt)
+        .route(routes!(payments::of_order), Need::SignIn, Load::Exempt)
+        .route(routes!(deployment::show), Need::SignIn, Load::Exempt)
+        .route(routes!(deployment::record), Need::SignIn, Load::Exempt)
+        .route(routes!(instances::attend), Need::SignIn, Load::Exempt)
+        .route(routes!(problems::problems_to_email), Need::SignIn, Load::Exempt)
+        .route(routes!(problems::report_failures), Need::SignIn, Load::Exempt)
+        .route(routes!(lost_charges::list), Need::SignIn, Load::Exempt)
+        .route(routes!(lost_charges::record), Need::SignIn, Load::Exempt)
+        .route(routes!(lost_charges::record_refunded), Need::SignIn, Load::Exempt)
+        .route(routes!(lost_charges::report_lost_charge), Need::SignIn, Load::Exempt)
+        .route(routes!(lost_charges::record_lost_movements), Need::SignIn, Load::Exempt)
+        .route(routes!(restores::event_lineage), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::order), Need::SignIn, Load::Exempt)
+        .route(routes!(confirmation::confirmation), Need::SignIn, Load::Exempt)
+        .route(routes!(notices::show), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::contact), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::link), Need::SignIn, Load::Exempt)
+        .route(routes!(sales_summaries::sales_summary), Need::SignIn, Load::Exempt)
+        .route(routes!(transfers::invitation), Need::SignIn, Load::Exempt)
+        .route(routes!(organisers::organiser_link), Need::SignIn, Load::Exempt)
+        .route(routes!(organisers::record_test_email), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::watchers), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::webhooks), Need::SignIn, Load::Exempt)
+        .route(routes!(sellers::sellers), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::remove_webhook), Need::SignIn, Load::Exempt)
+        .route(routes!(directory::disable_webhook), Need::SignIn, Load::Exempt)
 }
 
 /// Rejects a command that needs a higher cluster version.

@@ -15,6 +15,8 @@ pub const MIN_INDEX: HeaderName = HeaderName::from_static("min-index");
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 /// The cursor of the next page of a list.
 pub const NEXT_CURSOR: HeaderName = HeaderName::from_static("x-next-cursor");
+/// The organiser for whom a session's request acts.
+pub const ORGANISER_ID: HeaderName = HeaderName::from_static("organiser-id");
 /// Set if the response is a replay of an earlier request with the same idempotency key.
 pub const IDEMPOTENCY_REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 pub const RATE_LIMIT: HeaderName = HeaderName::from_static("ratelimit");

@@ -155,7 +155,7 @@ async fn hostile_queries_are_400_and_name_the_parameter() {
     let mut user = Client::new().await;
     for (query, field) in [
         ("limit=0", "limit"),
-        ("limit=101", "limit"),
+        ("limit=1001", "limit"),
         ("limit=-1", "limit"),
         ("limit=99999999999999999999", "limit"),
         ("cursor=xyz", "cursor"),

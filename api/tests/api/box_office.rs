@@ -126,7 +126,7 @@ async fn staff_and_gates_find_a_buyer_by_name_until_the_account_is_erased() {
     let ((mut show, _), mut buyer) = (theatre().await, Client::new().await);
     let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
     let name = format!("/api/orders/{order}/name");
-    show.organiser.put(&name, json!({"name": "Mallory"})).await.is(401);
+    show.organiser.put(&name, json!({"name": "Mallory"})).await.is(403);
     buyer.put(&name, json!({"name": " Zoë  O'Brien "})).await.is(204);
     capture(&mut buyer, &order).await;
     issue(&mut show, json!({"quantity": 1, "method": "cash", "name": "Zoe Adams"})).await.is(201);

@@ -3,6 +3,7 @@
 use futures_util::future::join_all;
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
 use holdfast_testkit::client::{Client, PASSWORD, TestResponse, new_email};
+use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::{World, settings};
 use serde_json::json;
 
@@ -99,4 +100,25 @@ async fn an_address_that_causes_much_work_is_rejected_before_its_requests_run_ou
     assert!(sent < 1_000, "the document is large, and counts as more than 10 ms");
     assert_eq!(greedy.get("/api/tickets?limit=1").await.is(429).body["limit"], "processing");
     at("203.0.113.9").get("/api/tickets?limit=1").await.is(200);
+}
+
+#[tokio::test(start_paused = true)]
+async fn gates_staff_and_sellers_keys_work_after_the_audience_has_used_up_their_address() {
+    let world = World::fresh().await;
+    let at = behind_a_proxy(&world, RateLimits { per_address: hourly(20), ..RateLimits::default() });
+    let [mut organiser, mut buyer] = [at("203.0.113.5"), at("203.0.113.5")];
+    for client in [&mut organiser, &mut buyer] {
+        client.post("/api/users/signup", json!({"email": new_email(), "password": PASSWORD})).await.is(201);
+    }
+    let mut show = Show::draft(&organiser, json!({})).await;
+    let gate = show.send("POST", "/gates", json!({"name": "North"})).await.is(201).body;
+    let token = gate["token"].as_str().unwrap();
+    for _ in 0..20 {
+        buyer.get("/api/shows").await;
+    }
+    let door = show.path("/door");
+    buyer.with("gate-token", format!("{token}0")).get(&door).await.is(429);
+    for mut client in [buyer.with("gate-token", token), organiser.key(&["sell"]).await, organiser] {
+        client.get(&door).await.is(200);
+    }
 }

@@ -6,6 +6,7 @@ mod admissions;
 mod api_keys;
 mod bad_input;
 mod box_office;
+mod changes;
 mod connections;
 mod conventions;
 mod cut_off;

@@ -14,6 +14,7 @@ use holdfast_services::key::ServiceKey;
 use holdfast_testkit::client::{Client, NO_SUCH_ID, PASSWORD, new_email};
 use holdfast_testkit::clock;
 use holdfast_testkit::described::check_status;
+use holdfast_testkit::people::{ACCEPT, STAFF};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
@@ -23,12 +24,30 @@ const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/api/matrix.txt")
 const HEAD: &str = "\
 # The status of each route for each kind of caller. Regenerate with UPDATE_GOLDENFILES=1 and read the diff.
 # `owner` has the ticket, order or payment; `banned` had it, and was banned since; `buyer` may not sell.
+# `manager` and `box_office` are on the owner's staff, and `removed` was. The keys and the gate are the owner's.
 # `a|b`: either of them, because the second request of its kind may come too soon.
 ";
 
 /// All kinds of callers, in the order of the table's columns.
-const CALLERS: [&str; 9] =
-    ["nobody", "buyer", "seller", "owner", "banned", "read", "admin", "payments", "notifications"];
+const CALLERS: [&str; 17] = [
+    "nobody",
+    "buyer",
+    "seller",
+    "owner",
+    "banned",
+    "read",
+    "admin",
+    "payments",
+    "notifications",
+    "guest",
+    "manager",
+    "box_office",
+    "removed",
+    "key:read",
+    "key:sell",
+    "key:buy",
+    "gate",
+];
 
 /// The callers that a route is for, according to the document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,6 +65,9 @@ struct Route {
     audience: For,
     /// Services may call it as well.
     also_services: bool,
+    also_gates: bool,
+    /// The scopes of which an API key needs one.
+    scopes: Vec<Value>,
 }
 
 /// Returns the routes of the document, in its order.
@@ -65,9 +87,18 @@ async fn routes(url: &str) -> Vec<Route> {
                 (_, _, Some("operator-admin")) => For::OperatorsActing,
                 (_, _, Some(other)) => panic!("{method} {path}: no such scope as {other}"),
             };
-            let mut ways = operation["security"].as_array().into_iter().flatten().skip(1);
-            let also_services = ways.any(|way| way.get("service").is_some());
-            routes.push(Route { method: method.to_uppercase(), path: path.clone(), audience, also_services });
+            let ways = operation["security"].as_array().into_iter().flatten().skip(1);
+            let [also_services, also_gates] =
+                ["service", "gate"].map(|name| ways.clone().any(|way| way.get(name).is_some()));
+            let scopes = ways.filter_map(|way| way.get("apiKey").cloned()).collect();
+            routes.push(Route {
+                method: method.to_uppercase(),
+                path: path.clone(),
+                audience,
+                also_services,
+                also_gates,
+                scopes,
+            });
         }
     }
     routes
@@ -217,7 +248,9 @@ impl Things {
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/issue") => json!({"quantity": 1, "method": "cash"}),
             ("POST", "/api/shows/{id}/orders/{orderId}/relist") => json!({"ticketIds": [NO_SUCH_ID]}),
-            ("PUT", "/api/shows/{id}/orders/{orderId}/email") => json!({"email": new_email()}),
+            ("PUT", "/api/shows/{id}/orders/{orderId}/email" | "/api/orders/{id}/email") => {
+                json!({"email": new_email()})
+            }
             ("PUT", "/api/orders/{id}/name") => json!({"name": "Ada Lovelace"}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/shows/{id}/room") => json!({"mode": "account"}),
@@ -301,6 +334,25 @@ async fn ask(cast: &Cast, route: &Route, caller: &'static str) -> u16 {
         "payments" | "notifications" => {
             client = cast.nobody.with("authorization", format!("Bearer {}", cast.tokens[caller]));
         }
+        "guest" => drop(client.post("/api/users/guest", json!({})).await.is(201)),
+        "manager" | "box_office" | "removed" => {
+            let role = caller.replace("removed", "manager");
+            let invitation = other.post(STAFF, json!({"email": person.email, "role": role})).await.is(201);
+            client.post(ACCEPT, json!({"token": invitation.body["token"]})).await.is(200);
+            client = client.with("organiser-id", other.user_id().await);
+            if caller == "removed" {
+                other.delete(&format!("{STAFF}/{}", invitation.id())).await.is(204);
+            }
+        }
+        "key:read" | "key:sell" | "key:buy" => client = other.key(&[&caller[4..]]).await,
+        "gate" => {
+            let show = match &things.show {
+                Some([id, ..]) => id.clone(),
+                None => Show::draft(&other, json!({})).await.id,
+            };
+            let gate = other.post(&format!("/api/shows/{show}/gates"), json!({"name": "North"})).await.is(201).body;
+            client = cast.nobody.with("gate-token", gate["token"].as_str().expect("a token"));
+        }
         _ => {}
     }
     client.status_of(&route.method, &things.path(&route.path), things.body(route, &person)).await
@@ -311,23 +363,27 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
     let is_success = (200..300).contains(&status);
     let is_refused = matches!(status, 401 | 403);
     let is_service = matches!(caller, "payments" | "notifications");
-    let is_nobody = matches!(caller, "nobody" | "banned") || is_service && route.audience != For::Services;
+    let is_nobody = matches!(caller, "nobody" | "banned" | "gate") || is_service && route.audience != For::Services;
     let must = |holds: bool, rule: &'static str| if holds { Ok(()) } else { Err(rule) };
     match route.audience {
         _ if status >= 500 => Err("nobody can make it fail"),
         _ if is_service && route.also_services => must(!is_refused, "it is for services too"),
+        _ if caller == "gate" && route.also_gates => must(!is_refused, "it is for gates too"),
         For::Everybody => Ok(()),
         For::Services if is_service => must(status != 401, "a service is known"),
         For::Services => must(is_refused, "it is for services"),
         _ if is_nobody => must(status == 401, "it needs somebody who is signed in"),
+        _ if caller.starts_with("key:") => {
+            must(is_refused != route.scopes.contains(&json!([&caller[4..]])), "a key gets what its scope allows")
+        }
         For::SignedIn if route.method == "POST" && route.path == "/api/users/me/guest-orders" => {
             must(status == 403, "it is for verified accounts, and no caller here has one")
         }
         For::SignedIn if route.path.starts_with("/api/shows/{id}") => match caller {
-            "owner" => must(!is_refused, "it is their show"),
+            "owner" | "manager" => must(!is_refused, "it is their show"),
             _ => must(status != 401, "signing in again would not help"),
         },
-        For::SignedIn => must(status != 403 || caller == "buyer", "any account may ask"),
+        For::SignedIn => must(status != 403 || caller != "owner", "it is theirs"),
         For::OperatorsReading if matches!(caller, "read" | "admin") => {
             must(status != 403, "it is for operators who read")
         }

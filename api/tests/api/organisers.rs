@@ -93,8 +93,10 @@ async fn an_invitation_is_for_one_address_and_works_once() {
     assert_eq!(joined, json!({"organiserId": ann.id, "name": ann.email, "role": "box_office", "current": true}));
     rejected(&bob.client.post(ACCEPT, token(&invitation)).await, 410, "invitation_used", None);
     let staff = ann.client.get(STAFF).await.is(200).body;
-    let member =
-        json!({"id": invitation["id"], "email": bob.email, "role": "box_office", "status": "active", "userId": bob.id});
+    let member = json!({
+        "id": invitation["id"], "email": bob.email, "role": "box_office", "status": "active", "userId": bob.id,
+        "verified": false,
+    });
     assert_eq!(staff, json!([member]));
 
     bob.client.delete(&format!("/api/organisers/{}/membership", ann.id)).await.is(204);
@@ -135,11 +137,12 @@ async fn a_manager_works_through_the_ordinary_routes_until_they_are_removed() {
 
     ann.client.delete(&member).await.is(204);
     for client in [&mut bob.client, &mut program] {
-        assert_eq!(client.send("PATCH", &show.path(""), Some(json!({"description": "x"}))).await.code(), "not_owner");
-        assert_eq!(client.get(&show.path("/guests")).await.code(), "not_owner");
+        client.send("PATCH", &show.path(""), Some(json!({"description": "x"}))).await.is(403);
+        client.get(&show.path("/guests")).await.is(403);
         client.get(&draft.path("")).await.is(404);
-        assert_eq!(client.get("/api/sales").await.is(200).body, json!([]));
     }
+    assert_eq!(bob.client.get("/api/sales").await.is(200).body, json!([]));
+    assert_eq!(program.get("/api/sales").await.is(403).code(), "not_on_staff");
 }
 
 #[tokio::test(start_paused = true)]
@@ -226,4 +229,31 @@ async fn a_cluster_below_version_7_takes_back_its_policy_and_has_no_profiles() {
     ann.client.put("/api/operator/show-policy", policy.clone()).await.is(200);
     policy["sellers"] = json!("approved");
     assert_eq!(ann.client.put("/api/operator/show-policy", policy).await.code(), "version_too_low");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_removed_member_reads_nothing_by_a_key_a_header_or_a_replay() {
+    let (mut ann, mut bob) = (person().await, person().await);
+    let place = ann.employ(&mut bob, "manager").await;
+    let (show, mut key) = (on_sale(&ann.client).await, bob.program(SHARED_URL).await);
+    let resend = show.path(&format!("/orders/{}/resend", bought(&show).await.0));
+    let mut named = bob.client.with("organiser-id", &ann.id).with("idempotency-key", "once");
+    named.post(&resend, json!({})).await.is(200);
+    bob.client.put("/api/users/me/workplace", json!({ "organiserId": bob.id })).await.is(204);
+    for client in [&mut key, &mut named] {
+        assert_eq!(client.get(PROFILE).await.is(200).id(), ann.id);
+    }
+    ann.client.delete(&place).await.is(204);
+    for client in [&mut key, &mut named] {
+        rejected(&client.get("/api/sales").await, 403, "not_on_staff", None);
+    }
+    named.post(&resend, json!({})).await.is(404);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retry_gets_the_first_webhook_with_its_secret() {
+    let mut ann = person().await.client.with("idempotency-key", "once");
+    let hook = json!({"url": "https://example.org/hook"});
+    let first = ann.post("/api/organisers/me/webhooks", hook.clone()).await.is(201).body;
+    assert_eq!(ann.post("/api/organisers/me/webhooks", hook).await.is(201).body, first);
 }

@@ -170,6 +170,9 @@ impl Scan {
             EventType::UserTicketsRequested => {
                 self.mails_may.insert(format!("tickets-resent.{entity}.{version}"));
             }
+            EventType::UserTicketsMoved => {
+                self.mails_may.insert(format!("tickets-moved.{entity}.{version}"));
+            }
             EventType::UserStaffInvited => {
                 self.mails_may.insert(format!("staff-invited.{entity}.{version}"));
             }

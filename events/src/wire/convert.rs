@@ -91,6 +91,7 @@ impl Body {
                 erased: *erased,
                 verified: *verified,
                 epoch: *epoch,
+                order_id: None,
             }),
             EventBody::UserRequest { user, request, expires_ms } => Body::UserRequest(UserRequest {
                 id: *user,
@@ -188,6 +189,7 @@ impl Body {
                 body.dispute = dispute.map(dispute_status);
                 body.fault = fault.clone();
             }
+            (Body::User(body), More::MovedOrder { order }) => body.order_id = Some(*order),
             (Body::Refund(body), More::Refund { channel }) => body.channel = (*channel).into(),
             _ => {}
         }

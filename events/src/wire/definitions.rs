@@ -85,6 +85,7 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
+        EventType::UserTicketsMoved => "A correction has moved tickets from this user's address to another.",
         EventType::UserTicketsRequested => "A user's tickets are to be sent to their address again.",
         EventType::UserSalesSummarised => "A seller's daily summary of sales is complete.",
         EventType::UserBanned => "An account was banned. Its tokens are no longer valid.",
@@ -143,6 +144,7 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::UserUpdated
         | EventType::UserBanned
         | EventType::UserApiKeyCreated
+        | EventType::UserTicketsMoved
         | EventType::UserTicketsRequested => of::<User>(),
         EventType::UserResetRequested | EventType::UserVerificationRequested => of::<UserRequest>(),
         EventType::UserStaffInvited | EventType::UserContactRequested | EventType::UserTestEmailRequested => {

@@ -123,6 +123,7 @@ impl Message {
             | EventType::UserUpdated
             | EventType::UserBanned
             | EventType::UserApiKeyCreated
+            | EventType::UserTicketsMoved
             | EventType::UserTicketsRequested => Body::User(json(&envelope, body)?),
             EventType::UserResetRequested
             | EventType::UserVerificationRequested

@@ -267,6 +267,10 @@ pub struct User {
     pub verified: bool,
     /// Tokens with a lower epoch are no longer valid.
     pub epoch: u32,
+    /// In `user:tickets_moved`: the order, if only one has moved.
+    #[serde(default, rename = "orderId", skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub order_id: Option<OrderId>,
 }
 
 /// `user:reset_requested`, `user:verification_requested`: an email with a link was requested. No event contains the

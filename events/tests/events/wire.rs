@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use holdfast_events::wire::{self, Body, Malformed, Message, header};
 use holdfast_ledger::entities::{
-    CancelReason, Fence, Holding, LeftReason, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus,
-    RefundAnswer, ShowStatus,
+    CancelReason, Fence, Holding, LeftReason, NamedPrice, OfferEnd, OrderStatus, PaymentStatus, PaymentStep,
+    PlaceStatus, RefundAnswer, ResaleStatus, ShowStatus, TransferStatus,
 };
-use holdfast_ledger::entities::{OfferEnd, ResaleStatus, TransferStatus};
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
 use holdfast_ledger::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
@@ -175,6 +174,7 @@ pub fn samples() -> Vec<Event> {
         EventType::UserCreated
         | EventType::UserUpdated
         | EventType::UserApiKeyCreated
+        | EventType::UserTicketsMoved
         | EventType::UserTicketsRequested => event(*event_type, id(1), user(false)),
         EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),

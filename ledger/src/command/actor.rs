@@ -16,14 +16,26 @@ pub enum Actor {
     Service(Service),
     /// A program that acts for a user. The API has checked the key's scopes. Since version 2 of the cluster.
     ApiKey(KeyHolder),
+    /// A session whose request names its organiser. Since version 8 of the cluster.
+    ForOrganiser {
+        signed_in: SignedIn,
+        organiser: UserId,
+    },
 }
 
 impl Actor {
     /// Returns the signed-in user, if there is one.
     pub fn user(&self) -> Option<UserId> {
         match self {
-            Actor::User(signed_in) => Some(signed_in.user),
             Actor::ApiKey(holder) => Some(holder.user),
+            _ => self.signed_in().map(|signed_in| signed_in.user),
+        }
+    }
+
+    /// Returns the actor's session, if they have one.
+    pub fn signed_in(&self) -> Option<&SignedIn> {
+        match self {
+            Actor::User(signed_in) | Actor::ForOrganiser { signed_in, .. } => Some(signed_in),
             _ => None,
         }
     }

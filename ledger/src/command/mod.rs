@@ -65,7 +65,11 @@ pub struct Submitted {
 impl Submitted {
     /// Returns the lowest cluster version that accepts the command from this actor.
     pub fn needs(&self) -> Version {
-        let actor = if matches!(self.actor, Actor::ApiKey(_)) { Feature::ApiKeys.since() } else { FIRST };
+        let actor = match self.actor {
+            Actor::ApiKey(_) => Feature::ApiKeys.since(),
+            Actor::ForOrganiser { .. } => Feature::NamedOrganisers.since(),
+            _ => FIRST,
+        };
         self.command.properties().needs.max(actor)
     }
 }
@@ -950,6 +954,18 @@ pub enum Command {
     PutTaggedProfile {
         details: Box<crate::entities::ProfileDetails>,
         tagged: crate::entities::ProfileFields,
+    },
+    /// Sets or corrects the address of one order. Replies `Holder` or `Unchanged`. Actor: the guest who has the order.
+    SetOrderEmail {
+        order: OrderId,
+        email: String,
+        tagged: NoFields,
+    },
+    /// Like `AcceptTransfer`, with an address for these tickets alone. Actor: a guest.
+    AcceptTransferAt {
+        transfer: crate::id::TransferId,
+        email: String,
+        tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

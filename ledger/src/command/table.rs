@@ -259,6 +259,8 @@ impl Command {
                 since(Feature::Journal).changes(Target::Order(*order)).audited(Action::SettleOverpayment)
             }
             PutTaggedProfile { .. } => since(Feature::TaxNotes).audited_by_reply(Action::PutProfile),
+            SetOrderEmail { order, .. } => since(Feature::OrderAddresses).changes(Target::Order(*order)),
+            AcceptTransferAt { .. } => since(Feature::OrderAddresses),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -253,7 +253,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::OfferTransfer { tickets, email } => {
             transfers::offer_transfer::run(entry, caller, tickets, email.as_deref())
         }
-        Command::AcceptTransfer { transfer } => transfers::accept_transfer::run(entry, caller, *transfer),
+        Command::AcceptTransfer { transfer } => transfers::accept_transfer::run(entry, caller, *transfer, None),
         Command::CancelTransfer { transfer } => transfers::cancel_transfer::run(entry, caller, *transfer),
         Command::ListResale { ticket, price } => transfers::list_resale::run(entry, caller, *ticket, *price),
         Command::WithdrawResale { ticket } => transfers::withdraw_resale::run(entry, caller, *ticket),
@@ -350,6 +350,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SettleOverpayment { order, .. } => refunds::settle_overpayment::run(entry, caller, *order),
         Command::PutTaggedProfile { details, tagged } => {
             organisers::put_profile::run(entry, caller, details, tagged.tax_note.as_deref())
+        }
+        Command::SetOrderEmail { order, email, .. } => accounts::set_order_email::run(entry, caller, *order, email),
+        Command::AcceptTransferAt { transfer, email, .. } => {
+            transfers::accept_transfer::run(entry, caller, *transfer, Some(email))
         }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),

@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::policy::Policy;
 use crate::id::{OrderId, SessionId, UserId};
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The rights of a user beyond buying, as a set of flags.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +65,22 @@ pub struct User {
     /// Present while the user has no password. Since version 6 of the cluster.
     #[serde(skip)]
     pub guest: Option<Guest>,
+    #[serde(skip)]
+    pub tagged: UserFields,
+}
+
+tagged_fields! {
+    /// The tagged fields of a user.
+    pub struct UserFields {
+        /// The guests that this guest's sessions have created for orders with other addresses, the oldest first.
+        1 => companions: Vec<UserId>, since Feature::OrderAddresses.since();
+        /// The sessions that have proved a guest's address before [`Guest::proven`].
+        2 => proven_earlier: Vec<SessionId>, since Feature::OrderAddresses.since();
+        /// The log index at which a guest became this account.
+        3 => claimed_at: u64, since Feature::OrderAddresses.since();
+        /// Present if the account has changed its address.
+        4 => email_changed: (), since Feature::NamedOrganisers.since();
+    }
 }
 
 /// The locks and offers of a user that ended without a payment since their last paid order.
@@ -84,11 +102,46 @@ pub struct Guest {
     pub orders: u32,
     /// The number of tickets that the guest has accepted in transfers. A guest with any is not deleted either.
     pub received: u32,
-    /// The session that the emailed link last opened. Only it has proved the address.
+    /// The session that the emailed link last opened.
     pub proven: Option<SessionId>,
 }
 
 impl User {
+    pub(crate) fn new(created_ms: u64) -> User {
+        User {
+            version: 0,
+            roles: Roles::default(),
+            banned: false,
+            erased: false,
+            verified: false,
+            epoch: 0,
+            created_ms,
+            locks_live: 0,
+            idempotency_records: 0,
+            sessions: 0,
+            requests: 0,
+            watches: 0,
+            places: 0,
+            expiries_in_row: 0,
+            cooldown_until_ms: 0,
+            locks: Vec::new(),
+            unpaid: Default::default(),
+            tickets_listed: 0,
+            guest: None,
+            tagged: Default::default(),
+        }
+    }
+
+    /// Returns whether this is a guest whose emailed link has opened the session.
+    pub fn has_proved(&self, session: SessionId) -> bool {
+        let mut earlier = self.tagged.proven_earlier.iter().flatten();
+        self.guest.is_some_and(|guest| guest.proven == Some(session) || earlier.any(|it| *it == session))
+    }
+
+    pub fn companions(&self) -> &[UserId] {
+        self.tagged.companions.as_deref().unwrap_or_default()
+    }
+
     /// Returns the time before which the user gets no new lock. Unpaid holds count as one expired lock for each
     /// `lock_ttl_ms` that they lasted together.
     pub fn cools_down_until_ms(&self, policy: &Policy) -> u64 {

@@ -2,8 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::organiser::Workplace;
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, UserId};
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// A node's public signing key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,6 +105,22 @@ pub struct ApiKey {
     /// SHA-256 of the token.
     pub token_hash: [u8; 32],
     pub created_ms: u64,
+    #[serde(skip)]
+    pub tagged: ApiKeyFields,
+}
+
+tagged_fields! {
+    /// The tagged fields of an API key.
+    pub struct ApiKeyFields {
+        /// The only organiser for whom the key acts.
+        1 => organiser: UserId, since Feature::NamedOrganisers.since();
+    }
+}
+
+impl ApiKey {
+    pub fn workplace(&self) -> Workplace {
+        self.tagged.organiser.map_or(Workplace::Chosen, Workplace::OfKey)
+    }
 }
 
 /// A user whose program has presented an API key, as the actor of a command.

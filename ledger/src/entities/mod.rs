@@ -45,7 +45,9 @@ mod ticket;
 mod transfer;
 
 pub use crate::listing::{Listing, TicketChange, TicketDetails};
-pub use accounts::{Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User};
+pub use accounts::{
+    Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User, UserFields,
+};
 pub use admission::{Admission, Postponement};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
 pub use booking::{
@@ -63,13 +65,15 @@ pub use journal::{
     ChargeFields, Journal, Movement, MovementKind, NEVER_PAID, ProviderRequest, Repayment, RepaymentState,
     WON_AFTER_ALL, awaits_decision,
 };
-pub use keys::{ApiKey, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook};
+pub use keys::{
+    ApiKey, ApiKeyFields, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook,
+};
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
 pub use organiser::{
-    ContactRequest, Membership, OrganiserEmails, Permission, Profile, ProfileDetails, ProfileFields, Sellers,
-    StaffMember, StaffRole, StaffStatus,
+    ContactRequest, Membership, OrganiserEmails, Permission, Principal, Profile, ProfileDetails, ProfileFields,
+    Sellers, StaffMember, StaffRole, StaffStatus, Workplace,
 };
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};

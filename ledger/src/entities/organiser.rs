@@ -110,6 +110,15 @@ pub struct StaffMember {
     pub role: StaffRole,
     pub invited_ms: u64,
     pub status: StaffStatus,
+    #[serde(skip)]
+    pub tagged: MemberFields,
+}
+
+tagged_fields! {
+    pub struct MemberFields {
+        /// The member has a new role. It applies already, but released clients accept it once.
+        1 => may_accept: (), since Feature::NamedOrganisers.since();
+    }
 }
 
 /// Whether an invitation was accepted.
@@ -132,4 +141,22 @@ pub struct OrganiserEmails {
     /// The time of the first one.
     pub since_ms: u64,
     pub count: u32,
+}
+
+/// A user, with the organiser for whom their request acts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Principal {
+    pub user: UserId,
+    pub workplace: Workplace,
+}
+
+/// The organiser of a request that names no show or ticket, such as a new show or a list of sales.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Workplace {
+    /// The one that the user has chosen last. Released clients, and keys from before version 8, name none.
+    Chosen,
+    /// The one that a session's request names.
+    Named(UserId),
+    /// The one for whom an API key was created. The key acts for no other, whatever its request is about.
+    OfKey(UserId),
 }

@@ -189,6 +189,12 @@ impl<S: Write> Entry<'_, S> {
     pub fn create_order(&mut self, id: OrderId, mut order: Order) -> Result<(), StoreError> {
         assert!(order.status.holds_tickets(), "an order begins with a live lock");
         self.state.mark(Table::OrdersByUser, &keys::pair(order.user.0, id.0))?;
+        let mut buyer = self.user_required(order.user)?;
+        if let Some(guest) = &mut buyer.guest {
+            guest.orders += 1;
+            self.set_guest_end(order.user, guest, None)?;
+            self.put_user(order.user, &buyer);
+        }
         self.add_lock(id, &order)?;
         self.insert_deadline(order.deadline_ms, id.0)?;
         self.meta().orders += 1;
@@ -204,10 +210,6 @@ impl<S: Write> Entry<'_, S> {
         self.meta().locks_live += tickets as u64;
         let mut buyer = self.user_required(order.user)?;
         buyer.locks_live += tickets as u32;
-        if let Some(guest) = &mut buyer.guest {
-            guest.orders += 1;
-            self.set_guest_end(order.user, guest, None)?;
-        }
         match Feature::InlineIndexes.enabled(self.state.meta.version) && buyer.locks.len() < LOCKS_IN_ROW_MAX {
             true => buyer.locks.push(id),
             false => self.state.mark(Table::LocksByUser, &keys::pair(order.user.0, id.0))?,
@@ -259,6 +261,10 @@ impl<S: Write> Entry<'_, S> {
         if payer != order.user {
             self.state.put(Table::Orders, id.as_bytes(), order)?;
             self.follow_payer(id, order, payer)?;
+            if was.holds_tickets() {
+                self.remove_lock(id, &Order { user: payer, ..order.clone() })?;
+                self.add_lock(id, order)?;
+            }
         }
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
@@ -441,6 +447,15 @@ impl<S: Write> Entry<'_, S> {
         change(user);
         self.put_user(id, user);
         self.emit(user_event(event_type, id, user))
+    }
+
+    /// Requests the email that tells a user that an order, or all that they had, has gone to another address.
+    pub fn report_moved(&mut self, id: UserId, order: Option<OrderId>) -> Result<(), StoreError> {
+        let mut user = self.user_required(id)?;
+        user.version = self.next_version(id.0, user.version);
+        self.put_user(id, &user);
+        let more = order.map_or(More::Nothing, |order| More::MovedOrder { order });
+        self.emit(Emitted { more, ..user_event(EventType::UserTicketsMoved, id, &user) })
     }
 
     /// Changes a user by a request for an email. The request counts as a change of the account, so that the email's sender

@@ -8,8 +8,8 @@
 //! Refusals that do not depend on the request itself (not signed in, too many …, try later) are not recorded. The same
 //! key may be retried.
 
-use crate::command::{Actor, IdempotencyKey, Submitted};
-use crate::entities::{IdempotencyRecord, SignedIn};
+use crate::command::{IdempotencyKey, Submitted};
+use crate::entities::{IdempotencyRecord, SignedIn, Workplace};
 use crate::entry::{Entry, settle};
 use crate::id::UserId;
 use crate::limits::IDEMPOTENCY_KEY_BYTES_MAX;
@@ -70,7 +70,7 @@ impl<S: Write> Entry<'_, S> {
     /// Replays the outcome with which a session continued under a new epoch, such as that to a password change. The
     /// client never received it, and retries under the old epoch.
     pub fn remembered_of_older_epoch(&mut self, submitted: &Submitted) -> Result<Option<Outcome>, StoreError> {
-        let (Actor::User(old), Some(key)) = (&submitted.actor, &submitted.idempotency) else { return Ok(None) };
+        let (Some(old), Some(key)) = (submitted.actor.signed_in(), &submitted.idempotency) else { return Ok(None) };
         let record: Option<IdempotencyRecord> =
             self.state.row(Table::Idempotency, &keys::text(old.user.0, &key.key))?;
         let Some(record) = record.filter(|record| record.request_hash == key.request_hash) else { return Ok(None) };
@@ -79,7 +79,7 @@ impl<S: Write> Entry<'_, S> {
         if !is_kept || (user, session) != (old.user, old.session) {
             return Ok(None);
         }
-        let holds = settle(self.check_signed_in(&SignedIn { user, session, epoch }))?.is_ok();
+        let holds = settle(self.check_signed_in(&SignedIn { user, session, epoch }, Workplace::Chosen))?.is_ok();
         let told = Outcome { settled: record.settled, decided_at: record.index, replayed: true };
         Ok(holds.then_some(told))
     }

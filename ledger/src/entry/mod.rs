@@ -24,7 +24,7 @@ pub(crate) mod transfers;
 use std::collections::BTreeMap;
 
 use crate::command::{Actor, Service};
-use crate::entities::{ApiKey, KeyHolder, Roles, Session, SignedIn, User};
+use crate::entities::{ApiKey, KeyHolder, Principal, Roles, Session, SignedIn, User, Workplace};
 use crate::id::{Id, SessionId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
@@ -34,6 +34,7 @@ use crate::storage::rows::corrupt;
 use crate::storage::show_rows::ShowRows;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The reason why a command ends early: a refusal, or a failure of the store.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,6 +82,7 @@ pub(crate) enum Caller {
         id: UserId,
         session: Option<SessionId>,
         roles: Roles,
+        workplace: Workplace,
     },
     Service(Service),
 }
@@ -93,6 +95,12 @@ impl Caller {
             Caller::Anonymous => Err(Refusal::NotSignedIn),
             Caller::System | Caller::Service(_) => Err(Refusal::Forbidden),
         }
+    }
+
+    /// Returns the calling user, with the organiser for whom they act.
+    pub fn principal(&self) -> Result<Principal, Refusal> {
+        let workplace = if let Caller::User { workplace, .. } = self { *workplace } else { Workplace::Chosen };
+        Ok(Principal { user: self.user()?, workplace })
     }
 
     /// Returns the calling user and their session. A program with an API key has no session.
@@ -215,6 +223,11 @@ impl<'a, S: Write> Entry<'a, S> {
         &mut self.state.meta
     }
 
+    /// Returns whether the cluster's version has a feature.
+    pub fn has(&self, feature: Feature) -> bool {
+        feature.enabled(self.state.meta.version)
+    }
+
     pub fn now_ms(&self) -> u64 {
         self.state.meta.now_ms
     }
@@ -247,13 +260,20 @@ impl<'a, S: Write> Entry<'a, S> {
             Actor::System => Ok(Caller::System),
             Actor::Anonymous => Ok(Caller::Anonymous),
             Actor::Service(service) => Ok(Caller::Service(*service)),
-            Actor::User(signed_in) => self.check_signed_in(signed_in),
+            Actor::User(signed_in) => self.check_signed_in(signed_in, Workplace::Chosen),
+            Actor::ForOrganiser { .. } if !self.has(Feature::NamedOrganisers) => {
+                let (needs, version) = (Feature::NamedOrganisers.since(), self.state.meta.version);
+                Err(Refusal::VersionTooLow { needs, version }.into())
+            }
+            Actor::ForOrganiser { signed_in, organiser } => {
+                self.check_signed_in(signed_in, Workplace::Named(*organiser))
+            }
             Actor::ApiKey(holder) => self.check_key_holder(holder),
         }
     }
 
     /// Checks that a user's account and session are valid, and that they signed in under the current epoch.
-    pub fn check_signed_in(&mut self, signed_in: &SignedIn) -> Result<Caller, Stop> {
+    pub fn check_signed_in(&mut self, signed_in: &SignedIn, workplace: Workplace) -> Result<Caller, Stop> {
         let SignedIn { user: id, session, epoch } = *signed_in;
         self.reclaim_user(id)?;
         let user: User = self.user(id)?.ok_or(Refusal::NotSignedIn)?;
@@ -267,7 +287,7 @@ impl<'a, S: Write> Entry<'a, S> {
         if row.is_none_or(|row| self.now_ms() >= row.expires_ms) {
             return Err(Refusal::NotSignedIn.into());
         }
-        Ok(Caller::User { id, session: Some(session), roles: user.roles })
+        Ok(Caller::User { id, session: Some(session), roles: user.roles, workplace })
     }
 
     /// Checks a program's API key. The program acts for a user, but never as an operator.
@@ -279,10 +299,8 @@ impl<'a, S: Write> Entry<'a, S> {
             return Err(Refusal::Banned.into());
         }
         let row: Option<ApiKey> = self.state.row(Table::ApiKeys, &keys::pair(id.0, key.0))?;
-        if row.is_none() {
-            return Err(Refusal::NotSignedIn.into());
-        }
+        let workplace = row.ok_or(Refusal::NotSignedIn)?.workplace();
         let roles = Roles { seller: user.roles.seller, operator_read: false, operator_admin: false };
-        Ok(Caller::User { id, session: None, roles })
+        Ok(Caller::User { id, session: None, roles, workplace })
     }
 }

@@ -58,7 +58,7 @@ pub use door::{
 };
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
-pub use guests::{guests_with_purchases, successor};
+pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
@@ -97,8 +97,8 @@ pub use takings::{
 };
 pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
-    SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, ticket, ticket_by_external_id, tickets_available,
-    tickets_of_seller, watchers, watches_of_user,
+    SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, public_terms, ticket, ticket_by_external_id,
+    tickets_available, tickets_of_seller, watchers, watches_of_user,
 };
 pub use transfers::{
     HeldTicket, HeldTickets, held_of_order, held_ticket, resale, resale_offers, tickets_held, transfer, valid_code,

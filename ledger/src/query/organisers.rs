@@ -1,6 +1,6 @@
 //! An organiser's profile and staff, and what a user may do for them.
 
-use crate::entities::{Door, Membership, Organiser, Permission, Profile, StaffMember};
+use crate::entities::{Door, Membership, Organiser, Permission, Principal, Profile, StaffMember};
 use crate::id::{RequestId, ShowId, UserId};
 use crate::limits::PAGE_SCAN_MAX;
 use crate::outcome::Refusal;
@@ -10,35 +10,35 @@ use crate::storage::rows::{corrupt, decode};
 use crate::storage::store::{Order, Read, StoreError};
 use crate::storage::tables::Table;
 
-/// Returns why `user` may not do this for `organiser`.
+/// Returns why a user may not do this for `organiser`.
 pub fn permit<S: Read>(
     state: &State<S>,
-    user: UserId,
+    principal: Principal,
     organiser: UserId,
     permission: Permission,
 ) -> Result<Result<(), Refusal>, StoreError> {
-    state.permit(user, organiser, permission)
+    state.permit(principal, organiser, permission)
 }
 
-/// Returns whether `user` may do this for `organiser`.
+/// Returns whether a user may do this for `organiser`.
 pub fn may<S: Read>(
     state: &State<S>,
-    user: UserId,
+    principal: Principal,
     organiser: UserId,
     permission: Permission,
 ) -> Result<bool, StoreError> {
-    Ok(state.permit(user, organiser, permission)?.is_ok())
+    Ok(state.permit(principal, organiser, permission)?.is_ok())
 }
 
-/// Returns the organiser for whom a user works: themselves, unless they have joined or chosen another.
-pub fn workplace<S: Read>(state: &State<S>, user: UserId) -> Result<UserId, StoreError> {
-    state.workplace(user)
+/// Returns the organiser for whom a request acts. That gives it no rights.
+pub fn workplace<S: Read>(state: &State<S>, principal: Principal) -> Result<UserId, StoreError> {
+    state.workplace(principal)
 }
 
 /// Returns the door of a show at which a user works. [`show_of_door`](super::show_of_door) says whether it exists.
-pub fn door_of_user<S: Read>(state: &State<S>, user: UserId, show: ShowId) -> Result<Door, StoreError> {
+pub fn door_of_user<S: Read>(state: &State<S>, principal: Principal, show: ShowId) -> Result<Door, StoreError> {
     let organiser = super::shows::show(state, show)?.and_then(|show| show.organiser);
-    Ok(Door { show, seller: state.seller_in(user, organiser)? })
+    Ok(Door { show, seller: state.seller_in(principal, organiser)? })
 }
 
 pub fn profile<S: Read>(state: &State<S>, organiser: UserId) -> Result<Option<Profile>, StoreError> {

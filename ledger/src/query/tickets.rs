@@ -2,11 +2,11 @@
 
 use super::orders::order;
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{Category, Holding, Show, Ticket, User};
+use crate::entities::{Category, Holding, IssueMethod, Show, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::entry::shows::{describe, title};
 use crate::folding::folded;
-use crate::id::{TicketId, UserId};
+use crate::id::{CategoryId, TicketId, UserId};
 use crate::money::{Currency, Decimal};
 use crate::state::State;
 use crate::storage::keys;
@@ -199,4 +199,31 @@ pub fn watches_of_user<S: Read>(
 
 pub fn is_watching<S: Read>(state: &State<S>, user: UserId, ticket: TicketId) -> Result<bool, StoreError> {
     Ok(state.store().get(Table::WatchesByUser, &keys::pair(user.0, ticket.0))?.is_some())
+}
+
+/// Returns the standard title and price of a category, if one of its tickets was locked or sold on terms that are not
+/// public: with a code, at a price that no longer exists, or as a complimentary ticket.
+pub fn public_terms<S: Read>(
+    state: &State<S>,
+    id: TicketId,
+    holding: Holding,
+    category: Option<CategoryId>,
+) -> Result<Option<(String, u64)>, StoreError> {
+    let (Holding::Locked { order } | Holding::Sold { order }, Some(category)) = (holding, category) else {
+        return Ok(None);
+    };
+    let Some((order, category)) =
+        self::order(state, order)?.zip(state.row::<Category>(Table::Categories, category.as_bytes())?)
+    else {
+        return Ok(None);
+    };
+    let price =
+        order.lines.iter().zip(&order.price_ids).find(|(line, _)| line.ticket == id).and_then(|(_, price)| *price);
+    let is_hidden =
+        price.is_some_and(|price| category.price_with_id(price).is_none_or(|price| !price.is_visible(None)));
+    if !is_hidden && order.issued.is_none_or(|issued| issued.method != IssueMethod::Complimentary) {
+        return Ok(None);
+    }
+    let show = state.row_required(Table::Shows, category.show.as_bytes())?;
+    Ok(Some((title(&show, &category, None), category.price_minor)))
 }

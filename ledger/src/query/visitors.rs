@@ -33,7 +33,10 @@ pub fn unpaid_tickets<S: Read>(state: &State<S>, id: UserId) -> Result<Vec<Unpai
     let one = |ticket, is_awaited| -> Result<UnpaidTickets, StoreError> {
         Ok(UnpaidTickets { show: super::ticket(state, ticket)?.and_then(|ticket| ticket.show), count: 1, is_awaited })
     };
-    let (mut unpaid, mut locks) = (Vec::new(), user.locks);
+    let (mut unpaid, mut locks) = (Vec::new(), user.locks.clone());
+    for companion in user.companions() {
+        locks.extend(super::user(state, *companion)?.into_iter().flat_map(|it| it.locks));
+    }
     if user.locks_live > 0 {
         let listed = state.ids_under(Table::LocksByUser, id.as_bytes(), LOCKS_PER_USER_MAX as usize)?;
         locks.extend(listed.into_iter().map(OrderId));

@@ -4,13 +4,12 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::entities::Room;
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Change, Deployment, IdempotencyRecord, LostCharge, NodeKey, Order,
-    OrderRefund, Organiser, Payment, Personal, Picture, Place, Quotas, RefundChannel, RefundRequest, Request, Sale,
-    SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show, Stock, Ticket, User, WaitingParty, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Change, Deployment, IdempotencyRecord, Issuer, LostCharge, NodeKey, Order,
+    OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas, RefundChannel, RefundRequest,
+    RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show, StaffMember, Stock,
+    Ticket, User, WaitingParty, Webhook,
 };
-use crate::entities::{Issuer, Profile, RefundSum};
 use crate::event::Event;
 use crate::id::{PlaceId, RefundId, TicketId, UserId};
 use crate::meta::Meta;
@@ -112,7 +111,6 @@ macro_rules! with_tagged_fields {
 of_one_form!(
     (),
     Admission,
-    ApiKey,
     AuditRow,
     Bootstrap,
     Change,
@@ -134,7 +132,7 @@ of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
 of_one_form!(crate::entities::Branding);
-of_one_form!(crate::entities::Membership, crate::entities::StaffMember);
+of_one_form!(crate::entities::Membership);
 of_one_form!(crate::entities::OrganiserEmails, crate::entities::Sellers, crate::entities::TestEmail);
 of_one_form!(crate::entities::Booking, RefundSum);
 of_one_form!(crate::entities::ReceiptCounter, crate::entities::ResaleTotals);
@@ -199,10 +197,10 @@ of_several_forms! {
         EXTENDED: disabled, previous;
     }
 }
-as_shipped!(Deployment, Event, Meta, Order, User, Webhook);
+as_shipped!(Deployment, Event, Meta, Order, Webhook);
 as_shipped!(RefundRequest, Show);
-with_tagged_fields!(LostCharge, OrderRefund, Payment);
-with_tagged_fields!(Issuer, Profile: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(LostCharge, OrderRefund, Payment, User);
+with_tagged_fields!(ApiKey, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 as_shipped!(Ticket);

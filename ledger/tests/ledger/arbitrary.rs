@@ -819,6 +819,9 @@ fn about_journals() -> BoxedStrategy<Command> {
             order,
             tagged
         }),
+        (order(), text(), none()).prop_map(|(order, email, tagged)| Command::SetOrderEmail { order, email, tagged }),
+        (id().prop_map(holdfast_ledger::id::TransferId), text(), none())
+            .prop_map(|(transfer, email, tagged)| Command::AcceptTransferAt { transfer, email, tagged }),
         (order(), none()).prop_map(|(order, tagged)| Command::SettleOverpayment { order, tagged }),
         (name(), maybe(text())).prop_map(|(name, tax_note)| Command::PutTaggedProfile {
             details: Box::new(ProfileDetails { name, ..Default::default() }),

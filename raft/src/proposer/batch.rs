@@ -1,7 +1,7 @@
 //! Proposals in their encoded form: groups of commands, and the entry that carries several groups.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use holdfast_ledger::command::{Actor, Submitted};
+use holdfast_ledger::command::Submitted;
 use holdfast_ledger::limits::ENTRY_COMMANDS_MAX;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::version::{FIRST, Version, Versions};
@@ -33,7 +33,7 @@ impl Group {
             Bytes::from(bytes)
         });
         // The ledger records idempotency keys for users only.
-        let has_key = |it: &Submitted| it.idempotency.is_some() && matches!(it.actor, Actor::User(_));
+        let has_key = |it: &Submitted| it.idempotency.is_some() && it.actor.signed_in().is_some();
         let group =
             Group::of(encoded.collect(), commands.iter().all(|submitted| submitted.command.properties().begins));
         Group { is_idempotent: commands.iter().all(has_key), ..group }
@@ -139,6 +139,8 @@ pub fn decode_groups(mut from: Bytes, known: Versions) -> Result<Vec<Group>, Mes
 #[cfg(test)]
 mod tests {
     use holdfast_ledger::command::{Batch, Command};
+
+    use holdfast_ledger::command::Actor;
 
     use super::*;
 

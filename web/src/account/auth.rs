@@ -111,7 +111,8 @@ async fn carry_out(
     pending: PendingAction,
 ) -> Result<Response, PageError> {
     let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
-    let visit = Visit::after_sign_in(pages, parts, set_cookie, &pending.path(), false).await?;
+    let (page, action) = pending.form();
+    let visit = Visit::after_sign_in(pages, parts, set_cookie, (&format!("{page}{action}"), &page), false).await?;
     let PendingAction { origin, button } = pending;
     // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());

@@ -5,34 +5,43 @@ mod guest_orders;
 mod settings;
 mod unsubscribe;
 
-use axum::Router;
-use axum::routing::{get, post};
-
 use crate::shop::guest;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/auth/signup", get(auth::sign_up).post(auth::signed_up))
-        .route("/auth/signin", get(auth::sign_in).post(auth::signed_in))
-        .route("/auth/signout", get(auth::sign_out).post(auth::signed_out))
-        .route("/auth/forgot", get(auth::forgot).post(auth::forgotten))
-        .route("/auth/guest", get(guest::link).post(guest::resume))
-        .route("/auth/claim", get(guest::claim).post(guest::claimed))
-        .route("/auth/find", get(guest_orders::find).post(guest_orders::send_link))
-        .route("/auth/erase", get(guest_orders::ask_erase).post(guest_orders::erase))
-        .route("/my/tickets/guest-orders", post(guest_orders::collect))
-        .route("/account", get(settings::show))
-        .route("/auth/reset", get(auth::reset).post(auth::reset_done))
-        .route("/auth/verify", get(auth::confirm_address).post(auth::address_confirmed))
-        .route("/account/email", post(settings::email))
-        .route("/account/password", post(settings::password))
-        .route("/account/verification", post(settings::verification))
-        .route("/account/sessions/revoke", post(settings::revoke_all))
-        .route("/account/sessions/{id}/revoke", post(settings::revoke))
-        .route("/account/keys", post(settings::create_key))
-        .route("/account/keys/{id}/revoke", post(settings::revoke_key))
-        .route("/account/erase", post(settings::erase))
-        .route("/unsubscribe", get(unsubscribe::show).post(unsubscribe::confirm))
-        .route("/operator/claim", get(settings::claim).post(settings::claimed))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/auth/signup", Load::Look, auth::sign_up)
+        .form("/auth/signup", "", Load::Begin, auth::signed_up)
+        .page("/auth/signin", Load::Exempt, auth::sign_in)
+        .form("/auth/signin", "", Load::Exempt, auth::signed_in)
+        .page("/auth/signout", Load::Exempt, auth::sign_out)
+        .form("/auth/signout", "", Load::Exempt, auth::signed_out)
+        .page("/auth/forgot", Load::Exempt, auth::forgot)
+        .form("/auth/forgot", "", Load::Exempt, auth::forgotten)
+        .page("/auth/guest", Load::Exempt, guest::link)
+        .form("/auth/guest", "", Load::Exempt, guest::resume)
+        .page("/auth/claim", Load::Exempt, guest::claim)
+        .form("/auth/claim", "", Load::Exempt, guest::claimed)
+        .page("/auth/find", Load::Exempt, guest_orders::find)
+        .form("/auth/find", "", Load::Exempt, guest_orders::send_link)
+        .page("/auth/erase", Load::Exempt, guest_orders::ask_erase)
+        .form("/auth/erase", "", Load::Exempt, guest_orders::erase)
+        .form("/my/tickets", "/guest-orders", Load::Exempt, guest_orders::collect)
+        .page("/account", Load::Exempt, settings::show)
+        .page("/auth/reset", Load::Exempt, auth::reset)
+        .form("/auth/reset", "", Load::Exempt, auth::reset_done)
+        .page("/auth/verify", Load::Exempt, auth::confirm_address)
+        .form("/auth/verify", "", Load::Exempt, auth::address_confirmed)
+        .form("/account", "/email", Load::Exempt, settings::email)
+        .form("/account", "/password", Load::Exempt, settings::password)
+        .form("/account", "/verification", Load::Exempt, settings::verification)
+        .form("/account", "/sessions/revoke", Load::Exempt, settings::revoke_all)
+        .form("/account", "/sessions/{id}/revoke", Load::Exempt, settings::revoke)
+        .form("/account", "/keys", Load::Exempt, settings::create_key)
+        .form("/account", "/keys/{id}/revoke", Load::Exempt, settings::revoke_key)
+        .form("/account", "/erase", Load::Exempt, settings::erase)
+        .page("/unsubscribe", Load::Exempt, unsubscribe::show)
+        .form("/unsubscribe", "", Load::Exempt, unsubscribe::confirm)
+        .page("/operator/claim", Load::Exempt, settings::claim)
+        .form("/operator/claim", "", Load::Exempt, settings::claimed)
 }

@@ -66,6 +66,19 @@ struct AccountPage {
 }
 
 impl AccountPage {
+    /// Returns for whom a key sells, unless that is the account itself.
+    fn organiser_of(&self, key: &Key) -> Option<String> {
+        let staff_of = self.chrome.account()?.staff_of();
+        let Some(id) = key.organiser_id else {
+            return (!staff_of.is_empty()).then(|| "For the organiser that you have chosen last".into());
+        };
+        let name = staff_of
+            .iter()
+            .find(|it| it.organiser_id == id)
+            .map_or("an organiser whose staff you have left", |it| &it.name);
+        (id != self.me.id).then(|| format!("For {name}"))
+    }
+
     /// Returns the state of one of this page's forms.
     fn form_state_of(&self, form: &str) -> &FormState {
         if self.refused == form { &self.form_state } else { &self.empty }

@@ -8,7 +8,8 @@ use axum::extract::Query;
 use bytes::Bytes;
 use holdfast_api::app::limits::Peer;
 use holdfast_api::app::visitor;
-use holdfast_api::for_pages::{NEXT_CURSOR, REQUEST_ID, Tag};
+use holdfast_api::for_pages::{NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag};
+use holdfast_ledger::id::UserId;
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
 use http_body_util::BodyExt;
@@ -38,6 +39,8 @@ pub struct Api {
     peer: Option<Peer>,
     /// Cookies that responses have set, to be forwarded to the browser.
     cookies: Arc<Mutex<Vec<HeaderValue>>>,
+    /// The organiser whom its requests name.
+    organiser: Arc<Mutex<Option<UserId>>>,
     /// The reason why this visitor's form may change nothing.
     barred: Arc<OnceLock<PageError>>,
 }
@@ -110,7 +113,14 @@ impl Api {
 
     /// Returns an anonymous client.
     pub fn anonymous(router: Router) -> Api {
-        Api { router, carried: HeaderMap::new(), peer: None, cookies: Arc::default(), barred: Arc::default() }
+        Api {
+            router,
+            carried: HeaderMap::new(),
+            peer: None,
+            cookies: Arc::default(),
+            organiser: Arc::default(),
+            barred: Arc::default(),
+        }
     }
 
     /// Returns the same client with an additional header in each request.
@@ -169,6 +179,15 @@ impl Api {
             }
         }
         Ok((rows, false))
+    }
+
+    pub fn organiser(&self) -> Option<UserId> {
+        *self.organiser.lock().expect("no panic while the organiser is held")
+    }
+
+    /// Names an organiser in all further requests, or none.
+    pub fn act_for(&self, organiser: Option<UserId>) {
+        *self.organiser.lock().expect("no panic while the organiser is held") = organiser;
     }
 
     /// Blocks this visitor's writes: every mutating request fails with `error`. The page can still show what was typed,
@@ -240,6 +259,9 @@ impl<'a> ApiCall<'a> {
         request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(self.content_type));
         if let Some(key) = self.key.and_then(|key| HeaderValue::try_from(format!("\"{key}\"")).ok()) {
             request.headers_mut().insert("idempotency-key", key);
+        }
+        if let Some(organiser) = api.organiser().and_then(|id| HeaderValue::try_from(id.to_string()).ok()) {
+            request.headers_mut().insert(ORGANISER_ID, organiser);
         }
         if let Some(version) = self.version {
             request.headers_mut().insert(header::IF_MATCH, Tag::of(version).value());

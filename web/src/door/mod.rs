@@ -3,14 +3,12 @@
 pub mod gates;
 mod verify;
 
-use axum::Router;
-use axum::routing::{get, post};
+use crate::ui::routes::{Load, PageRoutes};
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/verify", get(verify::show).post(verify::check))
-        .route("/verify/undo", post(verify::undo))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/verify", Load::Exempt, verify::show)
+        .form("/verify", "", Load::Exempt, verify::check)
+        .form("/verify", "/undo", Load::Exempt, verify::undo)
         .merge(gates::routes())
 }

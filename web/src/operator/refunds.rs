@@ -1,9 +1,7 @@
 //! The forms of `operator_order_refunds.html`: a refund of some tickets or of an amount, and the remedies for failed ones.
 
-use axum::Router;
 use axum::extract::Path;
 use axum::response::Response;
-use axum::routing::post;
 use holdfast_intake::price::{self, Expected};
 use holdfast_ledger::money::Currency;
 use http::Uri;
@@ -14,18 +12,18 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::shop::refund_form::ticked;
 use crate::ui::form::Form;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{Order, OrderExt, RefundExt};
 use crate::ui::visit::Visit;
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/operator/orders/{id}/refund-tickets", post(tickets))
-        .route("/operator/orders/{id}/refund-amount", post(amount))
-        .route("/operator/orders/{id}/retry-refunds", post(retry))
-        .route("/operator/orders/{id}/refunds/{refund}/paid", post(paid))
-        .route("/operator/orders/{id}/refunds/{refund}/withdraw", post(withdraw))
-        .route("/operator/orders/{id}/settle-overpayment", post(settle_overpayment))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .form("/operator/orders/{id}", "/refund-tickets", Load::Exempt, tickets)
+        .form("/operator/orders/{id}", "/refund-amount", Load::Exempt, amount)
+        .form("/operator/orders/{id}", "/retry-refunds", Load::Exempt, retry)
+        .form("/operator/orders/{id}", "/refunds/{refund}/paid", Load::Exempt, paid)
+        .form("/operator/orders/{id}", "/refunds/{refund}/withdraw", Load::Exempt, withdraw)
+        .form("/operator/orders/{id}", "/settle-overpayment", Load::Exempt, settle_overpayment)
 }
 
 async fn tickets(visit: Visit, Path(id): Path<String>, uri: Uri, form: Form) -> Result<Response, PageError> {

@@ -1,10 +1,8 @@
 //! The accountant's file for a period, and its totals. Requires cluster version 7.
 
 use askama::Template;
-use axum::Router;
 use axum::extract::Query;
 use axum::response::Response;
-use axum::routing::get;
 use holdfast_api::model::bookings::{BookingKindView, BookingTotalView, BookingView, MethodView};
 use holdfast_events::wire::name;
 use holdfast_events::wire::time::{parse_rfc3339, rfc3339};
@@ -20,13 +18,13 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Amount, AmountExt};
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::receipt::percent;
 use crate::ui::views::{Seat, SeatExt, order_number};
 use crate::ui::visit::Visit;
 
-pub fn routes() -> Router<Pages> {
-    Router::new().route("/sell/accounts", get(show)).route("/sell/accounts.csv", get(file))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default().page("/sell/accounts", Load::Exempt, show).page("/sell/accounts.csv", Load::Exempt, file)
 }
 
 /// A period as the visitor has typed it. Both days belong to it, and an empty one sets no limit.
@@ -166,7 +164,7 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         (typed.from, typed.to) = (format!("{}01", &now[..8]), now[..10].to_string());
     }
     let (mut form_state, file) =
-        (FormState::of(&typed.pairs()), format!("/sell/accounts.csv{}", query(&typed.pairs())));
+        (FormState::of(&typed.pairs()), visit.named(&format!("/sell/accounts.csv{}", query(&typed.pairs()))));
     let (status, rows) = match typed.read() {
         Ok(period) => {
             let asked = query(&[("from", period.from.as_str()), ("until", period.until.as_str())]);

@@ -1,9 +1,7 @@
 //! The page on which a seller chooses between an email for each sale and one summary a day.
 
 use askama::Template;
-use axum::Router;
 use axum::response::Response;
-use axum::routing::{get, post};
 use holdfast_api::model::users::ChoicesView;
 use http::Uri;
 use serde_json::json;
@@ -11,7 +9,7 @@ use serde_json::json;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::Form;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::visit::{Visit, go};
 
 const PATH: &str = "/api/users/me/emails";
@@ -26,8 +24,13 @@ struct ChoicesPage {
     notice: &'static str,
 }
 
-pub fn routes() -> Router<Pages> {
-    Router::new().route("/account/emails", get(show)).route("/account/emails/save", post(save))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default().page("/account/emails", Load::Exempt, show).form(
+        "/account/emails",
+        "/save",
+        Load::Exempt,
+        save,
+    )
 }
 
 /// `GET /account/emails`

@@ -12,37 +12,38 @@ mod room;
 pub mod selling;
 mod webhooks;
 
-use axum::Router;
-use axum::routing::{get, post};
-
 use crate::ui::price;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell", get(selling::listings))
-        .route("/sell/sales", get(selling::sales))
-        .route("/sell/sales.csv", get(selling::sales_file))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell", Load::Exempt, selling::listings)
+        .page("/sell/sales", Load::Exempt, selling::sales)
+        .page("/sell/sales.csv", Load::Exempt, selling::sales_file)
         .merge(selling::show_routes())
-        .route("/sell/shows/{id}/tickets", get(selling::event_tickets))
-        .route("/sell/shows/{id}/tickets/change", post(selling::look_over_change))
-        .route("/sell/shows/{id}/tickets/confirm", post(selling::confirm_change))
-        .route("/sell/events/{name}/{start}", get(selling::event_tickets))
-        .route("/sell/events/{name}/{start}/change", post(selling::look_over_change))
-        .route("/sell/events/{name}/{start}/confirm", post(selling::confirm_change))
-        .route("/sell/price", get(price::say))
-        .route("/sell/import", get(import::ask).post(import::preview))
-        .route("/sell/import/confirm", post(import::confirm))
-        .route("/sell/import/template.csv", get(import::template))
-        .route("/sell/shows/{id}/plan", get(import::plan::ask).post(import::plan::send))
-        .route("/tickets/new", get(selling::new).post(selling::create))
-        .route("/tickets/{id}/edit", get(selling::edit).post(selling::save))
-        .route("/tickets/{id}/price", post(selling::schedule))
-        .route("/tickets/{id}/withdraw", post(selling::withdraw))
-        .route("/tickets/{id}/relist", post(selling::relist))
-        .route("/sell/shows/{id}/room", get(room::show))
-        .route("/sell/shows/{id}/room/save", post(room::save))
-        .route("/sell/shows/{id}/room/close", post(room::close))
+        .page("/sell/shows/{id}/tickets", Load::Exempt, selling::event_tickets)
+        .form("/sell/shows/{id}/tickets", "/change", Load::Exempt, selling::look_over_change)
+        .form("/sell/shows/{id}/tickets", "/confirm", Load::Exempt, selling::confirm_change)
+        .page("/sell/events/{name}/{start}", Load::Exempt, selling::event_tickets)
+        .form("/sell/events/{name}/{start}", "/change", Load::Exempt, selling::look_over_change)
+        .form("/sell/events/{name}/{start}", "/confirm", Load::Exempt, selling::confirm_change)
+        .page("/sell/price", Load::Exempt, price::say)
+        .page("/sell/import", Load::Exempt, import::ask)
+        .form("/sell/import", "", Load::Exempt, import::preview)
+        .form("/sell/import", "/confirm", Load::Exempt, import::confirm)
+        .page("/sell/import/template.csv", Load::Exempt, import::template)
+        .page("/sell/shows/{id}/plan", Load::Exempt, import::plan::ask)
+        .form("/sell/shows/{id}/plan", "", Load::Exempt, import::plan::send)
+        .page("/tickets/new", Load::Look, selling::new)
+        .form("/tickets/new", "", Load::Begin, selling::create)
+        .page("/tickets/{id}/edit", Load::Exempt, selling::edit)
+        .form("/tickets/{id}/edit", "", Load::Exempt, selling::save)
+        .form("/tickets/{id}", "/price", Load::Exempt, selling::schedule)
+        .form("/tickets/{id}", "/withdraw", Load::Exempt, selling::withdraw)
+        .form("/tickets/{id}", "/relist", Load::Exempt, selling::relist)
+        .page("/sell/shows/{id}/room", Load::Exempt, room::show)
+        .form("/sell/shows/{id}/room", "/save", Load::Exempt, room::save)
+        .form("/sell/shows/{id}/room", "/close", Load::Exempt, room::close)
         .merge(box_office::routes())
         .merge(changes::routes())
         .merge(accounts::routes())
@@ -50,5 +51,5 @@ pub fn routes() -> Router<Pages> {
         .merge(refund_requests::routes())
         .merge(email_choices::routes())
         .merge(organiser::routes())
-        .route_layer(axum::middleware::from_fn(organiser::only_sellers))
+        .wrapped(|routes| routes.route_layer(axum::middleware::from_fn(organiser::only_sellers)))
 }

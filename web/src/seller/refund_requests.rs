@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
-use axum::Router;
 use axum::extract::Path;
 use axum::response::Response;
-use axum::routing::{get, post};
 use holdfast_api::model::refunds::RequestView;
 use http::Uri;
 use serde_json::{Value, json};
@@ -16,7 +14,7 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{SeatExt, order_number};
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
@@ -25,11 +23,13 @@ const PAGE: &str = "/refund-requests";
 /// Requests on one page.
 const ROWS: &str = "20";
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route(PAGE, get(list))
-        .route("/refund-requests/{id}/grant", post(grant))
-        .route("/refund-requests/{id}/refuse", post(refuse))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default().page(PAGE, Load::Exempt, list).form(PAGE, "/{id}/grant", Load::Exempt, grant).form(
+        PAGE,
+        "/{id}/refuse",
+        Load::Exempt,
+        refuse,
+    )
 }
 
 type Request = RequestView<'static>;
@@ -71,7 +71,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
     Ok(RequestsPage {
         chrome: Chrome::new(visit, "sell"),
         requests: response.json()?,
-        next: response.next_cursor().map(|cursor| format!("{PAGE}{}", query(&[("cursor", &cursor)]))),
+        next: response.next_cursor().map(|cursor| visit.named(&format!("{PAGE}{}", query(&[("cursor", &cursor)])))),
         key: fresh_key(),
         notice: "",
         alert: String::new(),
@@ -135,7 +135,7 @@ async fn answer(visit: &Visit, id: &str, action: &str, body: Value, form: &Form)
     match visit.api.post(format!("/api{PAGE}/{}/{action}", encoded(id)), body).once(form.get("key")).send().await {
         Ok(_) => {
             let done = relist(visit, id, form).await.unwrap_or(action);
-            Ok(go(&format!("{PAGE}?done={done}")))
+            Ok(go(&visit.named(&format!("{PAGE}?done={done}"))))
         }
         Err(error) if error.is_correctable() => {
             let (alert, form_state) = (error.message().to_string(), form.refused(&error));

@@ -1,10 +1,8 @@
 //! An organiser's webhooks: the URLs that get the events of their own sales. Requires cluster version 7.
 
 use askama::Template;
-use axum::Router;
 use axum::extract::Path;
 use axum::response::Response;
-use axum::routing::{get, post};
 use holdfast_api::model::operator::webhooks::WebhookView;
 use http::StatusCode;
 use serde_json::json;
@@ -13,7 +11,7 @@ use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::visit::{Visit, go};
 
 const PAGE: &str = "/sell/webhooks";
@@ -21,12 +19,13 @@ const API: &str = "/api/organisers/me/webhooks";
 
 type Webhook = WebhookView<'static>;
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route(PAGE, get(show).post(add))
-        .route("/sell/webhooks/{id}/enable", post(enable))
-        .route("/sell/webhooks/{id}/secret", post(replace_secret))
-        .route("/sell/webhooks/{id}/remove", post(remove))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page(PAGE, Load::Exempt, show)
+        .form(PAGE, "", Load::Exempt, add)
+        .form(PAGE, "/{id}/enable", Load::Exempt, enable)
+        .form(PAGE, "/{id}/secret", Load::Exempt, replace_secret)
+        .form(PAGE, "/{id}/remove", Load::Exempt, remove)
 }
 
 #[derive(Template)]
@@ -96,7 +95,7 @@ async fn save(visit: &Visit, id: &str, has_new_secret: bool) -> Result<Webhook, 
 /// `POST /sell/webhooks/{id}/enable`
 async fn enable(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
     save(&visit, &id, false).await?;
-    Ok(go(PAGE))
+    Ok(go(&visit.named(PAGE)))
 }
 
 /// `POST /sell/webhooks/{id}/secret`: replaces the secret, and shows the new one.
@@ -109,5 +108,5 @@ async fn replace_secret(visit: Visit, Path(id): Path<String>, _: Form) -> Result
 async fn remove(visit: Visit, Path(id): Path<String>, _: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     visit.api.delete(format!("{API}/{}", encoded(&id))).send().await?;
-    Ok(go(PAGE))
+    Ok(go(&visit.named(PAGE)))
 }

@@ -79,9 +79,15 @@ struct OrderPage {
     takes_requests: bool,
     /// The rule for refunds, in words.
     refund_rule: String,
-    /// No email will come for this order.
-    is_email_withheld: bool,
+    email: OrderEmail,
     checkout: Checkout,
+}
+
+#[derive(Deserialize)]
+struct OrderEmail {
+    email: String,
+    /// No email will come for this order.
+    withheld: bool,
 }
 
 impl OrderPage {
@@ -224,10 +230,10 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         true => visit.api.get(format!("{path}/tickets{unsigned}")).json().await.unwrap_or_default(),
         false => Vec::new(),
     };
-    let is_email_withheld = order.is_complete() && order.is_free() && {
-        let email = visit.api.get(format!("{path}/email{freshness}")).json::<serde_json::Value>().await;
-        email.is_ok_and(|email| email["withheld"] == true)
-    };
+    let mut email = OrderEmail { email: visit.buyer()?.email.clone(), withheld: false };
+    if (order.is_complete() && order.is_free()) || !visit.is(&order.user_id.to_string()) {
+        email = visit.api.get(format!("{path}/email{freshness}")).json().await?;
+    }
     let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
     let receipts: Vec<ReceiptView> = match order.status {
         OrderStatus::Created | OrderStatus::AwaitingPayment => Vec::new(),
@@ -240,10 +246,10 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order).await;
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
-    let (email, name) = (visit.buyer()?.email.as_str(), order.name.as_deref().unwrap_or_default());
-    let form_state = FormState::of(&[("token", TEST_CARDS[0].token), ("email", email), ("name", name)]);
+    let name = order.name.as_deref().unwrap_or_default();
+    let form_state = FormState::of(&[("token", TEST_CARDS[0].token), ("email", &email.email), ("name", name)]);
     Ok(OrderPage {
-        is_email_withheld,
+        email,
         refund_rule,
         checkout,
         chrome: Chrome::new(visit, "orders").paused(paused),
@@ -336,11 +342,15 @@ async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Re
     shown(error.status, &order)
 }
 
-/// `POST /orders/{id}/address`: corrects a guest's address, which sends their tickets again.
+/// `POST /orders/{id}/address`: corrects the address of a guest's order, which sends its tickets again.
 pub async fn correct_address(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    let corrected = match visit.buyer()?.email.eq_ignore_ascii_case(form.get("email")) {
+    visit.buyer()?;
+    let own = format!("/api/orders/{}/email", encoded(&id));
+    let saved: OrderEmail = visit.api.get(&own).json().await?;
+    let path = if visit.version.has_order_addresses() { own.as_str() } else { "/api/users/me/email" };
+    let corrected = match saved.email.eq_ignore_ascii_case(form.get("email")) {
         true => Err(PageError::field("email", "invalid", "This is the address that we have. Change it first.")),
-        false => visit.api.put("/api/users/me/email", json!({ "email": form.get("email") })).send().await,
+        false => visit.api.put(path, json!({ "email": form.get("email") })).send().await,
     };
     match corrected {
         Err(error) if error.is_correctable() && error.code() == "invalid" => {

@@ -63,12 +63,12 @@ impl PendingAction {
         fields
     }
 
-    /// Returns the URL that the button's form is sent to.
-    pub fn path(&self) -> String {
+    /// Returns the button's page, and the action of its form.
+    pub fn form(&self) -> (String, &'static str) {
         match &self.origin {
-            Origin::Ticket(id) => format!("/tickets/{}/buy", encoded(id)),
-            Origin::Line(id) => format!("/tickets/{}/join", encoded(id)),
-            Origin::Event { name, start } => format!("/events/{}/{}/hold", encoded(name), encoded(start)),
+            Origin::Ticket(id) => (format!("/tickets/{}", encoded(id)), "/buy"),
+            Origin::Line(id) => (format!("/tickets/{}", encoded(id)), "/join"),
+            Origin::Event { name, start } => (format!("/events/{}/{}", encoded(name), encoded(start)), "/hold"),
         }
     }
 

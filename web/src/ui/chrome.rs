@@ -29,7 +29,7 @@ const ERROR_BYTES_MAX: usize = 64 << 10;
 
 /// The layout's data.
 pub struct Chrome {
-    visit: Visit,
+    pub visit: Visit,
     /// The entry of the navigation that this page belongs to.
     here: &'static str,
     /// The cluster is unavailable. The page may be stale, and nothing can be bought.
@@ -121,8 +121,9 @@ impl Chrome {
     }
 
     /// Returns the page's own URL, at which it can be reloaded, if this response to a form has a different one.
-    pub fn moved(&self) -> Option<&str> {
+    pub fn moved(&self) -> Option<String> {
         let page = self.visit.page();
+        let page = if self.is_answer() && self.here == "sell" { self.visit.named(page) } else { page.into() };
         (page != self.visit.path).then_some(page)
     }
 
@@ -164,9 +165,10 @@ pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) ->
 
 async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     let (method, uri) = (request.method().clone(), request.uri().clone());
+    let form_page = super::routes::form_page(&pages, request.extensions(), uri.path());
     let mut response = next.run(request).await;
     let visit = response.extensions_mut().remove::<Visit>();
-    let visit = visit.unwrap_or_else(|| Visit::stranger(&pages, method, &uri));
+    let visit = visit.unwrap_or_else(|| Visit::stranger(&pages, method, &uri, form_page));
     let policy = response.extensions_mut().remove::<Policy>().map(|policy| policy.0);
     let (mut response, error) = take_error(response).await;
     if let Some(error) = error {
@@ -287,7 +289,7 @@ fn message(error: &PageError) -> (StatusCode, &'static str, String) {
                 .into(),
         ),
         (_, "wrong_address") => (StatusCode::FORBIDDEN, "Another address", format!("{}.", error.message())),
-        (StatusCode::UNAUTHORIZED, _) => (
+        (StatusCode::UNAUTHORIZED, _) | (_, "not_owner") => (
             StatusCode::FORBIDDEN,
             "This belongs to somebody else",
             "You are signed in, but with another account than the one this page is for.".into(),
@@ -295,6 +297,7 @@ fn message(error: &PageError) -> (StatusCode, &'static str, String) {
         (StatusCode::FORBIDDEN, "banned") => {
             (StatusCode::FORBIDDEN, "This account is banned", "It can neither buy nor sell.".into())
         }
+        (_, "not_on_staff") => (StatusCode::FORBIDDEN, "Not for this account", format!("{}.", error.message())),
         (_, "seller_not_approved") => (
             StatusCode::FORBIDDEN,
             "Only approved accounts sell here",

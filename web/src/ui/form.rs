@@ -113,6 +113,9 @@ impl<const MAX: usize> FromRequest<Pages> for Form<MAX> {
         let unread = || PageError::bad("malformed_form", "The form could not be read. Go back and send it again.");
         let fields = fields.ok_or_else(unread)?;
         let form = Form(Arc::new(fields));
+        if let Ok(organiser) = form.get(super::workplace::FIELD).parse() {
+            visit.api.act_for(Some(organiser));
+        }
         let identity = identity.unwrap_or(Identity::Anonymous);
         if let Err(fault) = csrf::check(&pages.app, &identity, &headers, form.get(csrf::FIELD)).await {
             let error = PageError::from(&fault);

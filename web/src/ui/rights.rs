@@ -2,6 +2,7 @@
 
 use holdfast_api::model::organisers::{MembershipView, SellersName};
 use holdfast_ledger::entities::{Permission, StaffRole};
+use holdfast_ledger::id::UserId;
 
 use super::chrome::Chrome;
 use super::visit::{Viewer, Visit};
@@ -13,16 +14,6 @@ impl Viewer {
         self.selling.as_ref().map(|selling| selling.staff_of.as_slice()).unwrap_or_default()
     }
 
-    /// Returns the organiser for whom the account works, unless that is itself.
-    pub fn workplace(&self) -> Option<&MembershipView> {
-        self.staff_of().iter().find(|membership| membership.current)
-    }
-
-    /// Returns whether the account may do this in its workplace.
-    pub fn may_here(&self, permission: Permission) -> bool {
-        self.workplace().is_none_or(|membership| StaffRole::from(membership.role).allows(permission))
-    }
-
     /// Returns whether the shop's policy lets the account's workplace sell.
     fn is_allowed_to_sell(&self) -> bool {
         self.selling.as_ref().is_none_or(|selling| selling.may_sell)
@@ -30,6 +21,32 @@ impl Viewer {
 }
 
 impl Visit {
+    /// Returns the organiser for whom this page works, unless that is the account itself.
+    pub fn workplace(&self) -> Option<&MembershipView> {
+        let named = self.api.organiser();
+        self.viewer.as_ref()?.staff_of().iter().find(|it| named.map_or(it.current, |named| named == it.organiser_id))
+    }
+
+    /// Returns whether the account may do this in its workplace.
+    pub fn may_here(&self, permission: Permission) -> bool {
+        self.workplace().is_none_or(|membership| StaffRole::from(membership.role).allows(permission))
+    }
+
+    /// Returns the organiser whom this page's links and forms name.
+    pub fn organiser(&self) -> Option<UserId> {
+        self.api.organiser().filter(|organiser| self.may(&organiser.to_string(), Permission::View))
+    }
+
+    /// Returns the address of another page for the same organiser.
+    pub fn named(&self, url: &str) -> String {
+        super::workplace::named(url, self.organiser())
+    }
+
+    /// Lets the rest of the page work for this organiser, if the visitor has a choice.
+    pub fn work_for(&self, organiser: &str) {
+        self.api.act_for(self.api.organiser().and(organiser.parse().ok()));
+    }
+
     /// Returns whether the visitor may do this for the organiser with this id.
     pub fn may(&self, organiser: &str, permission: Permission) -> bool {
         let allows = |it: &MembershipView| {
@@ -38,10 +55,14 @@ impl Visit {
         self.is(organiser) || self.viewer.as_ref().is_some_and(|viewer| viewer.staff_of().iter().any(allows))
     }
 
-    /// Fails unless the visitor may do this for the organiser. `None` is an open show, which has none.
+    /// Fails unless the visitor may do this for the organiser, for whom the page then works.
+    /// `None` is an open show, which has none.
     pub fn check(&self, organiser: Option<&str>, permission: Permission) -> Result<(), PageError> {
         match organiser {
-            Some(organiser) if self.may(organiser, permission) => Ok(()),
+            Some(organiser) if self.may(organiser, permission) => {
+                self.work_for(organiser);
+                Ok(())
+            }
             Some(organiser) if self.may(organiser, Permission::View) => Err(PageError::forbidden()),
             _ => Err(PageError::not_owner()),
         }
@@ -50,7 +71,7 @@ impl Visit {
     /// Fails unless the visitor can create a show or list a ticket.
     pub fn check_sells(&self) -> Result<(), PageError> {
         let viewer = self.signed_in()?;
-        match (viewer.may_here(Permission::Shows), viewer.is_allowed_to_sell()) {
+        match (self.may_here(Permission::Shows), viewer.is_allowed_to_sell()) {
             (false, _) => Err(PageError::forbidden()),
             (_, false) => Err(PageError::seller_not_approved()),
             _ => Ok(()),
@@ -62,7 +83,7 @@ impl Chrome {
     /// Returns whether pages offer to create a show or to list a ticket.
     pub fn offers_selling(&self) -> bool {
         match self.account() {
-            Some(viewer) => viewer.is_allowed_to_sell() && viewer.may_here(Permission::Shows),
+            Some(viewer) => viewer.is_allowed_to_sell() && self.visit.may_here(Permission::Shows),
             None => self.brand().sellers == SellersName::Anybody,
         }
     }
@@ -75,6 +96,6 @@ impl Chrome {
 
     /// Returns whether the visitor is more than the box office of their workplace.
     pub fn manages(&self) -> bool {
-        self.account().is_some_and(|viewer| viewer.may_here(Permission::Shows))
+        self.account().is_some() && self.visit.may_here(Permission::Shows)
     }
 }

@@ -1,5 +1,6 @@
 //! The state that all handlers of pages share.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, RwLock};
 
 use axum::Router;
@@ -12,13 +13,15 @@ pub struct Pages {
     /// All routes of the API, as a client outside would see them.
     pub api: Router,
     pub app: App,
+    /// The route of the page that each route belongs to.
+    pub form_pages: Arc<BTreeMap<String, &'static str>>,
     /// What this node has read for all visitors, by type. So this file need not know the features that cache.
     caches: Arc<RwLock<Extensions>>,
 }
 
 impl Pages {
-    pub fn new(api: Router, app: App) -> Pages {
-        Pages { api, app, caches: Arc::default() }
+    pub fn new(api: Router, app: App, form_pages: BTreeMap<String, &'static str>) -> Pages {
+        Pages { api, app, form_pages: Arc::new(form_pages), caches: Arc::default() }
     }
 
     /// Returns this node's cache of type `C`, which is created on first use.

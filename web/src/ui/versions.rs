@@ -19,6 +19,14 @@ impl ClusterVersion {
         Feature::RefundRequests.enabled(self.0)
     }
 
+    pub fn has_order_addresses(self) -> bool {
+        Feature::OrderAddresses.enabled(self.0)
+    }
+
+    pub fn has_named_organisers(self) -> bool {
+        Feature::NamedOrganisers.enabled(self.0)
+    }
+
     pub fn has_door_admissions(self) -> bool {
         Feature::DoorAdmissions.enabled(self.0)
     }

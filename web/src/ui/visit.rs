@@ -9,6 +9,7 @@ use axum::response::{IntoResponse, Redirect, Response};
 use holdfast_api::app::card_form::CardForm;
 use holdfast_api::for_pages::csrf::{self, FormToken};
 use holdfast_api::for_pages::session::{self, Identity};
+use holdfast_ledger::id::UserId;
 use holdfast_ledger::version::FIRST;
 use http::request::Parts;
 use http::{Extensions, HeaderValue, Method, Uri, header};
@@ -23,13 +24,8 @@ use super::state::Pages;
 use super::versions::ClusterVersion;
 use crate::client::api::{Api, encoded};
 use crate::client::error::PageError;
-
-/// Pages with forms for their rows: the page of `/operator/webhooks/7/remove` is `/operator/webhooks`.
-const LISTS: [&str; 5] = ["/account", "/operator/payments", "/operator/webhooks", "/refund-requests", "/sell/webhooks"];
-/// Pages that take their own form.
-const OWN_FORMS: [&str; 5] = ["/operator/claim", "/operator/invariants", "/sell/import", "/tickets/new", "/verify"];
-/// The last segments of more such pages.
-const OWN_FORM_ENDS: [&str; 4] = ["/edit", "/new", "/plan", "/seats"];
+use crate::ui::routes::form_page;
+use crate::ui::workplace;
 
 /// The fields of a form, in order.
 pub type Fields = Arc<Vec<(String, String)>>;
@@ -50,6 +46,13 @@ pub struct Viewer {
 }
 
 impl Viewer {
+    /// Returns the organiser for whom a member of staff works by default, who may be themselves.
+    fn chosen_organiser(&self) -> Option<UserId> {
+        let staff_of =
+            self.selling.as_ref().map(|selling| &selling.staff_of).filter(|staff_of| !staff_of.is_empty())?;
+        staff_of.iter().find(|it| it.current).map(|it| it.organiser_id).or(self.id.parse().ok())
+    }
+
     /// Returns whether the account may see the operators' pages.
     pub fn is_operator(&self) -> bool {
         self.roles.iter().any(|role| role.starts_with("operator"))
@@ -74,6 +77,8 @@ pub struct Inner {
     pub unsure: Option<PageError>,
     /// Path and query.
     pub path: String,
+    /// The path of the page that the route belongs to.
+    form_page: String,
     pub method: Method,
     /// The token by which a form on this page proves its origin.
     pub form_token: Option<FormToken>,
@@ -92,13 +97,14 @@ pub struct Inner {
 
 impl Inner {
     /// Returns a visit of which only the request is known.
-    fn of_stranger(pages: &Pages, api: Api, method: Method, uri: &Uri) -> Inner {
+    fn of_stranger(pages: &Pages, api: Api, method: Method, uri: &Uri, form_page: &str) -> Inner {
         Inner {
             pages: pages.clone(),
             api,
             viewer: None,
             unsure: None,
             path: path_of(uri),
+            form_page: form_page.into(),
             method,
             form_token: None,
             sent: OnceLock::new(),
@@ -130,7 +136,8 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
     let (mut parts, body) = request.into_parts();
     // A payment nearly always redirects, and the checkout that a rejected one shows is better without distractions.
     let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
-    let visit = Visit::new(&pages, &parts, !is_payment).await;
+    let visit = Visit::new(&pages, &parts, form_page(&pages, &parts.extensions, parts.uri.path()), !is_payment).await;
+    workplace::take(&mut parts.uri);
     parts.extensions.insert(visit.clone());
     let mut response = next.run(Request::from_parts(parts, body)).await;
     // A purchase right after the sign-in is a separate visit. The page is that of the later one.
@@ -145,8 +152,10 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
 }
 
 impl Visit {
-    async fn new(pages: &Pages, parts: &Parts, needs_reminders: bool) -> Visit {
+    async fn new(pages: &Pages, parts: &Parts, form_page: &str, needs_reminders: bool) -> Visit {
         let api = Api::new(pages.api.clone(), parts);
+        let version = ClusterVersion::from(pages.app.cluster_version());
+        api.act_for(workplace::take(&mut parts.uri.clone()).filter(|_| version.has_named_organisers()));
         let identity = parts.extensions.get::<Identity>().cloned().unwrap_or(Identity::Anonymous);
         let (viewer, unsure) = match identity {
             Identity::Anonymous => (None, None),
@@ -158,6 +167,9 @@ impl Visit {
                 }
             },
         };
+        if version.has_named_organisers() && api.organiser().is_none() {
+            api.act_for(viewer.as_ref().and_then(Viewer::chosen_organiser));
+        }
         let mut form = csrf::issue(&pages.app, &identity, &parts.headers);
         if let Some(cookie) = form.set_cookie.take() {
             api.set_cookie(cookie);
@@ -177,8 +189,8 @@ impl Visit {
             brand: Brand::current(pages).await,
             card_form: pages.app.settings.card_form.clone(),
             reminders,
-            version: pages.app.cluster_version().into(),
-            ..Inner::of_stranger(pages, api, parts.method.clone(), &parts.uri)
+            version,
+            ..Inner::of_stranger(pages, api, parts.method.clone(), &parts.uri, form_page)
         }))
     }
 
@@ -188,14 +200,14 @@ impl Visit {
         pages: &Pages,
         mut parts: Parts,
         set_cookie: &HeaderValue,
-        path: &str,
+        (path, form_page): (&str, &str),
         is_new: bool,
     ) -> Result<Visit, PageError> {
         parts.uri = path.parse().map_err(|_| PageError::no_page())?;
         session::replace_cookie(&mut parts.headers, set_cookie);
         let identity = session::identify(&pages.app, &parts).await;
         parts.extensions.insert(identity);
-        Ok(Visit::new(pages, &parts, !is_new).await)
+        Ok(Visit::new(pages, &parts, form_page, !is_new).await)
     }
 
     /// Returns the visit of a request for a page.
@@ -204,8 +216,8 @@ impl Visit {
     }
 
     /// Returns the visit of a request that was not admitted. Nothing is known of its sender.
-    pub fn stranger(pages: &Pages, method: Method, uri: &Uri) -> Visit {
-        Visit(Arc::new(Inner::of_stranger(pages, Api::anonymous(pages.api.clone()), method, uri)))
+    pub fn stranger(pages: &Pages, method: Method, uri: &Uri, form_page: &str) -> Visit {
+        Visit(Arc::new(Inner::of_stranger(pages, Api::anonymous(pages.api.clone()), method, uri, form_page)))
     }
 
     /// Returns whether the visitor has no session. `false` if the session could not be looked up.
@@ -256,31 +268,12 @@ impl Visit {
 
     /// Returns the URL of this page, or of the page with the form that was sent.
     pub fn page(&self) -> &str {
-        if self.method.is_safe() { &self.path } else { form_page(&self.path) }
+        if self.method.is_safe() { &self.path } else { &self.form_page }
     }
 }
 
 fn path_of(uri: &Uri) -> String {
     uri.path_and_query().map_or("/", |path| path.as_str()).to_string()
-}
-
-/// Returns the page with the form that is sent to `path`: the form of `/tickets/7/buy` is on `/tickets/7`.
-pub fn form_page(path: &str) -> &str {
-    let path = path.split('?').next().unwrap_or(path);
-    let is_in = |list: &&&str| path.strip_prefix(**list).is_some_and(|rest| rest.starts_with('/'));
-    if let Some(list) = LISTS.iter().find(is_in) {
-        return list;
-    }
-    let has_own_form = path.starts_with("/auth/")
-        || path == "/transfers/accept"
-        || (path.starts_with("/my/tickets/") && (path.ends_with("/send") || path.ends_with("/resell")))
-        || OWN_FORM_ENDS.iter().any(|end| path.ends_with(end))
-        || LISTS.contains(&path)
-        || OWN_FORMS.contains(&path);
-    match path.rsplit_once('/') {
-        Some((page, _)) if !has_own_form && !page.is_empty() => page,
-        _ => path,
-    }
 }
 
 impl FromRequestParts<Pages> for Visit {
@@ -320,26 +313,6 @@ mod tests {
         assert_eq!(safe_next("/tickets/7?x=1"), "/tickets/7?x=1");
         for elsewhere in ["https://evil.example", "//evil.example", "/\\evil.example", "", "evil", "/a\nb"] {
             assert_eq!(safe_next(elsewhere), "/", "{elsewhere}");
-        }
-    }
-
-    #[test]
-    fn a_form_leads_back_to_its_page() {
-        for (form, page) in [
-            ("/tickets/7/buy", "/tickets/7"),
-            ("/orders/7/pay?x=1", "/orders/7"),
-            ("/sell/import/confirm", "/sell/import"),
-            ("/events/Cubs%20at%20Dodgers/2027-07-26T02:10Z/hold", "/events/Cubs%20at%20Dodgers/2027-07-26T02:10Z"),
-            ("/sell/events/Cubs/2027-07-26T02:10Z/confirm", "/sell/events/Cubs/2027-07-26T02:10Z"),
-            ("/account/email", "/account"),
-            ("/account/sessions/7/revoke", "/account"),
-            ("/operator/orders/7/refund", "/operator/orders/7"),
-            ("/operator/webhooks/7/remove", "/operator/webhooks"),
-        ] {
-            assert_eq!(form_page(form), page);
-        }
-        for page in ["/account", "/auth/signin", "/operator/webhooks", "/tickets/7/edit", "/tickets/new", "/verify"] {
-            assert_eq!(form_page(page), page);
         }
     }
 }

@@ -3,10 +3,8 @@
 pub mod my_tickets;
 mod transfers;
 
-use axum::Router;
+use crate::ui::routes::PageRoutes;
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
+pub fn routes() -> PageRoutes {
     my_tickets::routes().merge(transfers::routes())
 }

@@ -4,17 +4,17 @@
 //! up the key in this node's state, so revocation takes effect immediately. The ledger checks it again when it applies
 //! a command.
 //!
-//! [`Need::of`] alone decides what a key may do. [`identify`](super::identify) calls it for every request, and it
-//! rejects the routes that it does not name.
+//! Each route declares the scope that it needs, and [`identify`](super::identify) checks it for every request.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use holdfast_ledger::entities::{KeyHolder, Scopes};
+use holdfast_ledger::entities::{ApiKey, KeyHolder, Scopes};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
 use holdfast_raft::node::Consistency;
 
+use crate::app::route_rules::Need;
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger};
 use crate::versions;
@@ -30,55 +30,7 @@ const LEGACY_SECRET_BYTES: usize = 32;
 /// The length of an id in a token.
 const ID_CHARACTERS: usize = 24;
 
-/// The scope that a request needs, if it is sent with an API key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Need {
-    /// Any key may send it.
-    Nothing,
-    /// The scope `read`.
-    Read,
-    /// The scopes `read` and `buy`: the response contains codes that are valid at the door.
-    DoorCodes,
-    /// The scope `sell`.
-    Sell,
-    /// The scope `sell` or `read`: a scanner needs it, and it has nothing secret.
-    SellOrRead,
-    /// The scope `buy`.
-    Buy,
-    /// No API key may send it: it needs a session or a service token.
-    SignIn,
-}
-
 impl Need {
-    /// Returns the scope for a request to this path. `is_safe`: the request changes nothing.
-    pub fn of(is_safe: bool, path: &str) -> Need {
-        let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
-        match (is_safe, parts.as_slice()) {
-            (true, ["api", "users", "currentuser"]) => Need::Nothing,
-            (true, ["api", "organisers", "me"]) => Need::Read,
-            (false, ["api", "organisers", "me"]) => Need::Sell,
-            (true, ["api", "refund-requests"]) => Need::Read,
-            (false, ["api", "refund-requests", ..]) => Need::Sell,
-            (true, ["api", "orders", _, "tickets", ..] | ["api", "users", "me", "tickets", ..]) => Need::DoorCodes,
-            // A transfer's link yields the codes of its tickets.
-            (_, ["api", "transfers", ..]) => Need::DoorCodes,
-            (false, ["api", "tickets", _, "resale"]) => Need::Buy,
-            // These responses contain gate links or guests' email addresses.
-            (true, ["api", "shows", _, "gates" | "guests" | "door-list" | "conflicts"]) => Need::Sell,
-            (true, ["api", "shows", _, "orders" | "box-office", ..]) => Need::Sell,
-            (true, ["api", "shows", _, "door"]) => Need::SellOrRead,
-            (true, ["api", "shows", ..] | ["api", "users", "me", "waiting-list"]) => Need::Read,
-            (true, ["api", "tickets" | "orders" | "payments" | "sales" | "line" | "watches", ..]) => Need::Read,
-            (true, ["api", "users", "me", "waiting-list", "events"]) => Need::Read,
-            (false, ["api", "tickets", "verify"]) => Need::Read,
-            (false, ["api", "tickets", _, "line" | "watch"] | ["api", "orders" | "payments", ..]) => Need::Buy,
-            (false, ["api", "shows", _, "orders" | "waiting-list"]) => Need::Buy,
-            (false, ["api", "shows", _, "room", "tokens" | "passes"]) => Need::Buy,
-            (false, ["api", "tickets" | "shows", ..]) => Need::Sell,
-            _ => Need::SignIn,
-        }
-    }
-
     /// Returns the names of the scopes that a key must have.
     pub fn scopes(self) -> &'static [&'static str] {
         match self {
@@ -135,26 +87,31 @@ fn owner(token: &str) -> Option<UserId> {
     token.strip_prefix(PREFIX)?.get(..ID_CHARACTERS)?.parse().ok()
 }
 
+/// Returns a token's key, if it is valid.
+pub(super) fn find(state: &Ledger, token: &str) -> Result<Option<(KeyHolder, ApiKey)>, StoreError> {
+    let (Some(user), hash) = (owner(token), hash_of(token)) else { return Ok(None) };
+    let is_good = query::user(state, user)?.is_some_and(|user| user.in_good_standing());
+    let keys = if is_good { query::api_keys_of_user(state, user)? } else { Vec::new() };
+    // Both sides are hashes of random secrets, so the comparison need not be constant-time.
+    let found = keys.into_iter().find(|(_, key)| key.token_hash == hash);
+    Ok(found.map(|(key, row)| (KeyHolder { user, key }, row)))
+}
+
 /// Returns the holder of a token's key, if the key is valid. Returns 403 if the key's scopes do not satisfy `need`.
-pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option<KeyHolder>, ApiError> {
-    let Some(user) = owner(token) else { return Ok(None) };
-    let hash = hash_of(token);
-    let find = |state: &Ledger| -> Result<Option<(KeyHolder, Scopes)>, StoreError> {
-        let is_good = query::user(state, user)?.is_some_and(|user| user.in_good_standing());
-        let keys = if is_good { query::api_keys_of_user(state, user)? } else { Vec::new() };
-        // Both sides are hashes of random secrets, so the comparison need not be constant-time.
-        let found = keys.into_iter().find(|(_, key)| key.token_hash == hash);
-        Ok(found.map(|(key, row)| (KeyHolder { user, key }, row.scopes)))
-    };
+pub(super) async fn look_up(app: &App, token: &str, need: Need) -> Result<Option<(KeyHolder, ApiKey)>, ApiError> {
+    if owner(token).is_none() {
+        return Ok(None);
+    }
+    let find = |state: &Ledger| find(state, token);
     let found = match app.read(Consistency::Stale, find).await?.value {
         Some(found) => Some(found),
         // A key that was just created may not be replicated to this node yet.
         None => app.read(Consistency::Linearizable, find).await?.value,
     };
-    let Some((holder, scopes)) = found else { return Ok(None) };
+    let Some((holder, key)) = found else { return Ok(None) };
     let need = if need == Need::DoorCodes && is_legacy(token) { Need::Read } else { need };
-    need.check(scopes)?;
-    Ok(Some(holder))
+    need.check(key.scopes)?;
+    Ok(Some((holder, key)))
 }
 
 #[cfg(test)]
@@ -164,43 +121,6 @@ mod tests {
     use holdfast_ledger::id::Id;
 
     use super::*;
-
-    #[test]
-    fn a_scope_allows_its_own_routes_only() {
-        for (is_safe, path, need) in [
-            (true, "/api/orders", Need::Read),
-            (true, "/api/tickets/7/events", Need::Read),
-            (true, "/api/orders/7/tickets/8.svg", Need::DoorCodes),
-            (true, "/api/users/me/tickets", Need::DoorCodes),
-            (true, "/api/shows/7", Need::Read),
-            (false, "/api/shows/7/seats", Need::Sell),
-            (false, "/api/shows/7/orders", Need::Buy),
-            (false, "/api/users/guest/claim", Need::SignIn),
-            (false, "/api/tickets", Need::Sell),
-            (false, "/api/tickets/7/next-price", Need::Sell),
-            (false, "/api/tickets/7/admit", Need::Sell),
-            (false, "/api/tickets/7/line", Need::Buy),
-            (false, "/api/orders/7", Need::Buy),
-            (false, "/api/orders/7/refund-request", Need::Buy),
-            (false, "/api/payments", Need::Buy),
-            (true, "/api/users/currentuser", Need::Nothing),
-            (true, "/api/users/me", Need::SignIn),
-            (false, "/api/users/me/keys", Need::SignIn),
-            (false, "/api/users/me/password", Need::SignIn),
-            (true, "/api/operator/users", Need::SignIn),
-            (true, "/api/events", Need::SignIn),
-            (false, "/api/services/payments/7/captured", Need::SignIn),
-            (false, "/api/something-new", Need::SignIn),
-            (false, "/account/password", Need::SignIn),
-        ] {
-            assert_eq!(Need::of(is_safe, path), need, "{path}");
-        }
-        let sells = Scopes { sell: true, ..Scopes::default() };
-        let code = |need: Need| need.check(sells).map_err(|error| error.first().code);
-        assert_eq!([Need::Nothing, Need::Sell].map(code), [Ok(()); 2]);
-        assert_eq!([Need::Read, Need::Buy].map(code), [Err("scope_missing"); 2]);
-        assert_eq!(code(Need::SignIn), Err("key_not_allowed"));
-    }
 
     #[test]
     fn a_token_names_its_user() {

@@ -5,13 +5,14 @@
 //! waits for it.
 
 pub mod api_key;
+pub mod client;
 
 use std::convert::Infallible;
 use std::time::Duration;
 
 use axum::extract::FromRequestParts;
 use holdfast_ledger::command::{Actor, Service};
-use holdfast_ledger::entities::{KeyHolder, SignedIn};
+use holdfast_ledger::entities::{ApiKey, KeyHolder, Principal, SignedIn, Workplace};
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -21,11 +22,11 @@ use http::{HeaderMap, HeaderValue, header};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
-use self::api_key::Need;
 use crate::app::service_token::is_service_token;
 use crate::app::token::{Purpose, Verified};
 use crate::app::{App, Ledger};
 use crate::wire::error::ApiError;
+use crate::wire::headers::ORGANISER_ID;
 
 /// The cookie's name over plain HTTP, and over HTTPS, where browsers bind the prefix to this host.
 const COOKIE: &str = "session";
@@ -45,20 +46,66 @@ pub struct Caller {
     pub by_cookie: bool,
     /// The API key, if the caller used one.
     key: Option<KeyHolder>,
+    workplace: Workplace,
+    /// `false` for an API key without the scope `sell`, which gets no presale code and no buyer's address.
+    pub sees_secrets: bool,
 }
 
 impl Caller {
     fn new(verified: &Verified, by_cookie: bool) -> Caller {
-        Caller { signed_in: verified.signed_in, issued_s: verified.issued_s, by_cookie, key: None }
+        Caller {
+            signed_in: verified.signed_in,
+            issued_s: verified.issued_s,
+            by_cookie,
+            key: None,
+            workplace: Workplace::Chosen,
+            sees_secrets: true,
+        }
     }
 
-    fn program(holder: KeyHolder, now_s: u64) -> Caller {
+    fn program((holder, key): (KeyHolder, ApiKey), now_s: u64) -> Caller {
         let signed_in = SignedIn { user: holder.user, session: SessionId(holder.key.0), epoch: 0 };
-        Caller { signed_in, issued_s: now_s, by_cookie: false, key: Some(holder) }
+        Caller {
+            signed_in,
+            issued_s: now_s,
+            by_cookie: false,
+            key: Some(holder),
+            workplace: key.workplace(),
+            sees_secrets: key.scopes.sell,
+        }
     }
 
     pub fn actor(&self) -> Actor {
-        self.key.map_or(Actor::User(self.signed_in), Actor::ApiKey)
+        match (self.key, self.workplace) {
+            (Some(holder), _) => Actor::ApiKey(holder),
+            (None, Workplace::Named(organiser)) => Actor::ForOrganiser { signed_in: self.signed_in, organiser },
+            (None, _) => Actor::User(self.signed_in),
+        }
+    }
+
+    pub fn principal(&self) -> Principal {
+        Principal { user: self.signed_in.user, workplace: self.workplace }
+    }
+
+    /// Returns the same session as that of one of the guests that it has created.
+    pub fn as_holder(self, user: UserId) -> Caller {
+        let epoch = if user == self.signed_in.user { self.signed_in.epoch } else { 0 };
+        Caller { signed_in: SignedIn { user, epoch, ..self.signed_in }, ..self }
+    }
+
+    /// Returns the caller with the organiser that their request names. A key can only name its own.
+    fn for_organiser(self, headers: &HeaderMap) -> Result<Caller, ApiError> {
+        let Some(named) = headers.get(ORGANISER_ID) else { return Ok(self) };
+        let named = named.to_str().ok().and_then(|id| id.trim().parse().ok());
+        let named =
+            named.ok_or_else(|| ApiError::bad_field("Organiser-Id", "malformed_id", "Must be an organiser's id"))?;
+        match self.key {
+            None => Ok(Caller { workplace: Workplace::Named(named), ..self }),
+            Some(_) if self.workplace == Workplace::OfKey(named) => Ok(self),
+            Some(_) => {
+                Err(ApiError::forbidden("key_for_other_organiser", "This API key was not created for that organiser"))
+            }
+        }
     }
 
     /// Returns whether the caller used an API key.
@@ -106,13 +153,13 @@ pub async fn identify(app: &App, parts: &Parts) -> Identity {
         };
     }
     let found = if !by_cookie && api_key::is_token(token) {
-        let need = Need::of(parts.method.is_safe(), parts.uri.path());
+        let need = app.routes.of(parts).need;
         api_key::look_up(app, token, need).await.map(|found| found.map(|holder| Caller::program(holder, app.now_s())))
     } else {
         look_up_token(app, token).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
     };
     match found {
-        Ok(Some(caller)) => Identity::SignedIn(caller),
+        Ok(Some(caller)) => caller.for_organiser(&parts.headers).map_or_else(Identity::Unknown, Identity::SignedIn),
         Ok(None) => Identity::Anonymous,
         Err(error) => Identity::Unknown(error),
     }

@@ -13,9 +13,10 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Webhook;
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::id::WebhookId;
+use holdfast_ledger::id::{UserId, WebhookId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::codec;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -25,6 +26,7 @@ use self::deliveries::{Deliveries, Delivery};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
 use crate::model::operator::webhooks::WebhookView;
 use crate::wire::error::ApiError;
@@ -72,28 +74,14 @@ struct WebhookBody<'a> {
     url: Raw<'a>,
     /// Event types such as `order:completed`. Without any, all events are delivered.
     #[serde(default)]
-    event_types: Vec<String>,
+    event_types: Option<Vec<String>>,
     /// Rotates the secret. For a day, deliveries are signed with both the old and the new one.
     #[serde(default)]
     new_secret: bool,
 }
 
 impl Members for WebhookBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "url",
-        "eventTypes",
-        "newSecret",
-        "id",
-        "organiserId",
-        "createdAt",
-        "updatedAt",
-        "disabledAt",
-        "disabledReason",
-        "formerSecretUntil",
-        "lastAnswer",
-        "waiting",
-        "missed",
-    ];
+    const KNOWN: &'static [&'static str] = &["url", "eventTypes", "newSecret"];
 }
 
 impl WebhookBody<'_> {
@@ -107,7 +95,7 @@ impl WebhookBody<'_> {
             errors.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
         });
         let by_name = |name: &String| EventType::ALL.iter().copied().find(|known| known.name() == name);
-        let event_types: Option<Vec<EventType>> = self.event_types.iter().map(by_name).collect();
+        let event_types: Option<Vec<EventType>> = self.event_types.iter().flatten().map(by_name).collect();
         let event_types = errors.require(event_types, "eventTypes", "Must be names of events such as order:completed");
         errors.settle(url.zip(event_types))
     }
@@ -138,7 +126,7 @@ pub async fn list(State(app): State<App>, _: OperatorReader) -> Result<Response,
 /// `POST /api/operator/webhooks`: adds a webhook. Only this response contains its secret.
 #[utoipa::path(
     post, path = "/api/operator/webhooks", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IfMatchParam), request_body = WebhookBody,
+    params(IdempotencyParam), request_body = WebhookBody,
     responses(
         (status = 201, description = "The webhook, with its secret", body = WebhookView),
         (status = 409, description = "The limit of webhooks is reached", body = Problem),
@@ -150,24 +138,38 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    // This takes no idempotency key, because a retry has another secret and so is another request.
+    let body = body.without_read_only::<WebhookBody, WebhookView>();
     let (url, event_types) = body.parse_known::<WebhookBody>()?.read()?;
-    let url = unmasked(&app, None, url).await?;
-    let secret = new_secret();
-    let command = Command::PutWebhook {
-        webhook: None,
-        url: url.clone(),
-        secret: Some(secret.clone()),
-        event_types: event_types.clone(),
+    add(&app, &caller, &headers, None, (url, event_types)).await
+}
+
+/// Adds a webhook of an organiser, or else of the operators. A retry gets the first one, with its secret.
+async fn add(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    organiser: Option<UserId>,
+    (url, event_types): (String, Vec<EventType>),
+) -> Result<Response, ApiError> {
+    let (url, secret) = (unmasked(app, None, url).await?, new_secret());
+    let request = codec::encode(&("webhook", organiser, &url, &event_types));
+    let command = {
+        let (webhook, url, secret, event_types) = (None, url.clone(), Some(secret.clone()), event_types.clone());
+        match organiser {
+            Some(_) => Command::PutOrganiserWebhook { webhook, url, secret, event_types },
+            None => Command::PutWebhook { webhook, url, secret, event_types },
+        }
     };
-    let done = precondition::propose(&app, &caller, &headers, command).await??;
+    let done = idempotency::once_for(app, caller, headers, &request, command).await??;
     let Reply::Webhook { webhook: id } = done.reply else { unreachable!("creating a webhook replies with its id") };
-    // It is not read back: if that failed, the secret would be lost.
-    let (created_ms, updated_ms) = (done.now_ms, done.now_ms);
-    let webhook =
-        Webhook { url, secret, event_types, created_ms, updated_ms, disabled: None, previous: None, organiser: None };
+    let (created_ms, updated_ms, disabled, previous) = (done.now_ms, done.now_ms, None, None);
+    let webhook = match done.replayed {
+        true => row(app.read_own(done.index, query::webhooks).await?.value, id)?,
+        // It is not read back: if that failed, the secret would be lost.
+        false => Webhook { url, secret, event_types, created_ms, updated_ms, disabled, previous, organiser },
+    };
     let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..WebhookView::new(id, &webhook, done.now_ms) };
-    Ok(json(StatusCode::CREATED, &view, done.index))
+    Ok(marked(json(StatusCode::CREATED, &view, done.index), done.replayed))
 }
 
 /// `PUT /api/operator/webhooks/:id`: changes the URL or the event types. `newSecret` rotates the secret.
@@ -183,7 +185,10 @@ pub async fn change(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    body.check_members::<WebhookBody, WebhookView>()?;
     let id: WebhookId = path_id(&id, "id")?;
+    let seen = app.read(Consistency::Linearizable, query::webhooks).await?;
+    let body = body.over::<WebhookBody, _>(&WebhookView::new(id, &row(seen.value, id)?, seen.now_ms));
     let (url, event_types, secret) = {
         let body: WebhookBody = body.parse_known()?;
         let (url, event_types) = body.read()?;

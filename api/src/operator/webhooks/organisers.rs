@@ -8,17 +8,16 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Webhook};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{UserId, WebhookId};
-use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::deliveries::Deliveries;
 use super::{WebhookBody, new_secret, row, unmasked};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
 use crate::model::operator::webhooks::WebhookView;
@@ -27,8 +26,12 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list_own, create_own)).routes(routes!(change_own, remove_own))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(list_own), Need::SignIn, Load::Exempt)
+        .route(routes!(create_own), Need::SignIn, Load::Exempt)
+        .route(routes!(change_own), Need::SignIn, Load::Exempt)
+        .route(routes!(remove_own), Need::SignIn, Load::Exempt)
 }
 
 /// The organiser for whom the caller works, and their webhooks.
@@ -38,12 +41,12 @@ struct OwnWebhooks {
 }
 
 async fn own(app: &App, caller: &Caller) -> Result<Reading<OwnWebhooks>, ApiError> {
-    let user = caller.signed_in.user;
+    let principal = caller.principal();
     let read = |state: &Ledger| {
-        let organiser = query::workplace(state, user)?;
+        let organiser = query::workplace(state, principal)?;
         let mut webhooks = query::webhooks(state)?;
         webhooks.retain(|(_, webhook)| webhook.organiser == Some(organiser));
-        Ok(query::permit(state, user, organiser, Permission::Shows)?.map(|()| OwnWebhooks { organiser, webhooks }))
+        Ok(query::permit(state, principal, organiser, Permission::Shows)?.map(|()| OwnWebhooks { organiser, webhooks }))
     };
     let Reading { value, index, now_ms, extensions_max, version } = app.read(Consistency::Linearizable, read).await?;
     let value = value.map_err(|refusal| refused(&refusal, now_ms).log_index(index))?;
@@ -79,7 +82,7 @@ async fn list_own(State(app): State<App>, caller: Caller) -> Result<Response, Ap
 /// `POST /api/organisers/me/webhooks`: adds a webhook for the events of the organiser's tickets, orders, refunds, shows
 /// and categories. Only this response contains its secret.
 #[utoipa::path(
-    post, path = "/api/organisers/me/webhooks", tag = "shows", security(("session" = [])), params(IfMatchParam),
+    post, path = "/api/organisers/me/webhooks", tag = "shows", security(("session" = [])), params(IdempotencyParam),
     request_body = WebhookBody,
     responses(
         (status = 201, description = "The webhook, with its secret", body = WebhookView),
@@ -92,22 +95,9 @@ async fn create_own(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (url, event_types, _) = fields(&body)?;
+    let (url, event_types, _) = fields(&body.without_read_only::<WebhookBody, WebhookView>())?;
     let organiser = Some(own(&app, &caller).await?.value.organiser);
-    let (url, secret) = (unmasked(&app, None, url).await?, new_secret());
-    let command = Command::PutOrganiserWebhook {
-        webhook: None,
-        url: url.clone(),
-        secret: Some(secret.clone()),
-        event_types: event_types.clone(),
-    };
-    let done = precondition::propose(&app, &caller, &headers, command).await??;
-    let Reply::Webhook { webhook: id } = done.reply else { unreachable!("creating a webhook replies with its id") };
-    // It is not read back: if that failed, the secret would be lost.
-    let (created_ms, updated_ms, disabled, previous) = (done.now_ms, done.now_ms, None, None);
-    let webhook = Webhook { url, secret, event_types, created_ms, updated_ms, disabled, previous, organiser };
-    let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..WebhookView::new(id, &webhook, done.now_ms) };
-    Ok(json(StatusCode::CREATED, &view, done.index))
+    super::add(&app, &caller, &headers, organiser, (url, event_types)).await
 }
 
 /// `PUT /api/organisers/me/webhooks/:id`: changes the URL or the event types, and enables a disabled webhook.
@@ -124,9 +114,10 @@ async fn change_own(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    body.check_members::<WebhookBody, WebhookView>()?;
     let id: WebhookId = path_id(&id, "id")?;
-    let (url, event_types, has_new_secret) = fields(&body)?;
     let known = row(own(&app, &caller).await?.value.webhooks, id)?;
+    let (url, event_types, has_new_secret) = fields(&body.over::<WebhookBody, _>(&WebhookView::new(id, &known, 0)))?;
     let (url, secret) = (unmasked(&app, Some(id), url).await?, has_new_secret.then(new_secret));
     let command = Command::PutOrganiserWebhook {
         webhook: Some(id),

@@ -167,15 +167,15 @@ impl Members for BuyerEmailBody<'_> {
     const KNOWN: &'static [&'static str] = &["email"];
 }
 
-/// `PUT /api/shows/:id/orders/:orderId/email`: sets or corrects the address of a guest who buys only from this
-/// organiser, and sends their tickets there. A correction replaces the codes. For the show's staff. Requires cluster
-/// version 7.
+/// `PUT /api/shows/:id/orders/:orderId/email`: sets or corrects the address of an order that was bought as a guest, also
+/// after an account has received it, and sends its tickets there. A correction replaces the codes, and the old address
+/// is told. For the show's staff. Requires cluster version 7.
 #[utoipa::path(
     put, path = "/api/shows/{id}/orders/{orderId}/email", tag = "box office", security(("session" = [])),
     params(IdempotencyParam), request_body = BuyerEmailBody,
     responses(
         (status = 200, description = "The order. The email is queued", body = OrderView),
-        (status = 409, description = "The buyer has an account, or tickets of other sellers", body = Problem),
+        (status = 409, description = "It was bought with an account, or from other sellers too", body = Problem),
     )
 )]
 pub async fn correct_buyer_email(
@@ -186,6 +186,7 @@ pub async fn correct_buyer_email(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<BuyerEmailBody, OrderView>();
     let (show, order) = ids(&path)?;
     let command = {
         let mut errors = FieldErrors::default();

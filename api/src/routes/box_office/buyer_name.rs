@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
-use crate::extract::session::Caller;
+use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -22,9 +22,9 @@ use crate::wire::shapes::{IdempotencyParam, Problem};
 #[derive(Deserialize, ToSchema)]
 #[schema(as = BuyerName)]
 pub struct NameBody<'a> {
-    /// Up to 100 characters. An empty one removes the name.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
+    /// Up to 100 characters. An empty one or `null` removes the name.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>, required)]
     name: Raw<'a>,
 }
 
@@ -51,14 +51,19 @@ pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 )]
 pub async fn set_buyer_name(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let name = {
         let mut errors = FieldErrors::default();
-        let name = read_name(body.parse_known::<NameBody>()?.name, &mut errors);
+        let sent = body.parse_known::<NameBody>()?.name;
+        let name = if sent.is_some_and(|name| name.get() == "null") {
+            Some(String::new())
+        } else {
+            read_name(sent, &mut errors)
+        };
         errors.settle(name)?
     };
     let command = Command::SetBuyerName { order: path_id(&id, "orderId")?, name };

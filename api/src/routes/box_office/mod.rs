@@ -8,24 +8,23 @@ mod orders;
 mod totals;
 mod view;
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(issue::issue_tickets))
-        .routes(routes!(totals::box_office_totals))
-        .routes(routes!(orders::show_orders))
-        .routes(routes!(orders::show_order))
-        .routes(routes!(orders::issued_tickets))
-        .routes(routes!(actions::refund_show_order))
-        .routes(routes!(actions::record_repaid))
-        .routes(routes!(actions::record_unpaid))
-        .routes(routes!(actions::withdraw_repayments))
-        .routes(routes!(actions::relist_refunded))
-        .routes(routes!(actions::correct_buyer_email))
-        .routes(routes!(actions::resend_order))
-        .routes(routes!(buyer_name::set_buyer_name))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(issue::issue_tickets), Need::Sell, Load::Exempt)
+        .route(routes!(totals::box_office_totals), Need::Sell, Load::Exempt)
+        .route(routes!(orders::show_orders), Need::Sell, Load::Exempt)
+        .route(routes!(orders::show_order), Need::Sell, Load::Exempt)
+        .route(routes!(orders::issued_tickets), Need::Sell, Load::Exempt)
+        .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
+        .route(routes!(actions::record_repaid), Need::Sell, Load::Exempt)
+        .route(routes!(actions::record_unpaid), Need::Sell, Load::Exempt)
+        .route(routes!(actions::withdraw_repayments), Need::Sell, Load::Exempt)
+        .route(routes!(actions::relist_refunded), Need::Sell, Load::Exempt)
+        .route(routes!(actions::correct_buyer_email), Need::Sell, Load::Exempt)
+        .route(routes!(actions::resend_order), Need::Sell, Load::Exempt)
+        .route(routes!(buyer_name::set_buyer_name), Need::Buy, Load::Exempt)
 }

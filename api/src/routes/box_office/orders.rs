@@ -12,7 +12,7 @@ use utoipa::IntoParams;
 
 use super::view::{Reader, ShowOrder, permitted, respond};
 use crate::app::{App, Ledger};
-use crate::extract::paging::Paging;
+use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf};
 use crate::model::held::HeldView;
@@ -46,7 +46,7 @@ pub async fn show_orders(
     caller: Caller,
     PathText(id): PathText,
     QueryOf(asked): QueryOf<ShowOrdersQuery>,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     let (show, typed) = (path_id(&id, "id")?, asked.q.as_deref().unwrap_or_default().trim());
     let only_due = match asked.repayment.as_deref() {

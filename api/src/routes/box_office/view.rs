@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::RefundState;
-use holdfast_ledger::entities::{Order, Permission, Show};
+use holdfast_ledger::entities::{Order, Permission, Principal, Show};
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -33,7 +33,7 @@ pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permi
             return Ok(Err(Refusal::ShowNotFound));
         };
         let Some(organiser) = show.organiser else { return Ok(Err(Refusal::NotOwner)) };
-        Ok(query::permit(state, caller.signed_in.user, organiser, permission)?.map(|()| show))
+        Ok(query::permit(state, caller.principal(), organiser, permission)?.map(|()| show))
     };
     let seen = app.read(Consistency::Linearizable, check).await?;
     seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
@@ -43,12 +43,12 @@ pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permi
 #[derive(Clone, Copy)]
 pub struct Reader {
     pub show: ShowId,
-    pub user: UserId,
+    pub principal: Principal,
 }
 
 impl Reader {
     pub fn new(show: ShowId, caller: &Caller) -> Reader {
-        Reader { show, user: caller.signed_in.user }
+        Reader { show, principal: caller.principal() }
     }
 }
 
@@ -80,7 +80,8 @@ impl ShowOrder {
         }
         let (email, details) = (address(order.user)?, OrderDetails::read(state, &[(id, &order)])?);
         let issued_by = order.issued.map_or(Ok(None), |issued| address(issued.staff))?;
-        let may_refund = organiser.map_or(Ok(false), |it| query::may(state, reader.user, it, Permission::Refunds))?;
+        let may_refund =
+            organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::Refunds))?;
         let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
         let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
         Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture })
@@ -136,6 +137,13 @@ pub async fn respond_to_command(
     (reader, id): (Reader, OrderId),
     done: &Done,
 ) -> Result<Response, ApiError> {
-    let seen = app.read_own(done.index, |state| ShowOrder::find(state, reader, id)).await?;
+    // The ledger replays a command for its key, also to a member who has been removed since.
+    let read = |state: &Ledger| {
+        let organiser = query::show(state, reader.show)?.and_then(|show| show.organiser);
+        let is_staff =
+            organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::FindOrders))?;
+        if is_staff || !done.replayed { ShowOrder::find(state, reader, id) } else { Ok(None) }
+    };
+    let seen = app.read_own(done.index, read).await?;
     Ok(marked(respond(status, &seen)?, done.replayed))
 }

@@ -14,13 +14,12 @@ use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::staff::{self, Credentials};
+use super::staff::Credentials;
 use crate::app::App;
-use crate::extract::acting;
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Paging;
+use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, PathText, PathTexts, idempotency, precondition};
+use crate::extract::{PageQuery, PathText, PathTexts, acting, gate_token, idempotency, precondition};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -65,7 +64,7 @@ struct GateView<'a> {
 
 impl<'a> GateView<'a> {
     fn new(app: &App, id: GateId, gate: &'a Gate) -> GateView<'a> {
-        let token = gate.revoked_ms.is_none().then(|| staff::token(id, gate));
+        let token = gate.revoked_ms.is_none().then(|| gate_token::token(id, gate));
         let site = app.settings.public_url.trim_end_matches('/');
         GateView {
             id,
@@ -119,7 +118,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     // A link outlives the membership of whoever has seen it, so the box office does not get them.
     acting::seller_in(&app, &caller, path_id(&id, "id")?, Permission::Shows, Consistency::Linearizable).await?;

@@ -13,20 +13,20 @@ mod view;
 
 pub use lists::named_order;
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(gates::list, gates::create))
-        .routes(routes!(gates::revoke))
-        .routes(routes!(lists::door))
-        .routes(routes!(lists::door_list))
-        .routes(routes!(lists::guests))
-        .routes(routes!(scans::scan))
-        .routes(routes!(scans::undo))
-        .routes(routes!(offline::upload))
-        .routes(routes!(offline::conflicts))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(gates::list), Need::Sell, Load::Exempt)
+        .route(routes!(gates::create), Need::Sell, Load::Exempt)
+        .route(routes!(gates::revoke), Need::Sell, Load::Exempt)
+        .route(routes!(lists::door), Need::SellOrRead, Load::Exempt)
+        .route(routes!(lists::door_list), Need::Sell, Load::Exempt)
+        .route(routes!(lists::guests), Need::Sell, Load::Exempt)
+        .route(routes!(scans::scan), Need::Sell, Load::Exempt)
+        .route(routes!(scans::undo), Need::Sell, Load::Exempt)
+        .route(routes!(offline::upload), Need::Sell, Load::Exempt)
+        .route(routes!(offline::conflicts), Need::Sell, Load::Exempt)
 }

@@ -1,34 +1,25 @@
 //! Authorisation at a door: the seller, or staff with the token of one of its gates.
 //!
-//! A token is the gate's id followed by its secret. Each request reads the gate, so revocation takes effect
+//! Each request reads the gate, so revocation takes effect
 //! immediately. The ledger checks the revocation again when it applies a scan.
 
 use std::convert::Infallible;
 
-use aws_lc_rs::constant_time::verify_slices_are_equal;
 use axum::extract::FromRequestParts;
-use data_encoding::HEXLOWER;
 use holdfast_ledger::command::{Actor, Scanner};
 use holdfast_ledger::entities::{Door, Gate, Permission, Show};
-use holdfast_ledger::id::{GateId, ID_BYTES, ShowId};
+use holdfast_ledger::id::{GateId, ShowId};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
-use http::HeaderName;
 use http::request::Parts;
 
 use crate::app::{App, Ledger};
+use crate::extract::gate_token::{self, GATE_TOKEN};
 use crate::extract::session::Caller;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
-
-pub const GATE_TOKEN: HeaderName = HeaderName::from_static("gate-token");
-
-/// Returns the token in a gate's link.
-pub fn token(id: GateId, gate: &Gate) -> String {
-    format!("{id}{}", HEXLOWER.encode(&gate.secret.0))
-}
 
 /// The credentials of a door request. A gate token has priority over a session.
 pub enum Credentials {
@@ -85,20 +76,15 @@ impl Credentials {
 }
 
 fn signed_in(state: &Ledger, show: ShowId, caller: &Caller) -> Result<Result<Staff, Refusal>, StoreError> {
-    let door = query::door_of_user(state, caller.signed_in.user, show)?;
-    let permitted = query::permit(state, caller.signed_in.user, door.seller, Permission::Door)?;
+    let door = query::door_of_user(state, caller.principal(), show)?;
+    let permitted = query::permit(state, caller.principal(), door.seller, Permission::Door)?;
     let show = permitted.and(query::show_of_door(state, door)?);
     Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor() }))
 }
 
 fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
-    let Some(id) = text.get(..2 * ID_BYTES).and_then(|id| id.parse().ok()) else {
-        return Ok(Err(Refusal::GateNotFound));
-    };
-    let is_meant = |gate: &Gate| {
-        gate.door.show == show && verify_slices_are_equal(token(id, gate).as_bytes(), text.as_bytes()).is_ok()
-    };
-    let (Some(gate), Some(show)) = (query::gate(state, id)?.filter(is_meant), query::show(state, show)?) else {
+    let found = gate_token::find(state, text)?.filter(|(_, gate)| gate.door.show == show);
+    let (Some((id, gate)), Some(show)) = (found, query::show(state, show)?) else {
         return Ok(Err(Refusal::GateNotFound));
     };
     if !query::gate_is_open(state, &gate)? {

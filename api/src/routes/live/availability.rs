@@ -29,10 +29,10 @@ const BACKLOG_EVENTS_MAX: u64 = 2_000;
 /// A ticket in the stream.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct AvailabilityView<'a> {
+struct AvailabilityView {
     id: TicketId,
     status: TicketStatus,
-    title: &'a str,
+    title: String,
     price: Price,
     currency: Currency,
     user_id: UserId,
@@ -132,7 +132,9 @@ impl Availability {
                 Some(next) => next.index != event.index,
                 None => event.seq == state.meta().event_seq,
             };
-            frames.extend(view(event).map(|view| Frame::new("availability", ends_entry.then_some(event.index), &view)));
+            frames.extend(
+                view(state, event)?.map(|view| Frame::new("availability", ends_entry.then_some(event.index), &view)),
+            );
         }
         let last_sent = events.last().map_or(state.meta().event_seq, |event| event.seq);
         self.last_sent = Some(last_sent);
@@ -141,17 +143,20 @@ impl Availability {
 }
 
 /// Returns the ticket that an event describes, or `None` if the event is about something else.
-fn view(event: &Event) -> Option<AvailabilityView<'_>> {
+fn view(state: &Ledger, event: &Event) -> Result<Option<AvailabilityView>, StoreError> {
     let EventBody::Ticket { title, price_minor, currency, user, holding, withdrawn, .. } = &event.body else {
-        return None;
+        return Ok(None);
     };
-    Some(AvailabilityView {
+    let category = if let More::ShowTicket { category, .. } = event.more { category } else { None };
+    let public = query::public_terms(state, TicketId(event.entity), *holding, category)?;
+    let (title, price_minor) = public.unwrap_or_else(|| (title.clone(), *price_minor));
+    Ok(Some(AvailabilityView {
         id: TicketId(event.entity),
         status: convert::ticket_status(*holding, *withdrawn).0,
         title,
-        price: Price::new(*price_minor, *currency),
+        price: Price::new(price_minor, *currency),
         currency: *currency,
         user_id: *user,
         version: event.version,
-    })
+    }))
 }

@@ -6,7 +6,6 @@ use holdfast_ledger::entities::{Order, Payment, Refund};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::availability::{__path_availability, availability};
@@ -15,6 +14,8 @@ use super::waiting::{__path_waiting, waiting};
 use super::{Reader, ResumeQuery, Watched, respond};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
@@ -25,12 +26,13 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(availability))
-        .routes(routes!(of_ticket))
-        .routes(routes!(of_order))
-        .routes(routes!(waiting))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(availability), Need::Read, Load::Stream)
+        .route(routes!(of_ticket), Need::Read, Load::Stream)
+        .route(routes!(of_order), Need::Read, Load::Exempt)
+        .original()
+        .route(routes!(waiting), Need::Read, Load::Exempt)
 }
 
 /// `GET /api/tickets/:id/events`: streams the changes of a ticket, as server-sent events. The data of a `ticket` event
@@ -67,7 +69,7 @@ async fn of_ticket(State(app): State<App>, PathText(id): PathText, reader: Reade
 )]
 async fn of_order(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     reader: Reader,
 ) -> Result<Response, ApiError> {

@@ -14,14 +14,15 @@ use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use self::body::PlaceBody;
 pub use self::body::seen_price;
-use crate::app::{App, Done, Reading};
+use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::paging::Paging;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
+use crate::extract::paging::{LongListing, Paging};
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PageQuery, PathText, QueryOf, ReadQuery, address_quota, idempotency};
@@ -33,8 +34,16 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new().routes(routes!(list, place)).routes(routes!(show, cancel)).routes(routes!(extend))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(list), Need::Read, Load::Exempt)
+        .route(routes!(place), Need::Buy, Load::Begin)
+        .route(routes!(show), Need::Read, Load::Exempt)
+        .original()
+        .route(routes!(cancel), Need::Buy, Load::Exempt)
+        .original()
+        .route(routes!(extend), Need::Buy, Load::Exempt)
+        .original()
 }
 
 /// `POST /api/orders`: locks all requested tickets, or none. If the total is 0 and the caller has an account, the order
@@ -95,7 +104,7 @@ pub async fn lock(
 )]
 pub async fn extend(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -117,7 +126,7 @@ pub async fn extend(
 )]
 pub async fn cancel(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -189,7 +198,7 @@ async fn result_of(app: &App, done: &Done) -> Result<(OrderId, Reading<Option<Or
 )]
 pub async fn show(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
     Fresh(freshness): Fresh,
@@ -226,11 +235,18 @@ pub async fn list(
     State(app): State<App>,
     caller: Caller,
     QueryOf(filter): QueryOf<ListQuery>,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
-    let user = caller.signed_in.user;
-    let mut seen =
-        listing.read_whole(&app, |state, after, limit| query::orders_of_user(state, user, after, limit)).await?;
+    let find = |state: &Ledger, after: Option<&query::Cursor>, limit| {
+        let holders = query::holders(state, caller.signed_in)?;
+        query::of_holders(
+            &holders,
+            (after, limit),
+            |(id, _)| *id,
+            |user, after| query::orders_of_user(state, user, after, limit),
+        )
+    };
+    let mut seen = listing.read_whole(&app, find).await?;
     if filter.locked == Some(true) {
         seen.value.rows.retain(|(_, order)| order.status.holds_tickets());
     }

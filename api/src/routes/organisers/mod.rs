@@ -8,18 +8,19 @@ mod staff;
 pub mod views;
 mod workplace;
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(profile::show_profile, profile::put_profile))
-        .routes(routes!(profile::confirm_contact))
-        .routes(routes!(staff::list_staff, staff::invite_staff))
-        .routes(routes!(staff::remove_staff))
-        .routes(routes!(staff::accept_invitation))
-        .routes(routes!(workplace::choose_workplace))
-        .routes(routes!(workplace::leave_staff))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(profile::show_profile), Need::SellOrRead, Load::Exempt)
+        .route(routes!(profile::put_profile), Need::Sell, Load::Exempt)
+        .route(routes!(profile::confirm_contact), Need::SignIn, Load::Exempt)
+        .route(routes!(staff::list_staff), Need::SignIn, Load::Exempt)
+        .route(routes!(staff::invite_staff), Need::SignIn, Load::Exempt)
+        .route(routes!(staff::remove_staff), Need::SignIn, Load::Exempt)
+        .route(routes!(staff::accept_invitation), Need::SignIn, Load::Exempt)
+        .route(routes!(workplace::choose_workplace), Need::SignIn, Load::Exempt)
+        .route(routes!(workplace::leave_staff), Need::SignIn, Load::Exempt)
 }

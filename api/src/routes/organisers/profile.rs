@@ -9,6 +9,7 @@ use holdfast_ledger::entities::{Permission, Profile, ProfileDetails, ProfileFiel
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -26,14 +27,14 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// A whole profile. An omitted member is removed.
+/// A change of a profile. The first one needs `name`.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = ProfileChange)]
 #[serde(rename_all = "camelCase")]
 struct ProfileBody<'a> {
     /// The name that buyers read.
     #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[schema(value_type = Option<String>)]
     name: Raw<'a>,
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
@@ -45,8 +46,7 @@ struct ProfileBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_number: Raw<'a>,
-    /// A line for receipts, such as the reason for an exemption from tax. It stays if omitted, and an empty one removes
-    /// it. Requires cluster version 8.
+    /// A line for receipts, such as the reason for an exemption from tax. Requires cluster version 8.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
@@ -63,18 +63,8 @@ struct ProfileBody<'a> {
 }
 
 impl Members for ProfileBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "name",
-        "legalName",
-        "address",
-        "taxNumber",
-        "taxNote",
-        "contactEmail",
-        "termsUrl",
-        "privacyUrl",
-        "id",
-        "contactConfirmed",
-    ];
+    const KNOWN: &'static [&'static str] =
+        &["name", "legalName", "address", "taxNumber", "taxNote", "contactEmail", "termsUrl", "privacyUrl"];
 }
 
 /// Returns a link as people type it, with its scheme: `example.org/terms` is `https://example.org/terms`.
@@ -118,10 +108,13 @@ impl ProfileBody<'_> {
 }
 
 fn respond(seen: Reading<(UserId, Option<Profile>)>) -> Response {
-    let (id, profile) = seen.value;
+    json(StatusCode::OK, &view(seen.value), seen.index)
+}
+
+fn view((id, profile): (UserId, Option<Profile>)) -> ProfileView {
     let contact_confirmed = profile.as_ref().is_some_and(|profile| profile.confirmed_contact().is_some());
     let (details, tagged) = profile.map(|profile| (profile.details, profile.tagged)).unwrap_or_default();
-    let view = ProfileView {
+    ProfileView {
         id,
         name: given(details.name),
         legal_name: given(details.legal_name),
@@ -132,8 +125,7 @@ fn respond(seen: Reading<(UserId, Option<Profile>)>) -> Response {
         contact_confirmed,
         terms_url: given(details.terms_url),
         privacy_url: given(details.privacy_url),
-    };
-    json(StatusCode::OK, &view, seen.index)
+    }
 }
 
 /// `GET /api/organisers/me`: returns the profile of the organiser for whom the caller works. Without one it has no
@@ -151,7 +143,7 @@ pub async fn show_profile(
     app.read(freshness, |state| Ok((organiser, query::profile(state, organiser)?))).await.map(respond)
 }
 
-/// `PUT /api/organisers/me`: replaces the profile of the organiser for whom the caller works. While the contact address
+/// `PUT /api/organisers/me`: changes the profile of the organiser for whom the caller works. While the contact address
 /// is not confirmed, this sends its link again, at most every ten minutes. Requires cluster version 7.
 #[utoipa::path(
     put, path = "/api/organisers/me", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
@@ -164,9 +156,13 @@ pub async fn put_profile(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (details, tagged) = body.parse_known::<ProfileBody>()?.details()?;
-    let saved = |state: &Ledger| query::profile(state, query::workplace(state, caller.signed_in.user)?);
-    let saved = app.read(holdfast_raft::node::Consistency::Stale, saved).await?.value;
+    let organiser = acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?;
+    let saved = app.read(Consistency::Stale, |state| query::profile(state, organiser)).await?.value;
+    let whole = body.over::<ProfileBody, _>(&view((organiser, saved.clone())));
+    let (details, mut tagged) = whole.parse_known::<ProfileBody>()?.details()?;
+    if saved.as_ref().is_some_and(|saved| saved.tagged.tax_note.is_some()) {
+        tagged.tax_note.get_or_insert_default();
+    }
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != details.contact_email {
         address_quota::take_email(&app, limited).await?;
     }
@@ -174,11 +170,11 @@ pub async fn put_profile(
         true => Command::PutProfile(Box::new(details)),
         false => Command::PutTaggedProfile { details: Box::new(details), tagged },
     };
-    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let done = idempotency::once_for(&app, &caller, &headers, &[b"profile", body.bytes()].concat(), command).await??;
     let read = |state: &Ledger| {
         let organiser = match done.reply {
             Reply::Organiser { organiser } => organiser,
-            _ => query::workplace(state, caller.signed_in.user)?,
+            _ => query::workplace(state, caller.principal())?,
         };
         Ok((organiser, query::profile(state, organiser)?))
     };

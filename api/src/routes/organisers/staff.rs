@@ -65,7 +65,9 @@ fn view(state: &Ledger, now_ms: u64, (id, member): (RequestId, StaffMember)) -> 
             (email, StaffStatusName::Active, Some(user), None)
         }
     };
+    let account = user_id.map_or(Ok(None), |user| query::user(state, user))?;
     Ok(StaffView {
+        verified: account.map(|account| account.verified),
         id,
         email,
         role: member.role.into(),
@@ -93,7 +95,7 @@ pub async fn list_staff(State(app): State<App>, caller: Caller, Fresh(freshness)
 }
 
 /// `POST /api/organisers/me/staff`: invites an address to the caller's staff, and emails it the token. The invitation
-/// lasts a week, and replaces an earlier one to that address. To change a member's role, invite them in the new one.
+/// lasts a week, and replaces an earlier one to that address. A member who is invited in another role has it at once.
 /// Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/organisers/me/staff", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
@@ -117,15 +119,21 @@ pub async fn invite_staff(
     let Reply::Request { user, request, expires_ms } = done.reply else {
         unreachable!("an invitation replies with its request")
     };
-    let invitation = StaffView {
+    let read = |state: &Ledger| {
+        query::staff_member(state, user, request)?.map(|row| view(state, done.now_ms, (request, row))).transpose()
+    };
+    let member = app.read_own(done.index, read).await?.value.filter(|it| it.user_id.is_some());
+    let mut invitation = member.unwrap_or(StaffView {
         id: request,
         email,
         role,
         status: StaffStatusName::Invited,
         user_id: None,
         expires_at: Some(rfc3339(expires_ms)),
-        token: Some(Claims { sub: user, request }.token(&app, Purpose::Invitation)),
-    };
+        verified: None,
+        token: None,
+    });
+    invitation.token = Some(Claims { sub: user, request }.token(&app, Purpose::Invitation));
     Ok(marked(json(StatusCode::CREATED, &invitation, done.index), done.replayed))
 }
 
@@ -154,7 +162,7 @@ pub async fn accept_invitation(
     let user = caller.signed_in.user;
     let read = |state: &Ledger| {
         let found = query::memberships(state, user)?.into_iter().find(|(id, _)| *id == organiser);
-        found.map(|row| views::membership(state, user, row)).transpose()
+        found.map(|row| views::membership(state, caller.principal(), row)).transpose()
     };
     let seen = app.read_own(done.index, read).await?;
     let removed = || refused(&Refusal::Organiser(OrganiserRefusal::InvitationNotFound), 0).log_index(seen.index);
@@ -162,8 +170,8 @@ pub async fn accept_invitation(
 }
 
 /// `DELETE /api/organisers/me/staff/:id`: removes a member of staff, or withdraws an invitation. It takes effect at
-/// once, also for the member's API keys. Links of gates that they know stay valid until those are revoked. Requires
-/// cluster version 7.
+/// once, also for the member's API keys. Links of gates that they know, and webhooks that they have added, stay until
+/// those are removed. Requires cluster version 7.
 #[utoipa::path(
     delete, path = "/api/organisers/me/staff/{id}", tag = "organisers", security(("session" = [])),
     params(IdempotencyParam),

@@ -1,6 +1,6 @@
 //! Organisers as other routes name them: in a show, in the caller's account, and in emails.
 
-use holdfast_ledger::entities::{Membership, Show, User};
+use holdfast_ledger::entities::{Membership, Principal, Show, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -39,23 +39,25 @@ pub fn name_of(state: &Ledger, organiser: UserId) -> Result<String, StoreError> 
 
 pub(super) fn membership(
     state: &Ledger,
-    user: UserId,
+    principal: Principal,
     (organiser, membership): (UserId, Membership),
 ) -> Result<MembershipView, StoreError> {
     Ok(MembershipView {
         organiser_id: organiser,
         name: name_of(state, organiser)?,
         role: membership.role.into(),
-        current: query::workplace(state, user)? == organiser,
+        current: query::workplace(state, principal)? == organiser,
     })
 }
 
 /// Returns what an account does as a seller. `None` for a guest, and for one that may sell and is on no staff.
-pub fn standing(state: &Ledger, id: UserId, user: &User) -> Result<Option<StandingView>, StoreError> {
+pub fn standing(state: &Ledger, principal: Principal, user: &User) -> Result<Option<StandingView>, StoreError> {
     if user.guest.is_some() {
         return Ok(None);
     }
-    let (memberships, may_sell) = (query::memberships(state, id)?, state.may_sell(query::workplace(state, id)?)?);
+    let id = principal.user;
+    let (memberships, may_sell) =
+        (query::memberships(state, id)?, state.may_sell(query::workplace(state, principal)?)?);
     if may_sell && memberships.is_empty() {
         return Ok(None);
     }
@@ -63,6 +65,6 @@ pub fn standing(state: &Ledger, id: UserId, user: &User) -> Result<Option<Standi
     Ok(Some(StandingView {
         may_sell,
         has_listings: has_tickets || query::organiser(state, id)?.shows > 0,
-        staff_of: memberships.into_iter().map(|row| membership(state, id, row)).collect::<Result<_, _>>()?,
+        staff_of: memberships.into_iter().map(|row| membership(state, principal, row)).collect::<Result<_, _>>()?,
     }))
 }

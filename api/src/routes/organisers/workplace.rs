@@ -34,7 +34,7 @@ impl Members for WorkplaceBody<'_> {
     const KNOWN: &'static [&'static str] = &["organiserId"];
 }
 
-/// `PUT /api/users/me/workplace`: chooses the organiser for whom the caller works, in all their sessions and API keys.
+/// `PUT /api/users/me/workplace`: chooses the organiser for whom the caller works when a request and its key name none.
 /// New shows and tickets are that organiser's, and so are the lists of `seller=me` and of sales. Requests that name a show
 /// do not depend on it. Requires cluster version 7.
 #[utoipa::path(

@@ -5,7 +5,9 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{RoomMode, RoomSecrets};
 use holdfast_ledger::id::ShowId;
+use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -14,7 +16,7 @@ use super::status::{ModeView, RoomReading, RoomView};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{PathText, idempotency, precondition};
+use crate::extract::{PathText, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -28,7 +30,7 @@ pub(super) struct RoomBody<'a> {
     #[schema(value_type = ModeView)]
     mode: Raw<'a>,
     /// Only in account mode: later accounts get no token.
-    #[serde(borrow)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     accounts_created_before: Raw<'a>,
 }
@@ -38,11 +40,17 @@ impl Members for RoomBody<'_> {
 }
 
 impl RoomBody<'_> {
-    fn mode(&self) -> Result<RoomMode, ApiError> {
+    fn mode(&self, saved: Option<RoomMode>) -> Result<RoomMode, ApiError> {
         let mut errors = FieldErrors::default();
-        let created_before_ms = errors.time_ms(self.accounts_created_before, "accountsCreatedBefore", None);
+        let created_before_ms =
+            errors.time_ms(fields::filled(self.accounts_created_before), "accountsCreatedBefore", None);
         let mode = match fields::text(self.mode).as_deref() {
             Some("anonymous") => Some(RoomMode::Anonymous),
+            Some("account")
+                if self.accounts_created_before.is_none() && matches!(saved, Some(RoomMode::Account { .. })) =>
+            {
+                saved
+            }
             Some("account") => Some(RoomMode::Account { created_before_ms }),
             _ => None,
         };
@@ -75,13 +83,14 @@ pub async fn put(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (show, mode) = (path_id(&id, "id")?, body.parse_known::<RoomBody>()?.mode()?);
+    let show = path_id(&id, "id")?;
+    let saved = app.read(Consistency::Linearizable, |state| query::room(state, show)).await?.value;
+    let body = body.without_read_only::<RoomBody, RoomView>();
+    let mode = body.parse_known::<RoomBody>()?.mode(saved.map(|room| room.mode))?;
     let secrets = RoomSecrets { lottery: rand::random(), mailbox_key: rand::random() };
-    // A retry has other secrets, so they are no part of what its key stands for.
-    let key = idempotency::key(&headers, &codec::encode(&("room", show, mode)))?;
-    let command = Command::PutRoom { show, mode, secrets };
-    precondition::check(&app, &caller, &headers, key.as_ref(), &command).await?;
-    let done = app.propose(caller.actor(), key, command).await??;
+    let request = codec::encode(&("room", show, mode));
+    let done =
+        idempotency::once_for(&app, &caller, &headers, &request, Command::PutRoom { show, mode, secrets }).await??;
     Ok(marked(json(StatusCode::OK, &changed(&app, show, done.index).await?.view(), done.index), done.replayed))
 }
 

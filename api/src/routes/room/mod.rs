@@ -13,19 +13,20 @@ mod turn;
 pub use status::{RoomReading, RoomView};
 pub use tokens::{cookie, cookie_name};
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(status::show, manage::put, manage::close))
-        .routes(routes!(tokens::issue))
-        .routes(routes!(turn::show))
-        .routes(routes!(entering::enter))
-        .routes(routes!(entering::own_pass))
-        .routes(routes!(record::show))
-        .routes(routes!(record::advances))
-        .routes(routes!(record::passes))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(status::show), Need::SellOrRead, Load::Exempt)
+        .route(routes!(manage::put), Need::Sell, Load::Exempt)
+        .route(routes!(manage::close), Need::Sell, Load::Exempt)
+        .route(routes!(tokens::issue), Need::Buy, Load::Begin)
+        .route(routes!(turn::show), Need::Read, Load::Exempt)
+        .route(routes!(entering::enter), Need::Buy, Load::Begin)
+        .route(routes!(entering::own_pass), Need::Read, Load::Exempt)
+        .route(routes!(record::show), Need::SellOrRead, Load::Look)
+        .route(routes!(record::advances), Need::SellOrRead, Load::Look)
+        .route(routes!(record::passes), Need::SellOrRead, Load::Look)
 }

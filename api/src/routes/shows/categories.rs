@@ -3,12 +3,16 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::moment::Zone;
+use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, NewCategory, PriceTerms, PricedCategory};
 use holdfast_ledger::entities::{PriceRules, Show, TaxRate, TaxRateError};
 use holdfast_ledger::id::{CategoryId, ShowId};
+use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::codec;
+use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -18,6 +22,7 @@ use super::productions::AllDatesQuery;
 use super::visibility::own_show;
 use crate::app::App;
 use crate::extract::body::JsonBody;
+use crate::extract::change::{RawObject, keep_omitted, raw};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::CategoryView;
@@ -113,12 +118,47 @@ impl NamedPriceBody<'_> {
             from_ms: errors.time_ms(self.from, "from", zone),
             until_ms: errors.time_ms(self.until, "until", zone),
             limit: self.limit.and_then(|_| errors.number(self.limit, "limit", 0..=CAPACITY_MAX)),
-            code: read_code(self.code, errors),
+            code: new_code(self.code, errors),
         };
         let previous_name =
             self.previous_name.and_then(|_| errors.line(self.previous_name, "previousName", PRICE_NAME_CHARS_MAX));
         PriceTerms { rules, previous_name }
     }
+}
+
+/// Reads the code of a price. One that nobody can see or type is rejected, because the price must not become public.
+fn new_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
+    if fields::text(raw).is_some_and(|code| !code.is_empty() && tidy(&code).is_empty()) {
+        errors.add("code", "invalid", "A code needs visible characters; leave it empty for a public price");
+    }
+    read_code(raw, errors)
+}
+
+/// Returns a change of a category with the members that it omits, also those of its named prices.
+fn whole(change: &JsonBody, mut saved: CategoryView) -> JsonBody {
+    // The default depends on the name, and is only for a new category.
+    saved.by_name_only.get_or_insert(false);
+    let change = change.edited(|change| {
+        // A seated category is read with the number of its seats.
+        let is_as_read = change.contains_key("seated")
+            || change.get("capacity").is_none_or(|it| it.get().parse() == Ok(saved.capacity));
+        if saved.seated && is_as_read {
+            change.insert("capacity".into(), raw(&()));
+        }
+        let Some(Ok(mut prices)) = change.get("prices").map(|it| serde_json::from_str::<Vec<RawObject>>(it.get()))
+        else {
+            return;
+        };
+        for price in &mut prices {
+            let before = ["previousName", "name"].into_iter().find_map(|member| {
+                let name = normalised(&fields::text(price.get(member).map(|name| &**name))?);
+                saved.prices.iter().find(|it| normalised(&it.name) == name)
+            });
+            keep_omitted(price, &raw(&before));
+        }
+        change.insert("prices".into(), raw(&prices));
+    });
+    change.over::<CategoryBody, _>(&saved)
 }
 
 /// Reads a percentage: a number, or a string as people type it.
@@ -172,11 +212,11 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    put(&app, &caller, &headers, (path_id(&id, "id")?, None), body.parse_known()?, query.is_set()).await
+    put(&app, &caller, &headers, (path_id(&id, "id")?, None), body, query.is_set()).await
 }
 
-/// `PUT /api/shows/:id/categories/:categoryId`: replaces all values of a category. Locked and sold tickets keep
-/// their price.
+/// `PUT /api/shows/:id/categories/:categoryId`: changes a category. `prices` lists all named prices that stay, and
+/// each keeps the members that it omits. Locked and sold tickets keep their price.
 #[utoipa::path(
     put, path = "/api/shows/{id}/categories/{categoryId}", tag = "shows", security(("session" = [])),
     params(AllDatesQuery, IdempotencyParam), request_body = CategoryBody,
@@ -191,7 +231,7 @@ pub async fn change(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let ids = (path_id(&id, "id")?, Some(path_id(&category, "categoryId")?));
-    put(&app, &caller, &headers, ids, body.parse_known()?, query.is_set()).await
+    put(&app, &caller, &headers, ids, body, query.is_set()).await
 }
 
 async fn put(
@@ -199,21 +239,31 @@ async fn put(
     caller: &Caller,
     headers: &HeaderMap,
     (show, category): (ShowId, Option<CategoryId>),
-    body: CategoryBody<'_>,
+    body: JsonBody,
     all_dates: bool,
 ) -> Result<Response, ApiError> {
+    body.check_members::<CategoryBody, CategoryView>()?;
     let own = own_show(app, caller, show).await?;
-    let command = match body.read(app, &own)? {
+    let request = codec::encode(&(show, category, all_dates, body.bytes()));
+    let body = match category {
+        Some(id) => {
+            let saved = app.read(Consistency::Stale, |state| query::category(state, id)).await?.value;
+            let saved = saved.filter(|it| it.show == show).ok_or_else(|| ApiError::not_found("category_not_found"))?;
+            whole(&body, Audience::organiser(0).category(id, &saved, own.currency))
+        }
+        None => body,
+    };
+    let command = match body.parse_known::<CategoryBody>()?.read(app, &own)? {
         priced if all_dates => Command::PutCategoryOnDates { show, category, priced: Box::new(priced) },
         priced => priced.command(show, category, app.cluster_version()),
     };
-    let done = idempotency::once(app, caller, headers, command).await??;
+    let done = idempotency::once_for(app, caller, headers, &request, command).await??;
     let Reply::Category { category: id, .. } = done.reply else {
         unreachable!("a command on a category replies with its id")
     };
     let seen = app.read_own(done.index, |state| query::category(state, id)).await?;
     let row = seen.value.ok_or_else(|| ApiError::not_found("category_not_found"))?;
     let status = if category.is_some() { StatusCode::OK } else { StatusCode::CREATED };
-    let audience = Audience { is_staff: true, code: None, now_ms: done.now_ms };
+    let audience = Audience::organiser(done.now_ms);
     Ok(marked(json(status, &audience.category(id, &row, own.currency), seen.index), done.replayed))
 }

@@ -34,6 +34,7 @@ struct Detailed {
     categories: Vec<(CategoryId, Category)>,
     seller: Option<crate::model::organisers::SellerView>,
     is_staff: bool,
+    sees_codes: bool,
     now_ms: u64,
 }
 
@@ -42,12 +43,20 @@ impl Detailed {
         let Some(show) = visible(state, id, reader)? else { return Ok(None) };
         let categories = query::categories(state, &show)?;
         let is_staff = match reader.zip(show.organiser) {
-            Some((caller, organiser)) => query::may(state, caller.signed_in.user, organiser, Permission::View)?,
+            Some((caller, organiser)) => query::may(state, caller.principal(), organiser, Permission::View)?,
             None => false,
         };
         let now_ms = app.ledger_clock.observe(state.meta().now_ms);
         let seller = crate::routes::organisers::views::seller_of(state, &show)?;
-        Ok(Some(Detailed { stocked: StockedShow::read(app, state, id, show)?, categories, seller, is_staff, now_ms }))
+        let sees_codes = is_staff && reader.is_some_and(|reader| reader.sees_secrets);
+        Ok(Some(Detailed {
+            stocked: StockedShow::read(app, state, id, show)?,
+            categories,
+            seller,
+            is_staff,
+            sees_codes,
+            now_ms,
+        }))
     }
 
     /// Returns the show as its reader sees it, who has given `code`.
@@ -55,7 +64,7 @@ impl Detailed {
         let currency = self.stocked.show.currency;
         let mut view = ShowView::new(&self.stocked);
         view.seller.clone_from(&self.seller);
-        let audience = Audience { is_staff: self.is_staff, code, now_ms: self.now_ms };
+        let audience = Audience { is_staff: self.is_staff, sees_codes: self.sees_codes, code, now_ms: self.now_ms };
         view.accepts_codes = self.categories.iter().flat_map(|(_, row)| &row.prices).any(|it| it.rules.code.is_some());
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
         view.free += seen.clone().filter(|(_, row)| row.code_only).map(|(_, row)| row.stock.free).sum::<u32>();
@@ -139,6 +148,7 @@ pub async fn revise(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<ShowBody, ShowView>();
     let (sent, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
     let change = sent.change(&show)?;

@@ -28,35 +28,41 @@ mod visibility;
 mod waiting_list;
 
 pub use details::show;
-pub use visibility::{visible, visible_ticket};
+pub use visibility::{as_seen_by, visible, visible_ticket};
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list::list, details::create))
-        .routes(routes!(details::show, details::revise, productions::delete_draft))
-        .routes(routes!(productions::dates))
-        .routes(routes!(resale::resale_offers))
-        .routes(routes!(details::publish))
-        .routes(routes!(changes::cancel))
-        .routes(routes!(changes::relocate))
-        .routes(routes!(changes::send_message))
-        .routes(routes!(jobs::list))
-        .routes(routes!(categories::create))
-        .routes(routes!(categories::change, productions::delete_category))
-        .routes(routes!(seat_map::list, seats::add))
-        .routes(routes!(sections::list))
-        .routes(routes!(offers::list))
-        .routes(routes!(plan::import))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(list::list), Need::SellOrRead, Load::Look)
+        .route(routes!(details::create), Need::Sell, Load::Begin)
+        .route(routes!(details::show), Need::SellOrRead, Load::Look)
+        .route(routes!(details::revise), Need::Sell, Load::Exempt)
+        .route(routes!(productions::delete_draft), Need::Sell, Load::Exempt)
+        .route(routes!(productions::dates), Need::SellOrRead, Load::Exempt)
+        .route(routes!(resale::resale_offers), Need::SellOrRead, Load::Look)
+        .route(routes!(details::publish), Need::Sell, Load::Exempt)
+        .route(routes!(changes::cancel), Need::Sell, Load::Exempt)
+        .route(routes!(changes::relocate), Need::Sell, Load::Exempt)
+        .route(routes!(changes::send_message), Need::Sell, Load::Exempt)
+        .route(routes!(jobs::list), Need::SellOrRead, Load::Exempt)
+        .route(routes!(categories::create), Need::Sell, Load::Exempt)
+        .route(routes!(categories::change), Need::Sell, Load::Exempt)
+        .route(routes!(productions::delete_category), Need::Sell, Load::Exempt)
+        .route(routes!(seat_map::list), Need::SellOrRead, Load::Look)
+        .route(routes!(seats::add), Need::Sell, Load::Begin)
+        .route(routes!(sections::list), Need::SellOrRead, Load::Look)
+        .route(routes!(offers::list), Need::SellOrRead, Load::Look)
+        .route(routes!(plan::import), Need::Sell, Load::Begin)
         .merge(venue_map::routes())
-        .routes(routes!(picture::put, picture::remove))
-        .routes(routes!(picture::show))
-        .routes(routes!(tickets::list))
-        .routes(routes!(orders::place))
-        .routes(routes!(waiting_list::join, waiting_list::leave))
-        .routes(routes!(waiting_list::list))
+        .route(routes!(picture::put), Need::Sell, Load::Exempt)
+        .route(routes!(picture::remove), Need::Sell, Load::Exempt)
+        .route(routes!(picture::show), Need::SellOrRead, Load::Exempt)
+        .route(routes!(tickets::list), Need::SellOrRead, Load::Look)
+        .route(routes!(orders::place), Need::Buy, Load::Begin)
+        .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
+        .route(routes!(waiting_list::leave), Need::Buy, Load::Exempt)
+        .route(routes!(waiting_list::list), Need::Read, Load::Exempt)
 }

@@ -20,7 +20,7 @@ use utoipa::IntoParams;
 use super::view::StockedShow;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
-use crate::extract::paging::Paging;
+use crate::extract::paging::LongListing;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::ShowView;
@@ -128,7 +128,7 @@ pub async fn dates(
     identity: Identity,
     PathText(id): PathText,
     QueryOf(query): QueryOf<DatesQuery>,
-    mut listing: Paging,
+    LongListing(mut listing): LongListing,
 ) -> Result<Response, ApiError> {
     let (id, reader) = (path_id(&id, "id")?, identity.caller());
     let malformed = || ApiError::bad_field("from", "invalid", "from must be an RFC 3339 time");

@@ -2,18 +2,16 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::Permission;
-use holdfast_ledger::entities::StockClass;
+use holdfast_ledger::entities::{Permission, StockClass};
 use holdfast_ledger::query::{self, Cursor, Page};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use super::visibility::{found, visible};
+use super::visibility::{as_seen_by, found, visible};
 use crate::app::{App, Ledger};
-use crate::extract::acting;
-use crate::extract::paging::Paging;
+use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, PathText, QueryOf};
+use crate::extract::{PageQuery, PathText, QueryOf, acting};
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
 use crate::wire::error::ApiError;
@@ -45,7 +43,7 @@ pub async fn list(
     caller: Result<Caller, ApiError>,
     PathText(id): PathText,
     QueryOf(query): QueryOf<TicketsQuery>,
-    mut listing: Paging,
+    LongListing(mut listing): LongListing,
 ) -> Result<Response, ApiError> {
     let (id, reader) = (path_id(&id, "id")?, caller.as_ref().ok().copied());
     let class = match query.status.as_deref() {
@@ -70,7 +68,8 @@ pub async fn list(
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let Page { mut rows, next } = query::tickets_of_show(state, id, class, now_ms, after, limit)?;
         rows.retain(|(_, ticket)| seller.is_none_or(|seller| seller == ticket.seller));
-        Ok(Page { rows, next })
+        let rows = rows.into_iter().map(|row| Ok((row.0, as_seen_by(state, row, reader.as_ref())?)));
+        Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })
     };
     let seen = listing.read_long(&app, find).await?;
     let views = Views::new(seen.version, seen.now_ms).read_by(reader.as_ref());

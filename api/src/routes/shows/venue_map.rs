@@ -15,7 +15,6 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -26,6 +25,7 @@ use super::seats::place_seats;
 use super::transcode::{UPLOAD_BYTES_MAX, venue_picture};
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, body, precondition};
 use crate::model::seat_maps::{MapView, VenuePictureView};
@@ -37,12 +37,14 @@ use crate::wire::shapes::{File, Problem};
 /// Reading this many seats counts as one added seat against the account's rate limit.
 const READ_PER_ROW: usize = 100;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(show))
-        .routes(routes!(picture, put_picture, remove_picture))
-        .routes(routes!(remove_positions))
-        .routes(routes!(apply))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(show), Need::SellOrRead, Load::Exempt)
+        .route(routes!(picture), Need::SellOrRead, Load::Exempt)
+        .route(routes!(put_picture), Need::Sell, Load::Exempt)
+        .route(routes!(remove_picture), Need::Sell, Load::Exempt)
+        .route(routes!(remove_positions), Need::Sell, Load::Exempt)
+        .route(routes!(apply), Need::Sell, Load::Exempt)
 }
 
 /// Returns the value that identifies a picture in its path.

@@ -31,16 +31,34 @@ pub fn permit(
     permission: Permission,
 ) -> Result<Result<(), Refusal>, StoreError> {
     let Some(organiser) = show.organiser else { return Ok(Err(Refusal::NotOwner)) };
-    query::permit(state, caller.signed_in.user, organiser, permission)
+    query::permit(state, caller.principal(), organiser, permission)
 }
 
 /// Returns a ticket, unless it belongs to somebody else's draft.
 pub fn visible_ticket(state: &Ledger, id: TicketId, reader: Option<&Caller>) -> Result<Option<Ticket>, StoreError> {
     let Some(ticket) = query::ticket(state, id)? else { return Ok(None) };
     match ticket.show.filter(|_| ticket.allocation.is_some()) {
-        Some(show) => Ok(visible(state, show, reader)?.map(|_| ticket)),
+        Some(show) => visible(state, show, reader)?.map(|_| as_seen_by(state, (id, ticket), reader)).transpose(),
         None => Ok(Some(ticket)),
     }
+}
+
+/// Returns a ticket with its category's standard price in place of a hidden one, except for its buyer and for staff.
+pub fn as_seen_by(
+    state: &Ledger,
+    (id, ticket): (TicketId, Ticket),
+    reader: Option<&Caller>,
+) -> Result<Ticket, StoreError> {
+    let category = ticket.allocation.map(|allocation| allocation.category);
+    let Some((title, price_minor)) = query::public_terms(state, id, ticket.holding, category)? else {
+        return Ok(ticket);
+    };
+    let is_told = match reader {
+        Some(reader) if ticket.allocation.is_some_and(|it| it.buyer == Some(reader.signed_in.user)) => true,
+        Some(reader) => query::may(state, reader.principal(), ticket.seller, Permission::View)?,
+        None => false,
+    };
+    Ok(if is_told { ticket } else { Ticket { title, price_minor, ..ticket } })
 }
 
 /// Returns 409 if the state that was read has no shows yet.

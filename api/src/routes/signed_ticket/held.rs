@@ -20,6 +20,7 @@ use utoipa::IntoParams;
 
 use super::{Completion, code, is_paid};
 use crate::app::{App, Ledger};
+use crate::extract::holder::Holder;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
@@ -160,7 +161,7 @@ pub async fn respond_with_held(app: &App, holder: UserId, id: OrderId) -> Result
 )]
 pub(super) async fn of_order(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     QueryOf(query): QueryOf<SignaturesQuery>,
     Fresh(freshness): Fresh,
@@ -183,7 +184,9 @@ pub(super) async fn held(
     listing: Paging,
 ) -> Result<Response, ApiError> {
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { rows, next } = query::tickets_held(state, caller.signed_in.user, state.meta().now_ms, after, limit)?;
+        let holders = query::holders(state, caller.signed_in)?;
+        let list = |user, after: Option<&Cursor>| query::tickets_held(state, user, state.meta().now_ms, after, limit);
+        let Page { rows, next } = query::of_holders(&holders, (after, limit), |held: &HeldTickets| held.order, list)?;
         Ok(Page { rows: rows.into_iter().map(|held| HeldOrder::read(state, held)).collect::<Result<_, _>>()?, next })
     };
     let seen = listing.read(&app, find).await?;
@@ -198,7 +201,7 @@ pub(super) async fn held(
 )]
 pub(super) async fn held_ticket(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {

@@ -31,16 +31,15 @@ use holdfast_printing::Code as QrCode;
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
 use serde::{Deserialize, Serialize};
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
 pub use self::held::respond_with_held;
-use crate::app::ticket_code;
 use crate::app::token::Purpose;
-use crate::app::{App, Ledger};
+use crate::app::{App, Ledger, ticket_code};
 use crate::extract::PathTexts;
-use crate::extract::session::Caller;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
@@ -50,14 +49,17 @@ use crate::wire::shapes::Problem;
 #[cfg(not(madsim))]
 const QR_PIXELS_MIN: usize = 320;
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(held::of_order))
-        .routes(routes!(held::held))
-        .routes(routes!(held::held_ticket))
-        .routes(routes!(emailed::emailed))
-        .routes(routes!(file))
-        .routes(routes!(check::verify, check::verify_sent))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(held::of_order), Need::DoorCodes, Load::Exempt)
+        .original()
+        .route(routes!(held::held), Need::DoorCodes, Load::Exempt)
+        .route(routes!(held::held_ticket), Need::DoorCodes, Load::Exempt)
+        .route(routes!(emailed::emailed), Need::SignIn, Load::Exempt)
+        .route(routes!(file), Need::DoorCodes, Load::Exempt)
+        .original()
+        .route(routes!(check::verify), Need::Read, Load::Exempt)
+        .route(routes!(check::verify_sent), Need::Read, Load::Exempt)
 }
 
 /// The claims of a signed ticket.
@@ -127,7 +129,11 @@ fn is_paid(order: &Order) -> bool {
         (status = 409, description = "The order is not complete or was refunded, or the ticket is listed", body = Problem),
     )
 )]
-async fn file(State(app): State<App>, caller: Caller, PathTexts(id, file): PathTexts) -> Result<Response, ApiError> {
+async fn file(
+    State(app): State<App>,
+    Holder(caller): Holder,
+    PathTexts(id, file): PathTexts,
+) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
     let (ticket, kind) = file.rsplit_once('.').ok_or_else(|| ApiError::not_found("file_not_found"))?;
     let ticket: TicketId = path_id(ticket, "ticketId")?;

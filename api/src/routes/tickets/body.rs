@@ -135,7 +135,7 @@ impl TicketBody<'_> {
         errors.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")
     }
 
-    /// Returns the details if the request has at least one. Those that are `null` or missing are then removed.
+    /// Returns the details if the request has at least one.
     pub fn details(&self, errors: &mut FieldErrors) -> Option<TicketDetails> {
         let members =
             [self.event_name, self.venue, self.section, self.row, self.seat, self.starts_at, self.sale_ends_at];
@@ -147,6 +147,22 @@ impl TicketBody<'_> {
             let (starts_ms, sale_ends_ms) = (time(self.starts_at, "startsAt"), time(self.sale_ends_at, "saleEndsAt"));
             TicketDetails { event_name, venue, section, row, seat, starts_ms, sale_ends_ms }
         })
+    }
+
+    /// Completes the details of an edit with the saved ones that the request omits.
+    pub fn keep_omitted(&self, details: &mut TicketDetails, saved: &TicketDetails) {
+        fn keep<T: Clone>(sent: Raw, value: &mut T, saved: &T) {
+            if sent.is_none() {
+                value.clone_from(saved);
+            }
+        }
+        keep(self.event_name, &mut details.event_name, &saved.event_name);
+        keep(self.venue, &mut details.venue, &saved.venue);
+        keep(self.section, &mut details.section, &saved.section);
+        keep(self.row, &mut details.row, &saved.row);
+        keep(self.seat, &mut details.seat, &saved.seat);
+        keep(self.starts_at, &mut details.starts_ms, &saved.starts_ms);
+        keep(self.sale_ends_at, &mut details.sale_ends_ms, &saved.sale_ends_ms);
     }
 
     pub fn timing(&self, errors: &mut FieldErrors) -> RequestedTiming {

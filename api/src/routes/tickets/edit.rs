@@ -15,7 +15,7 @@ use crate::wire::fields::FieldErrors;
 pub struct Edit {
     title: String,
     pub price: Decimal,
-    details: Option<TicketDetails>,
+    pub details: Option<TicketDetails>,
     pub timing: RequestedTiming,
     version: Option<u64>,
 }

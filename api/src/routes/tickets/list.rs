@@ -3,8 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::yes_no;
-use holdfast_ledger::entities::Permission;
-use holdfast_ledger::entities::Ticket;
+use holdfast_ledger::entities::{Permission, Ticket};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query::{self, Cursor, Page, TicketFilter};
 use serde::Deserialize;
@@ -13,10 +12,9 @@ use utoipa::IntoParams;
 use super::price::PriceRange;
 use super::view::Views;
 use crate::app::{App, Ledger};
-use crate::extract::acting;
-use crate::extract::paging::Paging;
+use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, QueryOf};
+use crate::extract::{PageQuery, QueryOf, acting};
 use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
@@ -80,7 +78,7 @@ pub async fn list(
     State(app): State<App>,
     caller: Result<Caller, ApiError>,
     QueryOf(query): QueryOf<ListQuery>,
-    listing: Paging,
+    LongListing(listing): LongListing,
 ) -> Result<Response, ApiError> {
     let reader = caller.as_ref().ok().copied();
     let is_showless = match query.show.as_deref() {

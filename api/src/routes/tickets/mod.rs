@@ -29,7 +29,6 @@ use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -42,6 +41,7 @@ use self::versioned::Versioned;
 pub use self::view::Views;
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
@@ -52,14 +52,27 @@ use crate::wire::fields::{FieldErrors, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, NextPrice, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(list::list, create))
-        .routes(routes!(bulk::create_many))
-        .routes(routes!(show, edit, withdraw))
-        .routes(routes!(schedule_price))
-        .routes(routes!(resale::list_resale, resale::withdraw_resale))
-        .routes(routes!(relist))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(list::list), Need::Read, Load::Look)
+        .original()
+        .route(routes!(create), Need::Sell, Load::Begin)
+        .original()
+        .route(routes!(bulk::create_many), Need::Sell, Load::Begin)
+        .original()
+        .route(routes!(show), Need::SellOrRead, Load::Look)
+        .route(routes!(edit), Need::Sell, Load::Exempt)
+        .original()
+        .route(routes!(withdraw), Need::Sell, Load::Exempt)
+        .original()
+        .route(routes!(schedule_price), Need::Sell, Load::Exempt)
+        .original()
+        .route(routes!(resale::list_resale), Need::Buy, Load::Begin)
+        .original()
+        .route(routes!(resale::withdraw_resale), Need::Buy, Load::Exempt)
+        .original()
+        .route(routes!(relist), Need::Sell, Load::Exempt)
+        .original()
 }
 
 /// `POST /api/tickets`: creates a ticket for sale. If the caller has a ticket with the same `externalId`, the response
@@ -90,9 +103,8 @@ pub async fn create(
     Ok(located(respond_to_command(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
-/// `PUT /api/tickets/:id`: updates a ticket. If the request has no details, only the title and the price change.
-/// Otherwise details that are omitted or `null` are removed. While a buyer has the ticket, everything but its price can
-/// be corrected.
+/// `PUT /api/tickets/:id`: updates a ticket. An omitted detail stays, and `null` removes it. While a buyer has the
+/// ticket, everything but its price can be corrected.
 #[utoipa::path(
     put, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam), request_body = TicketBody,
@@ -110,16 +122,20 @@ pub async fn edit(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let currency = currency_of(&app, &id).await?;
-    let edit = Edit::read(&body.parse_known()?, currency, if_match(&headers)?)?;
+    let body: TicketBody = body.parse_known()?;
+    let mut edit = Edit::read(&body, currency, if_match(&headers)?)?;
     let id = path_id(&id, "id")?;
     chargeable::new_price(&app, Some(edit.price), currency)?;
     let find = |state: &crate::app::Ledger| {
         let Some(ticket) = query::ticket(state, id)? else { return Ok(None) };
-        Ok(query::may(state, caller.signed_in.user, ticket.seller, holdfast_ledger::entities::Permission::Shows)?
+        Ok(query::may(state, caller.principal(), ticket.seller, holdfast_ledger::entities::Permission::Shows)?
             .then_some(ticket))
     };
     // The command depends on the ticket, which may just have changed through another node.
     let own = app.read(Consistency::Linearizable, find).await?.value;
+    if let Some((details, ticket)) = edit.details.as_mut().zip(own.as_ref()) {
+        body.keep_omitted(details, &ticket.details);
+    }
     own.as_ref().map_or(Ok(()), |ticket| edit.check_sale_end(ticket))?;
     let second = own.and_then(|ticket| edit.revision(id, &ticket));
     let request =
@@ -174,9 +190,9 @@ pub async fn schedule_price(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let currency = currency_of(&app, &id).await?;
-    let price = {
+    let members: BTreeMap<String, IgnoredAny> = body.parse()?;
+    let mut price = {
         // `null` cancels the planned price. A new one under another name, such as `nextPrice`, must not.
-        let members: BTreeMap<String, IgnoredAny> = body.parse()?;
         let names_price = members.is_empty() || members.contains_key("price");
         let body: TicketBody = body.parse_known()?;
         let mut errors = FieldErrors::default();
@@ -187,6 +203,11 @@ pub async fn schedule_price(
         errors.settle(Some(price))?
     };
     let ticket = path_id(&id, "id")?;
+    if members.is_empty()
+        && let Some(saved) = app.read(Consistency::Linearizable, |state| query::ticket(state, ticket)).await?.value
+    {
+        price = saved.price_next_minor.map(|minor| saved.currency.display(minor));
+    }
     chargeable::new_price(&app, price, currency)?;
     let command = Command::SchedulePrice { ticket, price };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
@@ -293,7 +314,12 @@ pub async fn show(
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let find = |state: &Ledger| {
-        let Some(ticket) = super::shows::visible_ticket(state, id, identity.caller())? else { return Ok(None) };
+        let ticket = match identity {
+            // An email names the price of its reader's ticket.
+            Identity::Service(_) => query::ticket(state, id)?,
+            _ => super::shows::visible_ticket(state, id, identity.caller())?,
+        };
+        let Some(ticket) = ticket else { return Ok(None) };
         let held_until_ms = query::held_until_ms(state, &ticket)?;
         let is_gone = query::user(state, ticket.seller)?.is_none_or(|seller| !seller.in_good_standing());
         Ok(Some((ticket, held_until_ms, is_gone)))

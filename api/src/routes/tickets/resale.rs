@@ -14,7 +14,7 @@ use super::price::{self, BAD_PRICE};
 use super::{chargeable, currency_of, ticket_response};
 use crate::app::App;
 use crate::extract::body::JsonBody;
-use crate::extract::session::Caller;
+use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::tickets::TicketView;
 use crate::wire::error::ApiError;
@@ -47,7 +47,7 @@ impl Members for NewResale<'_> {
 )]
 pub(super) async fn list_resale(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
@@ -85,7 +85,7 @@ struct ResaleWithdrawal {
 )]
 pub(super) async fn withdraw_resale(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {

@@ -10,19 +10,21 @@ use holdfast_ledger::id::{TicketId, TransferId};
 use holdfast_ledger::limits::TRANSFER_TICKETS_MAX;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::codec;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 pub use self::view::link;
 use self::view::{Found, named_by, not_found};
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, idempotency};
+use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, holder, idempotency};
 use crate::model::transfers::TransferView;
 use crate::routes::users;
 use crate::wire::error::ApiError;
@@ -30,12 +32,13 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(offer))
-        .routes(routes!(show, cancel))
-        .routes(routes!(preview))
-        .routes(routes!(accept))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(offer), Need::DoorCodes, Load::Begin)
+        .route(routes!(show), Need::DoorCodes, Load::Exempt)
+        .route(routes!(cancel), Need::DoorCodes, Load::Exempt)
+        .route(routes!(preview), Need::DoorCodes, Load::Exempt)
+        .route(routes!(accept), Need::DoorCodes, Load::Exempt)
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -87,6 +90,8 @@ async fn offer(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let command = body.parse_known::<NewTransfer>()?.command()?;
+    let first = if let Command::OfferTransfer { tickets, .. } = &command { tickets.first() } else { None };
+    let caller = holder::of(&app, caller, first.map(|ticket| ticket.0)).await?;
     let wants_email = matches!(command, Command::OfferTransfer { email: Some(_), .. });
     if wants_email {
         address_quota::take_email(&app, limited).await?;
@@ -108,7 +113,7 @@ async fn offer(
 )]
 async fn show(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
@@ -132,7 +137,7 @@ async fn show(
 )]
 async fn cancel(
     State(app): State<App>,
-    caller: Caller,
+    Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
@@ -177,7 +182,10 @@ async fn preview(
     let id = named_by(&app, &errors.settle(token)?).await?;
     let seen = app.read(Consistency::Linearizable, |state| Found::read(state, id)).await?;
     let found = seen.value.ok_or_else(|| not_found(seen.index))?;
-    let reader = caller.ok().map(|caller| caller.signed_in.user);
+    let reader = match caller {
+        Ok(caller) => Some(holder::of(&app, caller, Some(id.0)).await?.signed_in.user),
+        Err(_) => None,
+    };
     Ok(json(StatusCode::OK, &found.view(&app, reader, seen.now_ms), seen.index))
 }
 
@@ -222,15 +230,21 @@ async fn accept(
         (errors.settle(token)?, email)
     };
     let transfer = named_by(&app, &token).await?;
+    let mut command = Command::AcceptTransfer { transfer };
+    let request = codec::encode(&command);
     if let Some(email) = email {
         let is_open = |state: &Ledger| {
             let offered = query::transfer(state, transfer)?;
             let offered = offered.filter(|it| it.status_at(state.meta().now_ms) == TransferStatus::Offered);
             Ok(offered.is_some_and(|it| it.sender != caller.signed_in.user))
         };
-        users::set_contact(&app, &caller, email, is_open).await?;
+        if let Some(email) = users::given_address(&app, &caller, email, is_open).await? {
+            command = Command::AcceptTransferAt { transfer, email, tagged: Default::default() };
+        }
     }
-    let done = idempotency::once(&app, &caller, &headers, Command::AcceptTransfer { transfer }).await??;
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
+    app.read_own(done.index, |_| Ok(())).await?;
+    let caller = holder::of(&app, caller, Some(transfer.0)).await?;
     respond(&app, &caller, transfer, &done).await
 }
 

@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Guest, Personal, User};
+use holdfast_ledger::entities::{Personal, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
@@ -68,9 +68,9 @@ pub(super) fn account_of(state: &Ledger, id: UserId) -> Result<Option<(User, Per
 }
 
 /// Returns the caller as a guest; `None` for an account.
-async fn guest_of(app: &App, caller: &Caller) -> Result<Option<Guest>, ApiError> {
+async fn guest_of(app: &App, caller: &Caller) -> Result<Option<User>, ApiError> {
     let user = app.read(Consistency::Linearizable, |state| query::user(state, caller.signed_in.user)).await?.value;
-    Ok(user.and_then(|user| user.guest))
+    Ok(user.filter(|user| user.guest.is_some()))
 }
 
 /// `GET /api/users/me`: returns the caller's account.
@@ -119,6 +119,7 @@ pub async fn change_email(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<EmailChange, AccountView>();
     let is_guest = guest_of(&app, &caller).await?.is_some();
     let (email, password) = {
         let change: EmailChange = body.parse_known()?;
@@ -263,7 +264,7 @@ pub async fn erase(
     precondition::check(&app, &caller, &headers, None, &command).await?;
     match password {
         Some(password) => check_password(&app, &caller, password).await?,
-        None if guest.is_some_and(|guest| guest.proven == Some(caller.signed_in.session)) => {}
+        None if guest.is_some_and(|guest| guest.has_proved(caller.signed_in.session)) => {}
         None => return Err(refused(&Refusal::EmailNotProven, 0)),
     }
     app.propose(caller.actor(), None, command).await??;

@@ -59,27 +59,32 @@ pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
     format!("{}/auth/guest?token={token}", app.settings.public_url.trim_end_matches('/'))
 }
 
-/// Stores the address that a buyer has sent with a payment. An account's tickets go to the account's own address.
+/// Returns the address that was sent with a payment or a transfer, if the caller is a guest. An account's tickets
+/// go to the account's own address.
 ///
-/// The address stays unchanged unless `is_open` finds the order or the transfer that the request is about, and finds it
-/// open to the caller. Otherwise the request is about to be rejected, or is a retry.
-pub async fn set_contact(
+/// It is ignored unless `is_open` finds the order or the transfer that the request is about, and finds it open to the
+/// caller. Otherwise the request is about to be rejected, or is a retry. A cluster below version 8 stores it here, for
+/// all that the guest has.
+pub async fn given_address(
     app: &App,
     caller: &Caller,
     email: String,
     is_open: impl Fn(&Ledger) -> Result<bool, StoreError> + Send + Sync,
-) -> Result<(), ApiError> {
+) -> Result<Option<String>, ApiError> {
     let read = |state: &Ledger| Ok((account_of(state, caller.signed_in.user)?, is_open(state)?));
     let (account, is_open_here) = app.read(Consistency::Stale, read).await?.value;
     let (user, personal) = account.ok_or_else(ApiError::not_signed_in)?;
-    if user.guest.is_some() {
-        if is_open_here || app.read(Consistency::Linearizable, &is_open).await?.value {
-            app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
-        }
-    } else if !personal.email.eq_ignore_ascii_case(&email) {
+    if user.guest.is_none() && !personal.email.eq_ignore_ascii_case(&email) {
         return Err(ApiError::bad_field("email", "invalid", "Only guests give an address; an account has its own"));
     }
-    Ok(())
+    if user.guest.is_none() || !(is_open_here || app.read(Consistency::Linearizable, &is_open).await?.value) {
+        return Ok(None);
+    }
+    if versions::has_order_addresses(app.cluster_version()) {
+        return Ok(Some(email));
+    }
+    app.propose(caller.actor(), None, Command::SetGuestEmail { email }).await?.map_err(email_refused)?;
+    Ok(None)
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -125,7 +130,8 @@ impl Members for OpenedGuestLink<'_> {
 }
 
 /// `POST /api/users/guest/link`: starts a guest session from the token in the guest's emailed link. This verifies the
-/// email address, and gives the session the purchases of the other guests with that address. Their sessions then end.
+/// email address, and gives the session the purchases of the other guests with that address. Sessions that have not
+/// proved the address then end.
 #[utoipa::path(
     post, path = "/api/users/guest/link", tag = "users", params(IfMatchParam), request_body = OpenedGuestLink,
     responses((status = 200, description = "The guest", body = UserView))
@@ -182,11 +188,11 @@ pub async fn claim(
     let password = errors.settle(Some(password))?;
     let seen = app.read(Consistency::Linearizable, |state| account_of(state, caller.signed_in.user)).await?;
     let (user, personal) = seen.value.ok_or_else(ApiError::not_signed_in)?;
-    let Some(guest) = user.guest else {
+    if user.guest.is_none() {
         return Err(ApiError::conflict("not_a_guest", "You have an account already").log_index(seen.index));
-    };
+    }
     // The ledger checks this too. Here it keeps an unverified guest from learning whether the address has an account.
-    if guest.proven != Some(caller.signed_in.session) && !at_work(Bug::ClaimWithoutProof) {
+    if !user.has_proved(caller.signed_in.session) && !at_work(Bug::ClaimWithoutProof) {
         return Err(refused(&Refusal::EmailNotProven, seen.now_ms).log_index(seen.index));
     }
     let mut password_hash = None;

@@ -37,6 +37,7 @@ impl<'a> KeyView<'a> {
         let scopes = SCOPES.into_iter().zip([read, sell, buy]).filter(|(_, has)| *has).map(|(name, _)| name);
         KeyView {
             id,
+            organiser_id: key.tagged.organiser,
             name: Cow::from(&key.name),
             scopes: scopes.map(Into::into).collect(),
             created_at: rfc3339(key.created_ms),
@@ -102,7 +103,7 @@ pub async fn list(State(app): State<App>, caller: Caller) -> Result<Response, Ap
 }
 
 /// `POST /api/users/me/keys`: creates an API key, with which a client acts for the caller. Only this response contains
-/// its token. No key can change accounts, passwords, roles or keys.
+/// its token. No key can change accounts, passwords, roles or keys. It sells only for the organiser of this request.
 #[utoipa::path(
     post, path = "/api/users/me/keys", tag = "users", security(("session" = [])), params(IfMatchParam),
     request_body = NewKey,
@@ -127,8 +128,11 @@ pub async fn create(
     let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
     let Reply::ApiKey { key: id } = done.reply else { unreachable!("creating a key replies with its id") };
-    // It is not read back: if that failed, the token would be lost.
-    let key = ApiKey { name, scopes, token_hash, created_ms: done.now_ms };
+    // The token must not be lost if this read fails.
+    let stored =
+        app.read_own(done.index, |state| query::api_key(state, user, id)).await.ok().and_then(|seen| seen.value);
+    let key =
+        stored.unwrap_or(ApiKey { name, scopes, token_hash, created_ms: done.now_ms, tagged: Default::default() });
     Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))
 }
 

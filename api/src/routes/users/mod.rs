@@ -24,38 +24,50 @@ pub use agent::label as agent_label;
 pub use claim::new_operator_token;
 pub use credentials::{account_at, check_older_forms, email_refused, new_email};
 pub use email_links::mailed_link;
-pub use guests::{guest_link, set_contact};
+pub use guests::{given_address, guest_link};
 
-use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::app::App;
+use crate::extract::declared::{ApiRoutes, Load, Need};
 
-pub fn routes() -> OpenApiRouter<App> {
-    OpenApiRouter::new()
-        .routes(routes!(sign_in::sign_up))
-        .routes(routes!(sign_in::sign_in))
-        .routes(routes!(sign_in::sign_out))
-        .routes(routes!(sign_in::refresh))
-        .routes(routes!(sign_in::current_user))
-        .routes(routes!(guests::begin))
-        .routes(routes!(guests::resume))
-        .routes(routes!(guests::claim))
-        .routes(routes!(guest_orders::find))
-        .routes(routes!(guest_orders::show, guest_orders::collect))
-        .routes(routes!(account::show, account::erase))
-        .routes(routes!(account::change_email))
-        .routes(routes!(account::change_password))
-        .routes(routes!(sessions::list, sessions::revoke_all))
-        .routes(routes!(sessions::revoke))
-        .routes(routes!(keys::list, keys::create))
-        .routes(routes!(emails::show, emails::choose))
-        .routes(routes!(keys::revoke))
-        .routes(routes!(email_links::ask_for_reset))
-        .routes(routes!(email_links::reset))
-        .routes(routes!(email_links::ask_for_verification))
-        .routes(routes!(email_links::verify))
-        .routes(routes!(claim::claim_operator))
-        .routes(routes!(public_keys::of_sessions))
-        .routes(routes!(public_keys::of_tickets))
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(sign_in::sign_up), Need::SignIn, Load::Begin)
+        .takes_credentials()
+        .route(routes!(sign_in::sign_in), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(sign_in::sign_out), Need::SignIn, Load::Exempt)
+        .route(routes!(sign_in::refresh), Need::SignIn, Load::Exempt)
+        .route(routes!(sign_in::current_user), Need::Nothing, Load::Exempt)
+        .route(routes!(guests::begin), Need::SignIn, Load::Begin)
+        .takes_credentials()
+        .route(routes!(guests::resume), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(guests::claim), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(guest_orders::find), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(guest_orders::show), Need::SignIn, Load::Exempt)
+        .route(routes!(guest_orders::collect), Need::SignIn, Load::Exempt)
+        .route(routes!(account::show), Need::SignIn, Load::Exempt)
+        .route(routes!(account::erase), Need::SignIn, Load::Exempt)
+        .route(routes!(account::change_email), Need::SignIn, Load::Exempt)
+        .route(routes!(account::change_password), Need::SignIn, Load::Exempt)
+        .route(routes!(sessions::list), Need::SignIn, Load::Exempt)
+        .route(routes!(sessions::revoke_all), Need::SignIn, Load::Exempt)
+        .route(routes!(sessions::revoke), Need::SignIn, Load::Exempt)
+        .route(routes!(keys::list), Need::SignIn, Load::Exempt)
+        .route(routes!(keys::create), Need::SignIn, Load::Exempt)
+        .route(routes!(emails::show), Need::SignIn, Load::Exempt)
+        .route(routes!(emails::choose), Need::SignIn, Load::Exempt)
+        .route(routes!(keys::revoke), Need::SignIn, Load::Exempt)
+        .route(routes!(email_links::ask_for_reset), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(email_links::reset), Need::SignIn, Load::Exempt)
+        .takes_credentials()
+        .route(routes!(email_links::ask_for_verification), Need::SignIn, Load::Exempt)
+        .route(routes!(email_links::verify), Need::SignIn, Load::Exempt)
+        .route(routes!(claim::claim_operator), Need::SignIn, Load::Exempt)
+        .route(routes!(public_keys::of_sessions), Need::SignIn, Load::Exempt)
+        .route(routes!(public_keys::of_tickets), Need::SignIn, Load::Exempt)
 }

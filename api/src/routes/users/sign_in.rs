@@ -227,11 +227,10 @@ pub async fn current_user(State(app): State<App>, identity: Identity) -> Result<
         Identity::Unknown(error) => return Err(error.clone()),
         _ => None,
     };
-    let id = caller.map(|caller| caller.signed_in.user);
     let find = |state: &crate::app::Ledger| {
-        let Some(id) = id else { return Ok(None) };
-        let Some((user, personal)) = account_of(state, id)? else { return Ok(None) };
-        Ok(Some((standing(state, id, &user)?, user, personal)))
+        let Some(caller) = caller else { return Ok(None) };
+        let Some((user, personal)) = account_of(state, caller.signed_in.user)? else { return Ok(None) };
+        Ok(Some((standing(state, caller.principal(), &user)?, user, personal)))
     };
     let seen = app.read(Consistency::Stale, find).await?;
     let current_user = caller.zip(seen.value.as_ref()).map(|(caller, (selling, user, personal))| Current {

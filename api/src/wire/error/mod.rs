@@ -73,6 +73,8 @@ struct ErrorResponse {
 /// The parts of the request that an error response depends on.
 pub struct RequestFacts<'a> {
     pub path: &'a str,
+    /// Whether the route returns `not_owner` with 401.
+    pub is_original: bool,
     pub request_id: &'a str,
     /// Whether the client prefers `application/problem+json`.
     pub wants_problem_json: bool,
@@ -264,7 +266,7 @@ impl ApiError {
     /// Renders the error as the response to a request.
     pub fn render(self, asked: &RequestFacts) -> Response {
         let mut problem = *self.0;
-        if problem.field_errors[0].code == "not_owner" && !is_original(asked.path) {
+        if problem.field_errors[0].code == "not_owner" && !asked.is_original {
             problem.status = StatusCode::FORBIDDEN;
         }
         let body = body(&problem, asked);
@@ -289,11 +291,6 @@ impl ApiError {
         }
         response
     }
-}
-
-/// Returns whether a path belongs to a resource of the original application, whose clients expect its statuses.
-fn is_original(path: &str) -> bool {
-    matches!(path.split('/').nth(2), Some("tickets" | "orders" | "payments" | "users"))
 }
 
 /// Serialises the problem: members in a fixed order, extension members last.
@@ -379,7 +376,8 @@ mod tests {
     #[test]
     fn a_503_tells_whether_anything_was_done() {
         let done = |error: ApiError| {
-            let asked = RequestFacts { path: "/api/orders", request_id: "r1", wants_problem_json: false };
+            let asked =
+                RequestFacts { path: "/api/orders", is_original: true, request_id: "r1", wants_problem_json: false };
             let body: serde_json::Value = serde_json::from_slice(&body(&error.0, &asked)).unwrap();
             (error.first().code, body["done"].as_bool())
         };
@@ -402,7 +400,8 @@ mod tests {
         };
         let error = refused(&refusal, 0);
         assert_eq!(error.status(), StatusCode::CONFLICT);
-        let asked = RequestFacts { path: "/api/orders", request_id: "r1", wants_problem_json: false };
+        let asked =
+            RequestFacts { path: "/api/orders", is_original: true, request_id: "r1", wants_problem_json: false };
         let body = String::from_utf8(body(&error.0, &asked)).unwrap();
         assert_eq!(
             body,

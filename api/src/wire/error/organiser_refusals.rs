@@ -10,6 +10,9 @@ pub(super) fn status_and_message(refusal: &OrganiserRefusal) -> (StatusCode, &'s
     let (conflict, forbidden, gone) = (StatusCode::CONFLICT, StatusCode::FORBIDDEN, StatusCode::GONE);
     match refusal {
         SellerNotApproved => (forbidden, "Only approved accounts sell in this shop; ask its operator for approval"),
+        KeyForOther => (forbidden, "This API key was created for another organiser"),
+        NotOnStaff => (forbidden, "You are not on this organiser's staff"),
+        AddressNotConfirmed => (forbidden, "Confirm your new address first, with the link that your account sends"),
         RoleTooLow => (forbidden, "Your role on this organiser's staff does not allow this"),
         InvalidProfile(field) => (StatusCode::BAD_REQUEST, profile_field(*field).1),
         InvitationNotFound => (StatusCode::NOT_FOUND, "This invitation was withdrawn, or replaced by a newer one"),

@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
 use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal};
 use http::StatusCode;
 
@@ -22,6 +23,9 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailInUse => (StatusCode::BAD_REQUEST, "Email in use"),
         BootstrapClaimed => (StatusCode::CONFLICT, "The cluster already has an operator; ask them for the role"),
         BootstrapRefused => (StatusCode::FORBIDDEN, "This is not the bootstrap token"),
+        TooMany { what: Bound::Webhooks, max } if *max as usize == ORGANISER_WEBHOOKS_MAX => {
+            (StatusCode::CONFLICT, "All of this shop's places for organisers' webhooks are taken; ask its operator")
+        }
         TooMany { what, .. } => too_many(*what),
         VersionMismatch { .. } => (StatusCode::PRECONDITION_FAILED, "It has changed since the version in If-Match"),
 
@@ -68,7 +72,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         CounterPriceChanged { .. } => (StatusCode::CONFLICT, "A price has changed; check the total before you issue"),
         AddressNotCorrectable => (
             StatusCode::CONFLICT,
-            "This buyer has an account or tickets of other sellers, so only they or an operator can change the address",
+            "This order was bought with an account, or with tickets of other sellers; only its buyer or an operator can change the address",
         ),
         RefundNotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
         RefundTooLarge { .. } => (StatusCode::CONFLICT, "The amount is more than what is left to refund"),
@@ -120,7 +124,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         VerifiedAccountRequired => (StatusCode::FORBIDDEN, "This needs an account with a confirmed email address"),
         EmailRequired => (StatusCode::BAD_REQUEST, "Give an email address for your tickets"),
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
-        NotAGuest => (StatusCode::CONFLICT, "An account is erased by its owner"),
+        NotAGuest => (StatusCode::CONFLICT, "This is only for guests; an account is changed by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
         Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
         Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),

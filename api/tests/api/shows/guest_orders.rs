@@ -1,6 +1,7 @@
 //! A guest's tickets can be found again by their address, and only by its owner.
 
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::shows::{Show, all_pages};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
@@ -128,4 +129,23 @@ async fn a_guest_is_erased_from_their_link_or_by_an_operator() {
     assert_eq!(operator.delete(&path).await.is(200).body["email"], Value::Null);
     let account = format!("/api/operator/users/{}", Client::new().await.user_id().await);
     rejected(&operator.delete(&account).await, 409, "not_a_guest", None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_browser_keeps_the_orders_of_all_its_addresses_and_a_link_opens_only_its_own() {
+    let (world, own, other) = (World::fresh().await, new_email(), new_email());
+    let (mut buyer, link) = purchase(&world, &own).await;
+    let (first, show) = (codes(&mut buyer).await, Show::standing(&world.url, 20, 9).await);
+    let gift = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
+    let payment =
+        buyer.post("/api/payments", json!({"orderId": gift, "token": "tok_visa", "email": other})).await.is(201).id();
+
+    buyer.get(&format!("/api/payments/{payment}")).await.is(200);
+    assert_eq!(buyer.get(&format!("/api/orders/{gift}/email")).await.is(200).body["email"], other);
+    assert_eq!(codes(&mut buyer).await[1..], first);
+    let orders = all_pages(&buyer, "/api/orders?limit=1").await;
+    assert_eq!((each(&orders, "id").len(), &orders[0]["id"]), (2, &json!(gift)));
+    let mut reader = opened(&world, &link).await;
+    assert_eq!(codes(&mut reader).await, first);
+    assert_eq!(reader.get(&format!("/api/orders/{gift}")).await.code(), "not_owner");
 }

@@ -95,10 +95,12 @@ async fn a_guests_purchases_join_the_verified_account_of_their_address() {
 #[tokio::test(start_paused = true)]
 async fn a_link_ends_when_the_guest_corrects_the_address() {
     let world = World::shared().await;
-    let ((mut buyer, link), free) = (purchase(world, &new_email()).await, Show::standing(&world.url, 0, 10).await);
-    let order = free.order(&buyer, json!({"quantity": 1})).await.is(201).id();
-    let confirmed = buyer.post("/api/payments", json!({"orderId": order, "email": new_email()})).await.is(200);
-    assert_eq!(confirmed.body["status"], "complete");
+    let (mut buyer, link) = purchase(world, &new_email()).await;
+    let orders = buyer.get("/api/orders").await.is(200).body;
+    buyer
+        .put(&format!("/api/orders/{}/email", orders[0]["id"].as_str().unwrap()), json!({"email": new_email()}))
+        .await
+        .is(200);
     rejected(&buyer.post("/api/users/guest/link", link).await, 400, "link_invalid", Some("token"));
 }
 

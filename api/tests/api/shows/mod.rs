@@ -5,6 +5,7 @@ mod changes;
 mod finding;
 mod guest_orders;
 mod guests;
+mod hidden_prices;
 mod offers;
 mod open;
 mod organising;

@@ -5,8 +5,7 @@
 //!
 //! Story: "a guest buys and claims an account".
 
-use super::sign_up::new_user;
-use crate::entities::{Guest, Personal};
+use crate::entities::{Guest, Personal, User};
 use crate::entry::{Decided, Entry};
 use crate::id::UserId;
 use crate::limits::GUEST_TTL_MS;
@@ -20,7 +19,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, agent: &str) -> Decided {
     entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
     let mut guest = Guest { expires_ms: None, orders: 0, received: 0, proven: None };
     entry.set_guest_end(id, &mut guest, Some(entry.now_ms() + GUEST_TTL_MS))?;
-    let mut user = new_user(entry.now_ms());
+    let mut user = User::new(entry.now_ms());
     (user.roles.seller, user.guest) = (false, Some(guest));
     let session = entry.open_session(id, &mut user, agent)?;
     entry.create_user(id, &user)?;

@@ -13,6 +13,7 @@ use crate::id::UserId;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, email: &str) -> Decided {
     change(entry, caller.user()?, email)
@@ -42,6 +43,7 @@ pub(crate) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str) ->
     }
     entry.index_email(id, &personal.email, email)?;
     entry.state.put(Table::Personal, id.as_bytes(), &Personal { email: email.to_string(), ..personal })?;
+    user.tagged.email_changed = entry.has(Feature::NamedOrganisers).then_some(());
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| user.verified &= folded == before)?;
     Ok(Reply::Done)
 }

@@ -11,7 +11,7 @@
 
 use super::collect_guest_orders::{collect, join};
 use crate::email;
-use crate::entities::{Personal, Roles};
+use crate::entities::{Personal, Roles, UserFields};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::UserId;
@@ -20,13 +20,14 @@ use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
 use crate::validate::check_password_hash;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, password_hash: Option<&str>) -> Decided {
     let (id, session) = caller.session()?;
     let mut user = entry.user_required(id)?;
     let mut guest = user.guest.ok_or(Refusal::Forbidden)?;
     entry.check_has_email(id)?;
-    if guest.proven != Some(session) && !at_work(Bug::ClaimWithoutProof) {
+    if !user.has_proved(session) && !at_work(Bug::ClaimWithoutProof) {
         return Err(Refusal::EmailNotProven.into());
     }
     let Personal { email, .. } = entry.state.row_required(Table::Personal, id.as_bytes())?;
@@ -43,6 +44,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, password_hash
     entry.state.insert(Table::UsersByEmail, folded.as_bytes(), &id)?;
     entry.set_guest_end(id, &mut guest, None)?;
     entry.close_other_sessions(id, &mut user, session)?;
+    let claimed_at = entry.has(Feature::OrderAddresses).then_some(entry.state.meta.index);
+    user.tagged = UserFields { claimed_at, ..UserFields::default() };
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
         (user.guest, user.roles) = (None, Roles::default());
         user.epoch += 1;

@@ -11,13 +11,11 @@
 //! Stories: "an account receives the guest orders of its address", "a link opens all orders of its address".
 
 use super::erase_user::erase;
-use crate::entities::{Guest, OrderStatus, Payment, Personal};
+use crate::entities::{Guest, Personal};
 use crate::entry::{Caller, Decided, Entry, Stop, settle, unchanged};
-use crate::event::EventType;
 use crate::id::{OrderId, UserId};
 use crate::limits::{GUEST_ORDERS_MAX, GUEST_RECEIVED_MAX, JOINED_TICKETS_MAX, REFUND_REQUESTS_PER_USER_MAX};
 use crate::outcome::{Bound, Refusal, Reply};
-use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
@@ -58,7 +56,7 @@ pub(super) fn collect<S: Write>(entry: &mut Entry<S>, id: UserId) -> Result<bool
 
 /// Moves a guest's purchases to an account or to another guest, and erases the guest.
 pub(super) fn join<S: Write>(entry: &mut Entry<S>, guest: UserId, to: UserId) -> Result<(), Stop> {
-    if let Some(order) = entry.locks_of(guest)?.pop() {
+    if let Some(order) = entry.live_order_of(guest)? {
         return Err(Refusal::GuestHasOrder { order }.into());
     }
     let max = REFUND_REQUESTS_PER_USER_MAX;
@@ -69,7 +67,9 @@ pub(super) fn join<S: Write>(entry: &mut Entry<S>, guest: UserId, to: UserId) ->
     let counted = counts_after_join(entry, guest, to)?;
     entry.move_custody(guest, to)?;
     for order in entry.state.ids_under(Table::OrdersByUser, guest.as_bytes(), GUEST_ORDERS_MAX as usize)? {
-        move_purchase(entry, OrderId(order), to)?;
+        if entry.order_required(OrderId(order))?.is_sold() {
+            entry.move_order(OrderId(order), to)?;
+        }
     }
     if let Some(mut counted) = counted {
         entry.set_guest_end(to, &mut counted, None)?;
@@ -93,26 +93,4 @@ fn counts_after_join<S: Write>(entry: &mut Entry<S>, guest: UserId, to: UserId) 
         return Err(Refusal::AccountRequired.into());
     }
     Ok(Some(counted))
-}
-
-/// Gives a complete or refunded order to another user, with its payments and its request for a refund.
-fn move_purchase<S: Write>(entry: &mut Entry<S>, id: OrderId, user: UserId) -> Result<(), StoreError> {
-    let mut order = entry.order_required(id)?;
-    if !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded) {
-        return Ok(());
-    }
-    let (from, to) = (keys::pair(order.user.0, id.0), keys::pair(user.0, id.0));
-    entry.state.unmark(Table::OrdersByUser, &from)?;
-    entry.state.mark(Table::OrdersByUser, &to)?;
-    if let Some(request) = entry.state.refund_request(order.user, id)? {
-        entry.state.remove(Table::RefundRequests, &from)?;
-        entry.state.insert(Table::RefundRequests, &to, &request)?;
-    }
-    entry.move_buyer_name(id, order.user, user)?;
-    // The order's event reports the new user. An event of a payment would repeat its last result.
-    for payment_id in &order.payments {
-        let payment: Payment = entry.state.row_required(Table::Payments, payment_id.as_bytes())?;
-        entry.state.put(Table::Payments, payment_id.as_bytes(), &Payment { user, ..payment })?;
-    }
-    entry.update_order(id, &mut order, EventType::OrderUpdated, |order| order.user = user)
 }

@@ -2,11 +2,11 @@
 //! version 2 of the cluster.
 //!
 //! Only a signed-in user can create one, so a key cannot create more keys. The ledger stores the hash of the token, and
-//! not the time of its use.
+//! not the time of its use. Since version 8, the key acts only for the organiser of this request.
 //!
 //! Story: "programs use api keys until they are revoked".
 
-use crate::entities::{ApiKey, Scopes};
+use crate::entities::{ApiKey, ApiKeyFields, Permission, Scopes};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::ApiKeyId;
@@ -32,8 +32,11 @@ pub(crate) fn run<S: Write>(
     if entry.state.keys(Table::ApiKeys, user.as_bytes(), API_KEYS_PER_USER_MAX)?.len() >= API_KEYS_PER_USER_MAX {
         return Err(Refusal::TooMany { what: Bound::ApiKeys, max: API_KEYS_PER_USER_MAX as u32 }.into());
     }
+    let organiser =
+        entry.has(Feature::NamedOrganisers).then(|| entry.workplace(caller, Permission::View)).transpose()?;
+    let tagged = ApiKeyFields { organiser };
     let key = ApiKeyId(entry.mint());
-    let row = ApiKey { name: name.to_string(), scopes, token_hash: *token_hash, created_ms: entry.now_ms() };
+    let row = ApiKey { name: name.to_string(), scopes, token_hash: *token_hash, created_ms: entry.now_ms(), tagged };
     entry.state.insert(Table::ApiKeys, &keys::pair(user.0, key.0), &row)?;
     if Feature::RightsEnd.enabled(entry.state.meta.version) {
         let mut account = entry.user_required(user)?;

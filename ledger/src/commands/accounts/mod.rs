@@ -19,6 +19,7 @@ pub(super) mod reset_password;
 pub(super) mod resume_guest;
 pub(super) mod revoke_api_key;
 pub(super) mod set_guest_email;
+pub(super) mod set_order_email;
 pub(super) mod set_roles;
 pub(super) mod set_sales_summary;
 pub(super) mod sign_in;

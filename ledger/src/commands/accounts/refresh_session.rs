@@ -22,6 +22,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller) -> Decided {
         return unchanged();
     }
     let expires_ms = refreshed_ms + entry.state.meta.policy.session_ttl_ms;
-    entry.state.put(Table::Sessions, &key, &Session { refreshed_ms, expires_ms, ..session })?;
+    let session = Session { refreshed_ms, expires_ms, ..session };
+    let row = entry.user_required(user)?;
+    for holder in entry.state.holders((user, &row), id)? {
+        entry.state.put(Table::Sessions, &keys::pair(holder.0, id.0), &session)?;
+    }
     Ok(Reply::Done)
 }

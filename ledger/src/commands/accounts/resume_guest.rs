@@ -7,21 +7,25 @@
 //! Since version 7, the guest receives the purchases of the address's other guests. Their other sessions then end, or
 //! anybody could get those purchases by typing the address.
 //!
+//! Since version 8, sessions that have proved the address stay. So the link opens the guest who has proved it before,
+//! and its own guest joins them.
+//!
 //! Stories: "a guest buys and claims an account", "a link opens all orders of its address".
 
-use super::collect_guest_orders::collect;
+use super::collect_guest_orders::{collect, join};
 use crate::email;
 use crate::entities::{Guest, Personal};
-use crate::entry::{Decided, Entry};
+use crate::entry::{Decided, Entry, settle};
 use crate::event::EventType;
-use crate::id::UserId;
+use crate::id::{SessionId, UserId};
 use crate::outcome::{Refusal, Reply};
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str, agent: &str) -> Decided {
-    let mut user = entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::RequestNotFound)?;
-    let guest = user.guest.ok_or(Refusal::RequestNotFound)?;
+    let user = entry.user(id)?.filter(|user| !user.erased).ok_or(Refusal::RequestNotFound)?;
+    user.guest.ok_or(Refusal::RequestNotFound)?;
     let personal: Personal = entry.state.row_required(Table::Personal, id.as_bytes())?;
     if personal.email.is_empty() || email::folded(&personal.email) != email::folded(email) {
         return Err(Refusal::RequestNotFound.into());
@@ -29,15 +33,52 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str, agent
     if user.banned {
         return Err(Refusal::Banned.into());
     }
+    let Some(proven) = proven_namesake(entry, id, email)? else { return open(entry, id, agent, true) };
+    entry.reclaim_user(id)?;
+    let has_joined = match entry.state.has_purchases(id)? {
+        true => settle(join(entry, id, proven))?.is_ok(),
+        false => entry.live_order_of(id)?.is_none(),
+    };
+    if !has_joined {
+        return open(entry, id, agent, false);
+    }
+    let mut user = entry.user_required(proven)?;
+    entry.close_unproven_sessions(proven, &mut user)?;
+    entry.put_user(proven, &user);
+    open(entry, proven, agent, true)
+}
+
+/// Returns the oldest guest with purchases who has proved the address, unless that is `id`.
+fn proven_namesake<S: Write>(entry: &mut Entry<S>, id: UserId, email: &str) -> Result<Option<UserId>, StoreError> {
+    if !entry.has(Feature::OrderAddresses) {
+        return Ok(None);
+    }
+    for guest in entry.state.guests_at(email)?.into_iter().rev() {
+        let user = entry.user_required(guest)?;
+        if user.verified && user.in_good_standing() && entry.state.has_purchases(guest)? {
+            return Ok((guest != id).then_some(guest));
+        }
+    }
+    Ok(None)
+}
+
+/// Opens a session that has proved a guest's address.
+fn open<S: Write>(entry: &mut Entry<S>, id: UserId, agent: &str, collects: bool) -> Decided {
+    let mut user = entry.user_required(id)?;
     let session = entry.open_session(id, &mut user, agent)?;
-    user.guest = Some(Guest { proven: Some(session), ..guest });
+    if entry.has(Feature::OrderAddresses) {
+        let sessions = entry.state.ids_under(Table::Sessions, id.as_bytes(), user.sessions as usize)?;
+        let earlier: Vec<_> = sessions.into_iter().map(SessionId).filter(|it| user.has_proved(*it)).collect();
+        user.tagged.proven_earlier = Some(earlier).filter(|earlier| !earlier.is_empty());
+    }
+    user.guest = user.guest.map(|guest| Guest { proven: Some(session), ..guest });
     match user.verified {
         true => entry.put_user(id, &user),
         false => entry.update_user(id, &mut user, EventType::UserUpdated, |user| user.verified = true)?,
     }
-    if collect(entry, id)? {
+    if collects && collect(entry, id)? {
         user = entry.user_required(id)?;
-        entry.close_other_sessions(id, &mut user, session)?;
+        entry.close_unproven_sessions(id, &mut user)?;
         entry.put_user(id, &user);
     }
     Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })

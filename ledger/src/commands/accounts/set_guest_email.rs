@@ -4,7 +4,8 @@
 //!
 //! Since version 7, a correction sends the guest's tickets to the new address, and takes them from the old one: the
 //! sessions that its link has opened end, and the codes are replaced. A session that has proved the old address keeps
-//! the codes. A guest with tickets corrects their address a few times a day at most.
+//! the codes. A guest with tickets corrects their address a few times a day at most. Since version 8, the old address is
+//! told.
 //!
 //! Stories: "a guest buys and claims an account", "a corrected address gets the tickets".
 
@@ -13,8 +14,9 @@ use crate::entities::{Guest, Personal, Purpose};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::{SessionId, UserId};
+use crate::limits::GUEST_TTL_MS;
 use crate::outcome::{Field, Refusal, Reply};
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
@@ -38,6 +40,7 @@ pub(crate) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, session: Option
     if has_tickets && session.is_some() {
         entry.open_request(id, &mut user, Purpose::Correction)?;
     }
+    let is_proven = session.is_some_and(|session| user.has_proved(session));
     entry.drop_requests(id, &mut user, |request| request.purpose == Purpose::Tickets)?;
     match session {
         _ if !is_correction || (!user.verified && user.sessions <= 1) => {}
@@ -50,12 +53,30 @@ pub(crate) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, session: Option
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
         user.verified = false;
         user.guest = Some(Guest { proven: None, ..guest });
+        user.tagged.proven_earlier = None;
     })?;
     if has_tickets {
-        if session.is_none() || session != guest.proven {
+        if !is_proven {
             entry.replace_codes(id)?;
+            tell_former_address(entry, id, &personal.email)?;
         }
         entry.send_tickets(id)?;
     }
     Ok(Reply::Done)
+}
+
+/// No event has an address. So the email goes to a new guest without tickets, whom the sweep deletes after a day.
+fn tell_former_address<S: Write>(entry: &mut Entry<S>, id: UserId, address: &str) -> Result<(), StoreError> {
+    if !entry.has(Feature::OrderAddresses) {
+        return Ok(());
+    }
+    let former = entry.create_guest(address)?;
+    let mut user = entry.user_required(former)?;
+    if let Some(guest) = &mut user.guest {
+        entry.set_guest_end(former, guest, Some(entry.now_ms() + GUEST_TTL_MS))?;
+    }
+    entry.put_user(former, &user);
+    let newest = entry.state.purchases(id)?.first().map(|(order, _)| *order);
+    let is_alone = !entry.has_other_tickets(id, newest)?;
+    entry.report_moved(former, newest.filter(|_| is_alone))
 }

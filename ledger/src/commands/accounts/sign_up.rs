@@ -6,7 +6,7 @@
 //! Story: "one account per address".
 
 use crate::email;
-use crate::entities::{Personal, Roles, User};
+use crate::entities::{Personal, User};
 use crate::entry::{Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::{Field, Refusal, Reply};
@@ -28,32 +28,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, email: &str, password_hash: &s
     entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
     entry.state.insert(Table::UsersByEmail, folded.as_bytes(), &id)?;
     entry.index_email(id, "", email)?;
-    let mut user = new_user(entry.now_ms());
+    let mut user = User::new(entry.now_ms());
     let session = entry.open_session(id, &mut user, agent)?;
     entry.create_user(id, &user)?;
     Ok(Reply::SignedIn { user: id, session, epoch: user.epoch })
-}
-
-pub(crate) fn new_user(created_ms: u64) -> User {
-    User {
-        version: 0,
-        roles: Roles::default(),
-        banned: false,
-        erased: false,
-        verified: false,
-        epoch: 0,
-        created_ms,
-        locks_live: 0,
-        idempotency_records: 0,
-        sessions: 0,
-        requests: 0,
-        watches: 0,
-        places: 0,
-        expiries_in_row: 0,
-        cooldown_until_ms: 0,
-        locks: Vec::new(),
-        unpaid: Default::default(),
-        tickets_listed: 0,
-        guest: None,
-    }
 }

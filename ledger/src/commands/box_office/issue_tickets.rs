@@ -13,20 +13,18 @@ use std::collections::BTreeMap;
 
 use crate::best_available::{preferred, shortage};
 use crate::command::{Issue, IssueItem, IssueStock, Preference};
-use crate::commands::accounts::sign_up::new_user;
 use crate::email;
 use crate::entities::{
-    Category, Guest, Holding, IssueMethod, Issued, Permission, Personal, PriceAccess, Show, ShowStatus, Ticket, Till,
+    Category, Holding, IssueMethod, Issued, Permission, PriceAccess, Show, ShowStatus, Ticket, Till,
 };
 use crate::entry::box_office::buyer_names::checked_name;
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
-use crate::id::{CategoryId, ShowId, TicketId, UserId};
+use crate::id::{CategoryId, ShowId, TicketId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::outcome::{Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
-use crate::storage::tables::Table;
 use crate::validate::{check_in_stock, check_loose};
 
 /// The items of each category.
@@ -50,7 +48,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, issue: &Issue
     if issue.method == IssueMethod::Complimentary {
         picks.iter_mut().for_each(|pick| pick.price_minor = 0);
     }
-    let buyer = create_buyer(entry, issue.email.as_deref().unwrap_or_default())?;
+    let buyer = entry.create_guest(issue.email.as_deref().unwrap_or_default())?;
     let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
     let Reply::Order { order: id, .. } = entry.lock(buyer, picks, ttl_ms)? else { unreachable!("a lock is an order") };
     let mut order = entry.order_required(id)?;
@@ -198,17 +196,4 @@ fn released<S: Write>(entry: &mut Entry<S>, id: TicketId) -> Result<Ticket, Stor
         entry.change_ticket(id, &mut ticket, None, |ticket| (ticket.withdrawn, ticket.refunded) = (false, None))?;
     }
     Ok(ticket)
-}
-
-/// Creates a guest without a session. `address` may be empty.
-fn create_buyer<S: Write>(entry: &mut Entry<S>, address: &str) -> Result<UserId, StoreError> {
-    let id = UserId(entry.mint());
-    let personal = Personal { email: address.to_string(), password_hash: String::new() };
-    entry.state.insert(Table::Personal, id.as_bytes(), &personal)?;
-    entry.index_email(id, "", address)?;
-    entry.index_guest(id, "", address)?;
-    let mut user = new_user(entry.now_ms());
-    (user.roles.seller, user.guest) = (false, Some(Guest { expires_ms: None, orders: 0, received: 0, proven: None }));
-    entry.create_user(id, &user)?;
-    Ok(id)
 }

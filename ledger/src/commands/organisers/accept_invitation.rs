@@ -1,7 +1,8 @@
 //! `AcceptInvitation`: joins an organiser's staff with an invitation's token, which the proposer has checked. By the
 //! account with the invited address. Since version 7 of the cluster.
 //!
-//! - A forwarded email gives nobody else any rights, and an invitation works once.
+//! - A forwarded email gives nobody else any rights, and an invitation works once. Since version 8, an account that has
+//!   changed its address must have confirmed it.
 //! - An account that has never sold anything, and works for nobody else, works for this organiser from now on.
 //!
 //! Story: "staff work for an organiser".
@@ -24,7 +25,11 @@ pub(crate) fn run<S: Write>(
 ) -> Decided {
     let (user, _) = caller.session()?;
     entry.check_account(user)?;
-    let member = entry.state.staff_member(organiser, invitation)?.ok_or(OrganiserRefusal::InvitationNotFound)?;
+    let mut member = entry.state.staff_member(organiser, invitation)?.ok_or(OrganiserRefusal::InvitationNotFound)?;
+    if member.tagged.may_accept.take().is_some() && member.status == (StaffStatus::Joined { user }) {
+        entry.state.put(Table::Staff, &keys::pair(organiser.0, invitation.0), &member)?;
+        return Ok(Reply::Organiser { organiser });
+    }
     let StaffStatus::Invited { email, expires_ms } = &member.status else {
         return Err(OrganiserRefusal::InvitationUsed.into());
     };
@@ -34,6 +39,10 @@ pub(crate) fn run<S: Write>(
     let personal: Personal = entry.state.row_required(Table::Personal, user.as_bytes())?;
     if email::folded(&personal.email) != email::folded(email) {
         return Err(OrganiserRefusal::InvitationForOther.into());
+    }
+    let account = entry.user_required(user)?;
+    if account.tagged.email_changed.is_some() && !account.verified {
+        return Err(OrganiserRefusal::AddressNotConfirmed.into());
     }
     if user == organiser {
         return Err(OrganiserRefusal::AlreadyStaff.into());

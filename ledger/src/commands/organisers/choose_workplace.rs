@@ -1,8 +1,7 @@
 //! `ChooseWorkplace`: chooses the organiser for whom a user works: themselves, or one on whose staff they are. By the
 //! user. Since version 7 of the cluster.
 //!
-//! The choice decides only about requests that name no show or ticket: whose new show it is, and whose sales are listed.
-//! It gives no rights.
+//! The choice decides only about requests that name no organiser, show or ticket. It gives no rights.
 //!
 //! Story: "staff work for an organiser".
 
@@ -16,7 +15,7 @@ use crate::storage::tables::Table;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, organiser: UserId) -> Decided {
     let user = caller.user()?;
     entry.permit(caller, organiser, Permission::View)?;
-    if entry.state.workplace(user)? == organiser {
+    if entry.state.chosen_workplace(user)? == organiser {
         return unchanged();
     }
     match organiser == user {

@@ -35,6 +35,11 @@ impl<S: Read> State<S> {
         rows.iter().map(|(key, _)| id(key)).collect()
     }
 
+    /// Returns the address of a user who is not erased. That of a guest may be empty.
+    pub(crate) fn address_of(&self, user: UserId) -> Result<String, StoreError> {
+        Ok(self.row_required::<Personal>(Table::Personal, user.as_bytes())?.email)
+    }
+
     /// Returns the guests of an address, the newest first.
     pub(crate) fn guests_at(&self, address: &str) -> Result<Vec<UserId>, StoreError> {
         let ids = self.newest_under(Table::GuestsByEmail, &prefix(address), GUESTS_PER_ADDRESS_MAX)?;

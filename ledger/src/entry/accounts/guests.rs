@@ -4,7 +4,7 @@
 
 use crate::entities::{Guest, Personal, User};
 use crate::entry::{Caller, Entry, Stop};
-use crate::id::UserId;
+use crate::id::{OrderId, SessionId, UserId};
 use crate::limits::{GUEST_ORDERS_MAX, GUEST_TTL_MS, LEASES_PER_SWEEP_MAX};
 use crate::outcome::{Bound, Refusal};
 use crate::state::State;
@@ -22,6 +22,43 @@ impl<S: Read> State<S> {
 }
 
 impl<S: Write> Entry<'_, S> {
+    /// Creates a guest without a session. `address` may be empty. The caller gives them tickets or an end.
+    pub fn create_guest(&mut self, address: &str) -> Result<UserId, StoreError> {
+        let id = UserId(self.mint());
+        let personal = Personal { email: address.to_string(), password_hash: String::new() };
+        self.state.insert(Table::Personal, id.as_bytes(), &personal)?;
+        self.index_email(id, "", address)?;
+        self.index_guest(id, "", address)?;
+        let mut user = User::new(self.now_ms());
+        (user.roles.seller, user.guest) =
+            (false, Some(Guest { expires_ms: None, orders: 0, received: 0, proven: None }));
+        self.create_user(id, &user)?;
+        Ok(id)
+    }
+
+    /// Returns the live order of a guest, or of one of their companions.
+    pub fn live_order_of(&mut self, id: UserId) -> Result<Option<OrderId>, StoreError> {
+        let mut live = self.locks_of(id)?;
+        for companion in self.user_required(id)?.companions() {
+            self.reclaim_user(*companion)?;
+            for order in self.locks_of(*companion)? {
+                // The reader of the companion's address places orders of their own later.
+                live.extend((order.0 < companion.0).then_some(order));
+            }
+        }
+        Ok(live.pop())
+    }
+
+    /// Ends a guest's sessions that have not proved the address. Counts them in `user`, which the caller writes.
+    pub fn close_unproven_sessions(&mut self, id: UserId, user: &mut User) -> Result<(), StoreError> {
+        for session in self.state.ids_under(Table::Sessions, id.as_bytes(), user.sessions as usize)? {
+            if !user.has_proved(SessionId(session)) {
+                self.close_session(&keys::pair(id.0, session), user)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Rejects a guest. Other users, and unknown ones, pass.
     pub fn check_account(&mut self, id: UserId) -> Result<(), Stop> {
         match self.user(id)? {
@@ -39,14 +76,13 @@ impl<S: Write> Entry<'_, S> {
         if personal.email.is_empty() { Err(Refusal::EmailRequired.into()) } else { Ok(()) }
     }
 
-    /// Ends a guest's other sessions when the one that has proved the address gets tickets. Whoever typed the address
+    /// Ends a guest's unproven sessions when one that has proved the address gets tickets. Whoever typed the address
     /// may be a stranger, who must not get what its owner buys. Since version 7 of the cluster.
     pub fn keep_proven_session(&mut self, caller: &Caller) -> Result<(), StoreError> {
         let Ok((id, session)) = caller.session() else { return Ok(()) };
         let mut user = self.user_required(id)?;
-        let is_proven = user.guest.is_some_and(|guest| guest.proven == Some(session));
-        if is_proven && Feature::GuestAddresses.enabled(self.state.meta.version) {
-            self.close_other_sessions(id, &mut user, session)?;
+        if user.has_proved(session) && Feature::GuestAddresses.enabled(self.state.meta.version) {
+            self.close_unproven_sessions(id, &mut user)?;
             self.put_user(id, &user);
         }
         Ok(())
@@ -55,7 +91,7 @@ impl<S: Write> Entry<'_, S> {
     /// Checks that a guest may place another order. Other users pass.
     pub fn check_guest_order(&mut self, id: UserId, user: &User) -> Result<(), Stop> {
         let Some(guest) = user.guest else { return Ok(()) };
-        if let Some(order) = self.locks_of(id)?.pop() {
+        if let Some(order) = self.live_order_of(id)? {
             return Err(Refusal::GuestHasOrder { order }.into());
         }
         if guest.orders >= GUEST_ORDERS_MAX {

@@ -6,6 +6,7 @@ pub(crate) mod email_index;
 mod guest_addresses;
 pub(crate) mod guests;
 mod quotas;
+mod readdressing;
 pub(crate) mod requests;
 mod resending;
 pub(crate) mod sessions;

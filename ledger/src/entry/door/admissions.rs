@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use crate::command::Scanner;
-use crate::entities::{Admission, Door, Gate, Holding, LastScan, Permission, Show, Ticket, User};
+use crate::entities::{Admission, Door, Gate, Holding, LastScan, Permission, Principal, Show, Ticket, User};
 use crate::entry::door::guest_lists::expected_at;
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{GateId, ShowId, TicketId, UserId};
@@ -39,11 +39,11 @@ impl Checkpoint {
 impl<S: Read> State<S> {
     /// Returns the seller for whom a user works in a show: its organiser, if they are on that staff. In an open show it
     /// is their workplace.
-    pub(crate) fn seller_in(&self, user: UserId, organiser: Option<UserId>) -> Result<UserId, StoreError> {
+    pub(crate) fn seller_in(&self, principal: Principal, organiser: Option<UserId>) -> Result<UserId, StoreError> {
         match organiser {
-            Some(organiser) if self.membership(user, organiser)?.is_some() => Ok(organiser),
-            Some(_) => Ok(user),
-            None => self.workplace(user),
+            Some(organiser) if self.membership(principal.user, organiser)?.is_some() => Ok(organiser),
+            Some(_) => Ok(principal.user),
+            None => self.workplace(principal),
         }
     }
 
@@ -66,8 +66,8 @@ pub(crate) fn check_gate(gate: &Gate, seller: &User) -> Result<(), Refusal> {
 impl<S: Write> Entry<'_, S> {
     /// Returns the seller for whom the caller works in a show.
     pub fn seller_in(&mut self, caller: &Caller, show: ShowId) -> Result<UserId, Stop> {
-        let (user, organiser) = (caller.user()?, self.show(show)?.and_then(|show| show.organiser));
-        Ok(self.state.seller_in(user, organiser)?)
+        let (principal, organiser) = (caller.principal()?, self.show(show)?.and_then(|show| show.organiser));
+        Ok(self.state.seller_in(principal, organiser)?)
     }
 
     /// Returns the caller's door of a show, if they may do this there.

@@ -83,7 +83,9 @@ impl<S: Write> Entry<'_, S> {
                 ticket.price_next_minor = None;
                 ticket.withdraw_at_release = false;
                 ticket.price_id = order.price_ids.get(at).copied().flatten();
-                ticket.allocate(Some(order.user), &line.title, line.price_minor);
+                // An order that has got another address keeps counting against the limit of the guest who placed it.
+                let buyer = ticket.allocation.and_then(|it| it.buyer).filter(|_| live).unwrap_or(order.user);
+                ticket.allocate(Some(buyer), &line.title, line.price_minor);
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
         }

@@ -3,7 +3,7 @@
 //! The role is read from the state for every command. So a removal counts from its log index on, whatever the session
 //! or API key.
 
-use crate::entities::{Membership, Organiser, Permission, Sellers, Show, User};
+use crate::entities::{Membership, Organiser, Permission, Principal, Sellers, Show, User, Workplace};
 use crate::entry::{Caller, Entry, Stop};
 use crate::id::{ShowId, UserId};
 use crate::outcome::{OrganiserRefusal, Refusal};
@@ -15,6 +15,25 @@ use crate::storage::tables::Table;
 impl From<OrganiserRefusal> for Stop {
     fn from(refusal: OrganiserRefusal) -> Stop {
         Stop::Refused(Refusal::Organiser(refusal))
+    }
+}
+
+impl Principal {
+    /// Returns why a user who is not on an organiser's staff is rejected.
+    fn stranger_to(self, organiser: UserId) -> Refusal {
+        match self.workplace {
+            Workplace::Named(named) | Workplace::OfKey(named) if named == organiser => {
+                Refusal::Organiser(OrganiserRefusal::NotOnStaff)
+            }
+            _ => Refusal::NotOwner,
+        }
+    }
+
+    fn check_key(self, organiser: UserId) -> Result<(), Refusal> {
+        match self.workplace {
+            Workplace::OfKey(own) if own != organiser => Err(Refusal::Organiser(OrganiserRefusal::KeyForOther)),
+            _ => Ok(()),
+        }
     }
 }
 
@@ -32,18 +51,21 @@ fn decide(membership: Membership, account: &User, permission: Permission) -> Res
 }
 
 impl<S: Read> State<S> {
-    /// Returns why `user` may not do this for `organiser`. For reads, between entries.
+    /// Returns why a user may not do this for `organiser`. For reads, between entries.
     pub(crate) fn permit(
         &self,
-        user: UserId,
+        principal: Principal,
         organiser: UserId,
         permission: Permission,
     ) -> Result<Result<(), Refusal>, StoreError> {
-        if user == organiser {
-            return Ok(Ok(()));
+        if principal.user == organiser {
+            return Ok(principal.check_key(organiser));
         }
-        let Some(membership) = self.membership(user, organiser)? else { return Ok(Err(Refusal::NotOwner)) };
-        Ok(decide(membership, &self.row_required(Table::Users, organiser.as_bytes())?, permission))
+        let Some(membership) = self.membership(principal.user, organiser)? else {
+            return Ok(Err(principal.stranger_to(organiser)));
+        };
+        let account = self.row_required(Table::Users, organiser.as_bytes())?;
+        Ok(principal.check_key(organiser).and(decide(membership, &account, permission)))
     }
 
     /// Returns the accounts that may put tickets on sale.
@@ -61,17 +83,19 @@ impl<S: Read> State<S> {
 impl<S: Write> Entry<'_, S> {
     /// Checks that the caller may do this for `organiser`.
     pub fn permit(&mut self, caller: &Caller, organiser: UserId, permission: Permission) -> Result<(), Stop> {
-        let user = caller.user()?;
-        if user == organiser {
-            return Ok(());
+        let principal = caller.principal()?;
+        if principal.user == organiser {
+            return Ok(principal.check_key(organiser)?);
         }
-        let mut membership = self.state.membership(user, organiser)?;
+        let mut membership = self.state.membership(principal.user, organiser)?;
         if at_work(Bug::RoleFromSession)
             && let Ok((_, session)) = caller.session()
         {
             membership = membership.or(self.state.membership(UserId(session.0), organiser)?);
         }
-        decide(membership.ok_or(Refusal::NotOwner)?, &self.user_required(organiser)?, permission)?;
+        let membership = membership.ok_or(principal.stranger_to(organiser))?;
+        principal.check_key(organiser)?;
+        decide(membership, &self.user_required(organiser)?, permission)?;
         self.acts_as_staff = true;
         Ok(())
     }
@@ -86,7 +110,7 @@ impl<S: Write> Entry<'_, S> {
 
     /// Returns the organiser for whom the caller works, if they may do this there.
     pub fn workplace(&mut self, caller: &Caller, permission: Permission) -> Result<UserId, Stop> {
-        let organiser = self.state.workplace(caller.user()?)?;
+        let organiser = self.state.workplace(caller.principal()?)?;
         self.permit(caller, organiser, permission)?;
         Ok(organiser)
     }

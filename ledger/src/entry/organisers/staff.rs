@@ -1,6 +1,9 @@
 //! The rows of an organiser's profile and staff, and what an erasure does with them.
 
-use crate::entities::{Membership, Organiser, OrganiserEmails, Profile, ShowStatus, StaffMember, StaffStatus};
+use crate::email;
+use crate::entities::{
+    Membership, Organiser, OrganiserEmails, Principal, Profile, ShowStatus, StaffMember, StaffStatus, Workplace,
+};
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{ID_BYTES, Id, RequestId, ShowId, UserId};
@@ -32,8 +35,16 @@ impl<S: Read> State<S> {
         self.row(Table::Staff, &keys::pair(organiser.0, id.0))
     }
 
-    /// Returns the organiser for whom a user works: themselves, unless they have joined or chosen another.
-    pub(crate) fn workplace(&self, user: UserId) -> Result<UserId, StoreError> {
+    /// Returns the organiser for whom a request acts. That gives it no rights.
+    pub(crate) fn workplace(&self, principal: Principal) -> Result<UserId, StoreError> {
+        match principal.workplace {
+            Workplace::Chosen => self.chosen_workplace(principal.user),
+            Workplace::Named(organiser) | Workplace::OfKey(organiser) => Ok(organiser),
+        }
+    }
+
+    /// Returns a user's default organiser: themselves, unless they have joined or chosen another.
+    pub(crate) fn chosen_workplace(&self, user: UserId) -> Result<UserId, StoreError> {
         Ok(self.row(Table::Workplaces, user.as_bytes())?.unwrap_or(user))
     }
 
@@ -73,6 +84,9 @@ impl<S: Write> Entry<'_, S> {
 
     /// Counts an email to an address of the organiser's choice, or rejects it. It has to be a command's last check.
     pub fn count_organiser_email(&mut self, organiser: UserId) -> Result<(), Stop> {
+        if self.has(Feature::NamedOrganisers) {
+            self.check_may_sell(organiser)?;
+        }
         let now_ms = self.now_ms();
         let sent: Option<OrganiserEmails> = self.state.row(Table::OrganiserEmails, organiser.as_bytes())?;
         let sent = sent.filter(|sent| now_ms < sent.since_ms + DAY_MS);
@@ -82,6 +96,17 @@ impl<S: Write> Entry<'_, S> {
         }
         let sent = OrganiserEmails { count: sent.count + 1, ..sent };
         Ok(self.state.put(Table::OrganiserEmails, organiser.as_bytes(), &sent)?)
+    }
+
+    /// Withdraws the invitations to a member's address, with which they could get a former role back.
+    pub fn withdraw_invitations(&mut self, organiser: UserId, user: UserId) -> Result<(), StoreError> {
+        let address = email::folded(&self.state.address_of(user)?);
+        for (id, member) in self.state.staff(organiser)? {
+            if matches!(&member.status, StaffStatus::Invited { email, .. } if email::folded(email) == address) {
+                self.remove_from_staff(organiser, id, &member)?;
+            }
+        }
+        Ok(())
     }
 
     /// Removes a member or an invitation.
@@ -100,7 +125,7 @@ impl<S: Write> Entry<'_, S> {
                 self.state.put(Table::Memberships, &keys::pair(session, organiser.0), &kept)?;
             }
         }
-        if self.state.workplace(user)? == organiser {
+        if self.state.chosen_workplace(user)? == organiser {
             self.state.remove(Table::Workplaces, user.as_bytes())?;
         }
         Ok(())

@@ -1,7 +1,7 @@
 //! A draft exists only for its organiser's staff. Since version 7 of the cluster, no refusal tells anybody else of it.
 
 use crate::command::{Command, Target};
-use crate::entities::{Permission, ShowStatus};
+use crate::entities::{Permission, Principal, ShowStatus};
 use crate::entry::{Caller, Entry};
 use crate::id::ShowId;
 use crate::outcome::{Closed, Refusal, Settled};
@@ -48,7 +48,9 @@ impl<S: Write> Entry<'_, S> {
     fn is_others_draft(&mut self, caller: &Caller, id: ShowId) -> Result<bool, StoreError> {
         let draft = self.show(id)?.filter(|show| show.status == ShowStatus::Draft);
         Ok(match (draft.and_then(|show| show.organiser), caller) {
-            (Some(organiser), Caller::User { id, .. }) => self.state.permit(*id, organiser, Permission::View)?.is_err(),
+            (Some(organiser), Caller::User { id, workplace, .. }) => {
+                self.state.permit(Principal { user: *id, workplace: *workplace }, organiser, Permission::View)?.is_err()
+            }
             (Some(_), Caller::Anonymous) => true,
             _ => false,
         })

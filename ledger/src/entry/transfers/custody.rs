@@ -191,7 +191,16 @@ impl<S: Write> Entry<'_, S> {
         self.state.offers_of(user)?.into_iter().try_for_each(|offer| self.revoke_offer(offer))
     }
 
-    fn revoke_offer(&mut self, offer: Offer) -> Result<(), StoreError> {
+    pub fn move_offer(&mut self, offer: Offer, from: UserId, to: UserId) -> Result<(), StoreError> {
+        self.state.unmark(Table::OffersByUser, &keys::pair(from.0, offer.id()))?;
+        self.state.mark(Table::OffersByUser, &keys::pair(to.0, offer.id()))?;
+        match offer {
+            Offer::Transfer(id) => self.change_sender(id, to),
+            Offer::Resale(id) => self.change_reseller(id, to),
+        }
+    }
+
+    pub fn revoke_offer(&mut self, offer: Offer) -> Result<(), StoreError> {
         match offer {
             Offer::Transfer(id) => self.cancel_transfer(id, OfferEnd::Revoked),
             Offer::Resale(id) => self.revoke_resale(id),
@@ -205,14 +214,7 @@ impl<S: Write> Entry<'_, S> {
             let max = OFFERS_PER_USER_MAX as u32;
             return Err(Refusal::TooMany { what: Bound::Offers, max }.into());
         }
-        for offer in offers {
-            self.state.unmark(Table::OffersByUser, &keys::pair(guest.0, offer.id()))?;
-            self.state.mark(Table::OffersByUser, &keys::pair(account.0, offer.id()))?;
-            match offer {
-                Offer::Transfer(id) => self.change_sender(id, account)?,
-                Offer::Resale(id) => self.change_reseller(id, account)?,
-            }
-        }
+        offers.into_iter().try_for_each(|offer| self.move_offer(offer, guest, account))?;
         let received = self.user_required(guest)?.guest.map_or(0, |guest| guest.received);
         for id in self.state.ids_under(Table::TicketsReceived, guest.as_bytes(), received as usize)? {
             let mut ticket = self.ticket_required(TicketId(id))?;

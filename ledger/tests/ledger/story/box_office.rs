@@ -6,7 +6,7 @@
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
-//! | `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1` | the buyer's email |
+//! | `gus: order_email o1 "b@example.org"`, `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1` | the buyer's email |
 //! | `find_orders s1 ["words"]`, `tills s1`, `repayments s1` | prints the state |
 
 use std::collections::BTreeMap;
@@ -24,6 +24,7 @@ use super::{Fallible, Story};
 pub const COMMANDS: &[&str] = &[
     "issue",
     "buyer_name",
+    "order_email",
     "refund_order",
     "repaid",
     "unpaid",
@@ -36,6 +37,10 @@ pub const COMMANDS: &[&str] = &[
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     if name == "buyer_name" {
         return Ok(Command::SetBuyerName { order: OrderId(subject(arguments, story)?), name: text(arguments)? });
+    }
+    if name == "order_email" {
+        let order = OrderId(subject(arguments, story)?);
+        return Ok(Command::SetOrderEmail { order, email: text(arguments)?, tagged: Default::default() });
     }
     let show = ShowId(subject(arguments, story)?);
     if name == "issue" {

@@ -15,6 +15,7 @@
 //!
 //! The name of a signed-up user is the prefix with which they signed up. `payments:` and `notifications:` are the
 //! services, and `nobody:` is a caller who is not signed in. Without a prefix the cluster itself is the caller.
+//! `bob_for_ann:` names an organiser, and `gus_as_buyer1:` is a guest's session for one of their companions.
 //! Tickets, orders and payments are called `t1`, `o1`, `p1` … in the order of their creation. Places in line are called
 //! `l1`, requests for mails `r1`, webhooks `w1`, shows `s1` and categories `c1`.
 //! `missing` is an id that does not exist. [`command`] is the manual
@@ -139,6 +140,17 @@ impl<S: Write> Story<S> {
             Some("nobody") => Actor::Anonymous,
             Some("payments") => Actor::Service(Service::Payments),
             Some("notifications") => Actor::Service(Service::Notifications),
+            Some(name) if name.contains("_for_") => {
+                let (user, organiser) = name.split_once("_for_").ok_or("for whom?")?;
+                Actor::ForOrganiser {
+                    signed_in: self.names.signed_in(user)?,
+                    organiser: UserId(self.names.id(organiser)?),
+                }
+            }
+            Some(name) if name.contains("_as_") => {
+                let (guest, companion) = name.split_once("_as_").ok_or("as whom?")?;
+                Actor::User(SignedIn { user: UserId(self.names.id(companion)?), ..self.names.signed_in(guest)? })
+            }
             Some(name) => match self.names.key_holder(name) {
                 Some(holder) => Actor::ApiKey(holder),
                 None => Actor::User(self.names.signed_in(name)?),
@@ -225,7 +237,7 @@ impl<S: Write> Story<S> {
             match event.event_type {
                 EventType::TicketCreated => self.names.number("t", event.entity),
                 EventType::OrderCreated => self.names.number("o", event.entity),
-                // Only the box office creates a user whom no line has named.
+                // Only the box office and a second address create a user whom no line has named.
                 EventType::UserCreated => self.names.number("buyer", event.entity),
                 EventType::TransferOffered => self.names.number("x", event.entity),
                 EventType::ResaleListed => self.names.number("y", event.entity),

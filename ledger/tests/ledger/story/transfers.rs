@@ -28,7 +28,12 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let tickets = std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(TicketId));
             Command::OfferTransfer { tickets: tickets.collect::<Fallible<_>>()?, email }
         }
-        "accept" => Command::AcceptTransfer { transfer: TransferId(subject(arguments, story)?) },
+        "accept" => match (TransferId(subject(arguments, story)?), arguments.take_key("at")) {
+            (transfer, Some(email)) => {
+                Command::AcceptTransferAt { transfer, email: email.into(), tagged: Default::default() }
+            }
+            (transfer, None) => Command::AcceptTransfer { transfer },
+        },
         "take_back" => Command::CancelTransfer { transfer: TransferId(subject(arguments, story)?) },
         "resell" => Command::ListResale {
             ticket: TicketId(subject(arguments, story)?),

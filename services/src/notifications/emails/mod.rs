@@ -7,6 +7,7 @@ mod box_office;
 mod changes;
 mod credit_notes;
 pub(super) mod locks;
+mod moved;
 pub(super) mod notices;
 mod orders;
 mod organisers;
@@ -40,6 +41,7 @@ features! {
     changes,
     credit_notes,
     locks,
+    moved,
     orders,
     organisers,
     refunds,

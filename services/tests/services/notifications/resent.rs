@@ -44,3 +44,10 @@ async fn one_sellers_free_tickets_do_not_use_up_the_allowance_of_another() {
     let report = format!("POST /api/services/orders/{}/withhold-email", order());
     assert_eq!(routes.asked().iter().filter(|call| **call == report).count(), 10, "the other buyers are told");
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_address_that_has_lost_an_order_is_told() {
+    let more = holdfast_ledger::event::More::MovedOrder { order: order() };
+    let moved = Event { event_type: EventType::UserTicketsMoved, more, ..requested(1) };
+    only(&sent(&routes_of_guest(), &[moved]).await, "tickets-moved", &["Order number", "another address"]);
+}

@@ -225,7 +225,14 @@ guest POST /shows/$show/orders {"parties": [{"categoryId": "$category", "quantit
 guest DELETE /orders/$first
 guest POST /shows/$show/orders {"quantity": $party} -> order=/id
 guest POST /payments {"orderId": "$order", "email": "guest-$n@example.com"} -> /status=complete
-guest propose {"ResumeGuest": {"user": "$visitor", "email": "guest-$n@example.com", "agent": ""}}
+guest POST /shows/$show/orders {"quantity": 1} -> gift=/id
+guest PUT /orders/$gift/email {"email": "gift-$n@example.com"} -> /email=gift-$n@example.com
+guest GET /orders/$order/email -> /email=guest-$n@example.com
+bob POST /shows/$show/orders {"quantity": 1} -> ticket=/tickets/0/id
+bob POST /transfers {"ticketIds": ["$ticket"]} -> link=/token
+guest POST /transfers/accept {"token": "$link", "email": "friend-$n@example.com"} -> /status=accepted
+guest PUT /users/me/email {"email": "guests-$n@example.com"}
+guest propose {"ResumeGuest": {"user": "$visitor", "email": "guests-$n@example.com", "agent": ""}}
 guest propose {"ClaimGuest": {"password_hash": "none"}}
 nobody POST /users/guest -> stranger=/id
 operator DELETE /operator/users/$stranger -> /erased=true

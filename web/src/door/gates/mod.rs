@@ -6,21 +6,18 @@ mod guest_list;
 mod overview;
 mod views;
 
-use axum::Router;
-use axum::routing::{get, post};
+use crate::ui::routes::{Load, PageRoutes};
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/gates/{show}/{token}", get(gate::show))
-        .route("/gates/{show}/{token}/scan", post(gate::scan))
-        .route("/gates/{show}/{token}/undo", post(gate::undo))
-        .route("/sell/shows/{id}/gates", get(overview::show))
-        .route("/sell/shows/{id}/gates/add", post(overview::add))
-        .route("/sell/shows/{id}/gates/revoke", post(overview::revoke))
-        .route("/sell/shows/{id}/guests", get(guest_list::show))
-        .route("/sell/shows/{id}/guests/scan", post(guest_list::admit))
-        .route("/sell/shows/{id}/guests/undo", post(guest_list::undo))
-        .route("/sell/shows/{id}/guests.csv", get(guest_list::file))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/gates/{show}/{token}", Load::Exempt, gate::show)
+        .form("/gates/{show}/{token}", "/scan", Load::Exempt, gate::scan)
+        .form("/gates/{show}/{token}", "/undo", Load::Exempt, gate::undo)
+        .page("/sell/shows/{id}/gates", Load::Exempt, overview::show)
+        .form("/sell/shows/{id}/gates", "/add", Load::Exempt, overview::add)
+        .form("/sell/shows/{id}/gates", "/revoke", Load::Exempt, overview::revoke)
+        .page("/sell/shows/{id}/guests", Load::Exempt, guest_list::show)
+        .form("/sell/shows/{id}/guests", "/scan", Load::Exempt, guest_list::admit)
+        .form("/sell/shows/{id}/guests", "/undo", Load::Exempt, guest_list::undo)
+        .page("/sell/shows/{id}/guests.csv", Load::Exempt, guest_list::file)
 }

@@ -7,31 +7,28 @@ mod orders;
 mod seats;
 mod totals;
 
-use axum::Router;
-use axum::routing::{get, post};
-
 use crate::client::error::PageError;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::Show;
 use crate::ui::visit::Visit;
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell/shows/{id}/box-office", get(counter::show))
-        .route("/sell/shows/{id}/box-office/issue", post(counter::issue))
-        .route("/sell/shows/{id}/box-office/admit", post(counter::admit))
-        .route("/sell/shows/{id}/box-office/totals", get(totals::show))
-        .route("/sell/shows/{id}/orders", get(orders::show))
-        .route("/sell/shows/{id}/orders/{order}", get(order::show))
-        .route("/sell/shows/{id}/orders/{order}/tickets.pdf", get(order::pdf))
-        .route("/sell/shows/{id}/orders/{order}/refund", post(order::refund_tickets))
-        .route("/sell/shows/{id}/orders/{order}/refund-amount", post(order::refund_amount))
-        .route("/sell/shows/{id}/orders/{order}/relist", post(order::relist))
-        .route("/sell/shows/{id}/orders/{order}/repaid", post(order::record_repaid))
-        .route("/sell/shows/{id}/orders/{order}/unpaid", post(order::record_unpaid))
-        .route("/sell/shows/{id}/orders/{order}/withdraw-refunds", post(order::withdraw_refunds))
-        .route("/sell/shows/{id}/orders/{order}/email", post(order::correct_email))
-        .route("/sell/shows/{id}/orders/{order}/resend", post(order::resend))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell/shows/{id}/box-office", Load::Exempt, counter::show)
+        .form("/sell/shows/{id}/box-office", "/issue", Load::Exempt, counter::issue)
+        .form("/sell/shows/{id}/box-office", "/admit", Load::Exempt, counter::admit)
+        .page("/sell/shows/{id}/box-office/totals", Load::Exempt, totals::show)
+        .page("/sell/shows/{id}/orders", Load::Exempt, orders::show)
+        .page("/sell/shows/{id}/orders/{order}", Load::Exempt, order::show)
+        .page("/sell/shows/{id}/orders/{order}/tickets.pdf", Load::Exempt, order::pdf)
+        .form("/sell/shows/{id}/orders/{order}", "/refund", Load::Exempt, order::refund_tickets)
+        .form("/sell/shows/{id}/orders/{order}", "/refund-amount", Load::Exempt, order::refund_amount)
+        .form("/sell/shows/{id}/orders/{order}", "/relist", Load::Exempt, order::relist)
+        .form("/sell/shows/{id}/orders/{order}", "/repaid", Load::Exempt, order::record_repaid)
+        .form("/sell/shows/{id}/orders/{order}", "/unpaid", Load::Exempt, order::record_unpaid)
+        .form("/sell/shows/{id}/orders/{order}", "/withdraw-refunds", Load::Exempt, order::withdraw_refunds)
+        .form("/sell/shows/{id}/orders/{order}", "/email", Load::Exempt, order::correct_email)
+        .form("/sell/shows/{id}/orders/{order}", "/resend", Load::Exempt, order::resend)
 }
 
 async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {

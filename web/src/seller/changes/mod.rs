@@ -7,15 +7,15 @@ mod progress;
 mod relocate;
 mod shared;
 
-use axum::Router;
-use axum::routing::get;
+use crate::ui::routes::{Load, PageRoutes};
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell/shows/{id}/move", get(relocate::show).post(relocate::submit))
-        .route("/sell/shows/{id}/cancel", get(cancel::show).post(cancel::submit))
-        .route("/sell/shows/{id}/message", get(message::show).post(message::submit))
-        .route("/sell/shows/{id}/changes", get(progress::show))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell/shows/{id}/move", Load::Exempt, relocate::show)
+        .form("/sell/shows/{id}/move", "", Load::Exempt, relocate::submit)
+        .page("/sell/shows/{id}/cancel", Load::Exempt, cancel::show)
+        .form("/sell/shows/{id}/cancel", "", Load::Exempt, cancel::submit)
+        .page("/sell/shows/{id}/message", Load::Exempt, message::show)
+        .form("/sell/shows/{id}/message", "", Load::Exempt, message::submit)
+        .page("/sell/shows/{id}/changes", Load::Exempt, progress::show)
 }

@@ -301,7 +301,9 @@ pub async fn confirm(State(pages): State<Pages>, visit: Visit, form: ImportForm)
     if done.wrong.is_empty() {
         let known = done.unchanged + done.differing;
         let Report { created, changed, ended, .. } = done;
-        return Ok(go(&format!("/sell?imported={created}&changed={changed}&known={known}&ended={ended}")));
+        return Ok(
+            go(&visit.named(&format!("/sell?imported={created}&changed={changed}&known={known}&ended={ended}"))),
+        );
     }
     let notice =
         format!("Tickets put on sale: {}. Changed: {}. Not done: {}.", done.created, done.changed, done.refused());

@@ -4,31 +4,29 @@ mod links;
 mod profile;
 mod staff;
 
-use axum::Router;
 use axum::extract::Request;
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::visit::Visit;
 
 /// The forms that begin a sale.
 const SELLING_FORMS: [&str; 3] = ["/tickets/new", "/sell/shows/new", "/sell/import"];
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell/profile", get(profile::show))
-        .route("/sell/profile/save", post(profile::save))
-        .route("/sell/staff", get(staff::show))
-        .route("/sell/staff/invite", post(staff::invite))
-        .route("/sell/staff/remove", post(staff::remove))
-        .route("/sell/work-for", post(staff::work_for))
-        .route("/sell/leave", post(staff::leave))
-        .route("/organiser/join", get(links::invitation))
-        .route("/organiser/join/accept", post(links::accept))
-        .route("/organiser/contact", get(links::contact))
-        .route("/organiser/contact/confirm", post(links::confirm))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell/profile", Load::Exempt, profile::show)
+        .form("/sell/profile", "/save", Load::Exempt, profile::save)
+        .page("/sell/staff", Load::Exempt, staff::show)
+        .form("/sell/staff", "/invite", Load::Exempt, staff::invite)
+        .form("/sell/staff", "/remove", Load::Exempt, staff::remove)
+        .form("/sell", "/work-for", Load::Exempt, staff::work_for)
+        .form("/sell", "/leave", Load::Exempt, staff::leave)
+        .page("/organiser/join", Load::Exempt, links::invitation)
+        .form("/organiser/join", "/accept", Load::Exempt, links::accept)
+        .page("/organiser/contact", Load::Exempt, links::contact)
+        .form("/organiser/contact", "/confirm", Load::Exempt, links::confirm)
 }
 
 /// Tells an account that may not sell so before it fills in a form. The ledger rejects what it sends anyway.

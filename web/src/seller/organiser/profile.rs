@@ -28,7 +28,8 @@ struct ProfilePage {
 
 impl ProfilePage {
     async fn read(visit: &Visit, notice: &'static str) -> Result<ProfilePage, PageError> {
-        if !visit.signed_in()?.may_here(Permission::Shows) {
+        visit.signed_in()?;
+        if !visit.may_here(Permission::Shows) {
             return Err(PageError::forbidden());
         }
         let saved: ProfileView = visit.api.get(PATH).json().await?;
@@ -56,7 +57,7 @@ pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
     let fields = FIELDS.iter().filter(|field| **field != "taxNote" || visit.version.has_tax_notes());
     let body: Map<String, Value> = fields.map(|field| (field.to_string(), json!(form.get(field)))).collect();
     match visit.api.put(PATH, Value::Object(body)).send().await {
-        Ok(_) => Ok(go("/sell/profile?done=saved")),
+        Ok(_) => Ok(go(&visit.named("/sell/profile?done=saved"))),
         Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => page(
             error.status,
             &ProfilePage { form_state: form.refused(&error), ..ProfilePage::read(&visit, "").await? },

@@ -29,7 +29,8 @@ struct StaffPage {
 
 impl StaffPage {
     async fn read(visit: &Visit, form_state: FormState, notice: &'static str) -> Result<StaffPage, PageError> {
-        let is_founder = visit.signed_in()?.may_here(Permission::Staff);
+        visit.signed_in()?;
+        let is_founder = visit.may_here(Permission::Staff);
         let staff = visit.api.get(PATH).json().await?;
         Ok(StaffPage { chrome: Chrome::new(visit, "sell"), staff, is_founder, form_state, key: fresh_key(), notice })
     }
@@ -43,7 +44,10 @@ impl StaffPage {
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let notice = match uri.query() {
         Some("done=invited") => "The invitation is on its way. It lasts a week.",
-        Some("done=removed") => "They no longer have access. If they know the link of a gate, revoke that gate too.",
+        Some("done=removed") => {
+            "They no longer have access. Revoke the gates whose links they know, and remove the webhooks that they have added."
+        }
+        Some("done=role") => "They have the new role from now on.",
         _ => "",
     };
     ok(&StaffPage::read(&visit, FormState::default(), notice).await?)
@@ -53,8 +57,9 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 pub async fn invite(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let (body, key) = (json!({"email": form.get("email"), "role": form.get("role")}), form.key_for(&["email", "role"]));
-    match visit.api.post(PATH, body).once(&key).send().await {
-        Ok(_) => Ok(go("/sell/staff?done=invited")),
+    match visit.api.post(PATH, body).once(&key).json::<StaffView>().await {
+        Ok(member) if member.user_id.is_some() => Ok(go(&visit.named("/sell/staff?done=role"))),
+        Ok(_) => Ok(go(&visit.named("/sell/staff?done=invited"))),
         Err(error) if error.is_correctable() || error.status == StatusCode::TOO_MANY_REQUESTS => {
             page(error.status, &StaffPage::read(&visit, form.refused(&error), "").await?)
         }
@@ -74,14 +79,15 @@ fn ended<T>(result: Result<T, PageError>) -> Result<(), PageError> {
 pub async fn remove(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     ended(visit.api.delete(format!("{PATH}/{}", encoded(form.get("id")))).send().await)?;
-    Ok(go("/sell/staff?done=removed"))
+    Ok(go(&visit.named("/sell/staff?done=removed")))
 }
 
 /// `POST /sell/work-for`
 pub async fn work_for(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     visit.api.put("/api/users/me/workplace", json!({ "organiserId": form.get("organiser") })).send().await?;
-    Ok(go("/sell"))
+    visit.work_for(form.get("organiser"));
+    Ok(go(&visit.named("/sell")))
 }
 
 /// `POST /sell/leave`

@@ -140,9 +140,7 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
     let mut body =
         json!({ "name": form.get("name"), "price": amount("price")?, "prices": prices, "byNameOnly": by_name_only });
     body["codeOnly"] = json!(!form.get("codeOnly").is_empty());
-    if !form.get("taxRate").is_empty() {
-        body["taxRate"] = json!(form.get("taxRate"));
-    }
+    body["taxRate"] = json!(Some(form.get("taxRate")).filter(|rate| !rate.is_empty()));
     if form.get("kind") != "seated" {
         body["capacity"] = json!(quantity_in(form, "capacity")?);
     }

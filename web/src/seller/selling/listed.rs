@@ -85,7 +85,9 @@ impl Listed {
         let past = if at.past { "true" } else { "" };
         Ok(Listed {
             shows: join_all(list.shows.iter().map(|show| ListedShow::read(visit, show))).await,
-            next: list.next.map(|cursor| format!("/sell{}", query(&[("past", past), ("shows", &cursor)]))),
+            next: list
+                .next
+                .map(|cursor| visit.named(&format!("/sell{}", query(&[("past", past), ("shows", &cursor)])))),
             is_further: at.past || !at.shows.is_empty(),
             has_past: !at.past && first_ms.is_some_and(|ms| ms + CURRENT_MS < visit.now_ms()),
             is_cut: false,

@@ -24,10 +24,8 @@ pub mod ticket_form;
 mod venue_map;
 
 use askama::Template;
-use axum::Router;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use axum::routing::{get, post};
 use http::Uri;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -42,7 +40,7 @@ use crate::shop::tickets::{asked_price, refused_price, settled};
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::price::{self, PriceText};
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{SeatExt, Ticket};
 use crate::ui::visit::{Visit, go};
 
@@ -50,21 +48,25 @@ use crate::ui::visit::{Visit, go};
 const ROWS: &str = "100";
 
 /// Returns the routes of an organiser's shows.
-pub fn show_routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell/shows/new", get(new_show::new).post(new_show::create))
-        .route("/sell/shows/{id}", get(show::overview))
-        .route("/sell/shows/{id}/edit", get(edit_show::edit).post(edit_show::save))
-        .route("/sell/shows/{id}/publish", post(show::publish))
-        .route("/sell/shows/{id}/delete", post(show::delete))
-        .route("/sell/shows/{id}/picture", post(show::set_picture))
-        .route("/sell/shows/{id}/remove-picture", post(show::remove_picture))
-        .route("/sell/shows/{id}/categories/new", get(category::new).post(category::create))
-        .route("/sell/shows/{id}/categories/{category}/edit", get(category::edit).post(category::save))
-        .route("/sell/shows/{id}/prices", get(prices::show))
-        .route("/sell/shows/{id}/prices/save", post(prices::save))
-        .route("/sell/shows/{id}/kept", get(kept::show))
-        .route("/sell/shows/{id}/kept/change", post(kept::change))
+pub fn show_routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell/shows/new", Load::Exempt, new_show::new)
+        .form("/sell/shows/new", "", Load::Exempt, new_show::create)
+        .page("/sell/shows/{id}", Load::Exempt, show::overview)
+        .page("/sell/shows/{id}/edit", Load::Exempt, edit_show::edit)
+        .form("/sell/shows/{id}/edit", "", Load::Exempt, edit_show::save)
+        .form("/sell/shows/{id}", "/publish", Load::Exempt, show::publish)
+        .form("/sell/shows/{id}", "/delete", Load::Exempt, show::delete)
+        .form("/sell/shows/{id}", "/picture", Load::Exempt, show::set_picture)
+        .form("/sell/shows/{id}", "/remove-picture", Load::Exempt, show::remove_picture)
+        .page("/sell/shows/{id}/categories/new", Load::Exempt, category::new)
+        .form("/sell/shows/{id}/categories/new", "", Load::Exempt, category::create)
+        .page("/sell/shows/{id}/categories/{category}/edit", Load::Exempt, category::edit)
+        .form("/sell/shows/{id}/categories/{category}/edit", "", Load::Exempt, category::save)
+        .page("/sell/shows/{id}/prices", Load::Exempt, prices::show)
+        .form("/sell/shows/{id}/prices", "/save", Load::Exempt, prices::save)
+        .page("/sell/shows/{id}/kept", Load::Exempt, kept::show)
+        .form("/sell/shows/{id}/kept", "/change", Load::Exempt, kept::change)
         .merge(venue_map::routes())
 }
 
@@ -119,7 +121,7 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
     let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
     let response = response?;
-    let next = response.next_cursor().map(|cursor| format!("/sell{}", query(&[("cursor", &cursor)])));
+    let next = response.next_cursor().map(|cursor| visit.named(&format!("/sell{}", query(&[("cursor", &cursor)]))));
     let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.label()).unwrap_or_default();
     let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
@@ -171,7 +173,7 @@ pub async fn relist(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     let body = json!({ "price": price });
     let path = format!("/api/tickets/{}/relist", encoded(&id));
     match visit.api.post(path, body).once(form.get("key")).send().await {
-        Ok(_) if form.get("from") == "listings" => Ok(go("/sell?relisted=true")),
+        Ok(_) if form.get("from") == "listings" => Ok(go(&visit.named("/sell?relisted=true"))),
         done => settled(&visit, &id, done.map(|_| "relisted")).await,
     }
 }

@@ -98,7 +98,7 @@ impl PriceRow {
         let until = time(&self.until, saved.and_then(|named| named.until))?;
         Ok(json!({
             "name": form.get(&self.name), "price": amount, "from": from, "until": until, "limit": limit,
-            "code": form.get(&self.code), "previousName": saved.map(|named| &named.name),
+            "code": form.raw(&self.code), "previousName": saved.map(|named| &named.name),
         }))
     }
 }

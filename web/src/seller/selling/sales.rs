@@ -251,7 +251,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let cursor = cursor_of(&uri);
     let asked = query(&[("limit", ROWS), ("cursor", &cursor)]);
     let response = visit.api.get(format!("/api/sales{asked}")).send().await?;
-    let next = response.next_cursor().map(|cursor| format!("/sell/sales{}", query(&[("cursor", &cursor)])));
+    let next =
+        response.next_cursor().map(|cursor| visit.named(&format!("/sell/sales{}", query(&[("cursor", &cursor)]))));
     let sales: Vec<Sale> = response.json()?;
     let totals = match cursor.is_empty() {
         true => match Totals::read(&visit.api).await {

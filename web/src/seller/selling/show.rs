@@ -210,7 +210,7 @@ pub async fn delete(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
         }
     }
     let left = dates.iter().find(|date| !deleted.contains(&date.id.as_str()));
-    Ok(left.map_or_else(|| go("/sell"), |date| back(&date.id, "deleted")))
+    Ok(left.map_or_else(|| go(&visit.named("/sell")), |date| back(&date.id, "deleted")))
 }
 
 /// `POST /sell/shows/{id}/picture`

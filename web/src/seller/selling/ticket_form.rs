@@ -200,7 +200,7 @@ async fn list(visit: &Visit, form: &Form, mut body: Map<String, Value>) -> Resul
             ));
         }
     }
-    Ok(format!("/sell?imported={}", labels.len()))
+    Ok(visit.named(&format!("/sell?imported={}", labels.len())))
 }
 
 /// The result for one ticket of several.

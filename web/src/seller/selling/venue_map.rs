@@ -1,10 +1,8 @@
 //! The organiser's page about the seat map: the picture of the venue, and the positions of the seats.
 
 use askama::Template;
-use axum::Router;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
 use holdfast_api::model::seat_maps::MapView;
 use holdfast_intake::plan::layout::{Bounds, Layout};
 use holdfast_intake::text::guard_formula;
@@ -21,19 +19,19 @@ use crate::shop::shows::plan_cache::SECTION_PAGES_MAX;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/sell/shows/{id}/map", get(show))
-        .route("/sell/shows/{id}/map/positions.csv", get(positions))
-        .route("/sell/shows/{id}/map/picture", post(set_picture))
-        .route("/sell/shows/{id}/map/remove-picture", post(remove_picture))
-        .route("/sell/shows/{id}/map/remove-positions", post(remove_positions))
-        .route("/sell/shows/{id}/map/all-dates", post(apply))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/sell/shows/{id}/map", Load::Exempt, show)
+        .page("/sell/shows/{id}/map/positions.csv", Load::Exempt, positions)
+        .form("/sell/shows/{id}/map", "/picture", Load::Exempt, set_picture)
+        .form("/sell/shows/{id}/map", "/remove-picture", Load::Exempt, remove_picture)
+        .form("/sell/shows/{id}/map", "/remove-positions", Load::Exempt, remove_positions)
+        .form("/sell/shows/{id}/map", "/all-dates", Load::Exempt, apply)
 }
 
 #[derive(Template)]

@@ -4,14 +4,11 @@ pub mod admission;
 pub mod view;
 mod waiting;
 
-use axum::Router;
-use axum::routing::{get, post};
+use crate::ui::routes::{Load, PageRoutes};
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/shows/{id}/room", get(waiting::show))
-        .route("/shows/{id}/room/join", post(waiting::join))
-        .route("/shows/{id}/room/enter", post(waiting::enter))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/shows/{id}/room", Load::Look, waiting::show)
+        .form("/shows/{id}/room", "/join", Load::Begin, waiting::join)
+        .form("/shows/{id}/room", "/enter", Load::Begin, waiting::enter)
 }

@@ -116,6 +116,7 @@ impl ChangeExt for Change {
             | UserContactRequested
             | UserTestEmailRequested
             | UserApiKeyCreated
+            | UserTicketsMoved
             | UserTicketsRequested
             | UserSalesSummarised
             | LineJoined

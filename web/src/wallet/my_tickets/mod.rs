@@ -15,20 +15,20 @@ use axum::routing::get;
 use http::header;
 
 pub use self::files::pdf_of;
-use crate::ui::state::Pages;
+use crate::ui::routes::{Load, PageRoutes};
 
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/my/tickets", get(list::show))
-        .route("/my/tickets/{id}", get(pass::show))
-        .route("/my/tickets/{id}/tickets.pdf", get(files::pdf))
-        .route("/my/tickets/{id}/calendar.ics", get(files::calendar))
-        .route("/orders/{id}/receipt", get(receipt::show))
-        .route("/orders/{id}/receipts", get(documents::show))
-        .route("/orders/{id}/receipts.pdf", get(documents::pdf))
-        .route("/orders/{id}/calendar.ics", get(files::calendar_of_order))
-        .route("/orders/{id}/door.html", get(files::door))
-        .route("/orders/{id}/tickets/{ticket}", get(pass::of_order))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/my/tickets", Load::Exempt, list::show)
+        .page("/my/tickets/{id}", Load::Exempt, pass::show)
+        .page("/my/tickets/{id}/tickets.pdf", Load::Exempt, files::pdf)
+        .page("/my/tickets/{id}/calendar.ics", Load::Exempt, files::calendar)
+        .page("/orders/{id}/receipt", Load::Exempt, receipt::show)
+        .page("/orders/{id}/receipts", Load::Exempt, documents::show)
+        .page("/orders/{id}/receipts.pdf", Load::Exempt, documents::pdf)
+        .page("/orders/{id}/calendar.ics", Load::Exempt, files::calendar_of_order)
+        .page("/orders/{id}/door.html", Load::Exempt, files::door)
+        .page("/orders/{id}/tickets/{ticket}", Load::Exempt, pass::of_order)
 }
 
 /// Returns the route of the service worker. Its URL decides its scope and never changes, so it is not a hashed asset.

@@ -29,9 +29,13 @@ struct AcceptPage {
 }
 
 impl AcceptPage {
-    /// Returns the address that the tickets go to, if the visitor has one.
+    /// Returns the address that the tickets go to, unless the visitor gives one.
     fn email(&self) -> Option<&str> {
-        self.chrome.viewer().map(|viewer| viewer.email.as_str()).filter(|email| !email.is_empty())
+        self.chrome
+            .viewer()
+            .filter(|viewer| !viewer.guest || !self.chrome.version().has_order_addresses())
+            .map(|viewer| viewer.email.as_str())
+            .filter(|email| !email.is_empty())
     }
 
     fn sign_in(&self) -> String {
@@ -54,6 +58,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         email: String,
     }
     let Query(Link { token, email }) = Query::try_from_uri(&uri).unwrap_or_default();
+    let email = visit.viewer.as_ref().filter(|_| email.is_empty()).map_or(email.clone(), |viewer| viewer.email.clone());
     shown(&visit, token, None, FormState::of(&[("email", &email)])).await
 }
 
@@ -92,7 +97,11 @@ async fn take(visit: Visit, form: Form) -> Result<Response, PageError> {
         return Ok(go(&sign_in_with(&token)));
     }
     let mut body = json!({ "token": token });
-    if visit.viewer.as_ref().is_some_and(|viewer| viewer.email.is_empty()) {
+    if visit
+        .viewer
+        .as_ref()
+        .is_some_and(|viewer| viewer.email.is_empty() || (viewer.guest && !form.get("email").is_empty()))
+    {
         body["email"] = json!(form.get("email"));
     }
     match visit.api.post("/api/transfers/accept", body).json::<Transfer>().await {

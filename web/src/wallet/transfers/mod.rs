@@ -5,17 +5,17 @@ mod resell;
 mod send;
 mod views;
 
-use axum::Router;
-use axum::routing::{get, post};
+use crate::ui::routes::{Load, PageRoutes};
 
-use crate::ui::state::Pages;
-
-pub fn routes() -> Router<Pages> {
-    Router::new()
-        .route("/my/tickets/{id}/send", get(send::form).post(send::offer))
-        .route("/transfers/{id}", get(send::show))
-        .route("/transfers/{id}/cancel", post(send::take_back))
-        .route("/transfers/accept", get(accept::show).post(accept::accept))
-        .route("/my/tickets/{id}/resell", get(resell::form).post(resell::list))
-        .route("/my/tickets/{id}/resell/withdraw", post(resell::withdraw))
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page("/my/tickets/{id}/send", Load::Exempt, send::form)
+        .form("/my/tickets/{id}/send", "", Load::Exempt, send::offer)
+        .page("/transfers/{id}", Load::Exempt, send::show)
+        .form("/transfers/{id}", "/cancel", Load::Exempt, send::take_back)
+        .page("/transfers/accept", Load::Exempt, accept::show)
+        .form("/transfers/accept", "", Load::Exempt, accept::accept)
+        .page("/my/tickets/{id}/resell", Load::Exempt, resell::form)
+        .form("/my/tickets/{id}/resell", "", Load::Exempt, resell::list)
+        .form("/my/tickets/{id}/resell", "/withdraw", Load::Exempt, resell::withdraw)
 }

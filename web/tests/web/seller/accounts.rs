@@ -136,7 +136,7 @@ async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
     browser.submit("/sell/profile", "/sell/profile/save", &profile).await.is(303);
     browser.get(&page).await.has_not("your receipts need");
     // A program that does not know the note leaves it alone.
-    organiser.put("/api/organisers/me", json!({"name": "Riverside"})).await.is(200);
+    organiser.put("/api/organisers/me", json!({"name": "Riverside", "address": null, "taxNumber": null})).await.is(200);
     browser.get(&page).await.has("your receipts need your address and tax number.");
 
     let exempt = show.category(json!({"name": "Class", "price": 5, "capacity": 9})).await;

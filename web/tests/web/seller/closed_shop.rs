@@ -31,6 +31,8 @@ async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
     open.publish().await;
     let (listed, withdrawn) = (stranger.client.ticket("5").await, stranger.client.ticket("5").await);
     assert!(stranger.client.delete(&format!("/api/tickets/{withdrawn}")).await.status < 300);
+    let mut accomplice = Person::at(url).await;
+    stranger.employ(&mut accomplice, "manager").await;
     let browser = Browser::signed_in_at(url, &stranger.email).await;
     let token = browser.get("/tickets/new").await.is(200).form("/tickets/new")["csrf"].clone();
 
@@ -62,8 +64,6 @@ async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
         ("PATCH", open.path(""), json!({"name": "The theatre's play"})),
     ];
     // The stranger's own manager has no more rights than they have.
-    let mut accomplice = Person::at(url).await;
-    stranger.employ(&mut accomplice, "manager").await;
     for mut client in [stranger.program(url).await, stranger.client.clone(), accomplice.client] {
         for (method, path, body) in &ways {
             let response = client.send(method, path, Some(body.clone()).filter(|body| !body.is_null())).await;

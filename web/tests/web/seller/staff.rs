@@ -113,3 +113,19 @@ async fn a_loose_listing_says_who_sells_it_and_only_an_unusual_price_is_question
     seller.submit_once(&form, "/tickets/new", &[("price", "500")]).await.is(200).has("Is the price right?");
     seller.submit_once(&form, "/tickets/new", &[("price", "50")]).await.is(303);
 }
+
+#[tokio::test(start_paused = true)]
+async fn two_tabs_work_for_two_organisers() {
+    let ((mut theatre, _), (mut club, _), (mut manager, browser)) = (person().await, person().await, person().await);
+    theatre.employ(&mut manager, "manager").await;
+    club.employ(&mut manager, "manager").await;
+    let profile = format!("/sell/profile?for={}", theatre.id);
+    browser.get("/sell").await.is(200).has(&profile);
+    let open_form = browser.get("/sell/profile").await.is(200);
+    browser.submit("/sell", "/sell/work-for", &[("organiser", &club.id)]).await.is(303);
+
+    let saved = browser.answer(open_form, "/sell/profile/save", &[("name", "Theatre Royal")]).await.is(303);
+    browser.get(&saved.location).await.is(200).has("Theatre Royal").has("saved");
+    browser.get("/sell/profile").await.is(200).has_not("Theatre Royal");
+    browser.get(&draft(&theatre).await.1).await.is(200).has(&format!("/sell?for={}", theatre.id));
+}

@@ -99,7 +99,7 @@ async fn tickets_are_found_by_their_address_and_sent_again_by_an_operator() {
     let (visitor, email) = (Browser::new(), new_email());
     let order = bought_as(&Browser::new(), &email).await;
     let sign_in = visitor.get("/orders").await.is(303).location;
-    visitor.get(&sign_in).await.is(200).has("Ordered as a guest? <a href=\"/auth/find\">");
+    visitor.get(&sign_in).await.is(200).has("<a class=\"button\" href=\"/auth/find\">Find my tickets");
     for address in [&email, &new_email()] {
         visitor.submit("/auth/find", "/auth/find", &[("email", address)]).await.is(200).has("If there are tickets for");
     }

@@ -8,7 +8,7 @@ use axum::body::Body;
 use futures_util::FutureExt;
 use holdfast_api::Quota;
 use holdfast_api::app::fair_share::{FairShares, Work};
-use holdfast_api::app::limits::Peer;
+use holdfast_api::app::limits::{self, Peer};
 use holdfast_api::app::metering::Meter;
 use holdfast_api::app::worker_pool::PoolLimits;
 use holdfast_testkit::client::Client;
@@ -44,7 +44,7 @@ async fn a_download_waits_once_its_address_has_used_up_the_budget() {
         };
         assert!(!begin().await.collect().await.unwrap().to_bytes().is_empty(), "{path}");
         let mut file = begin().await;
-        app.limiter.processing(peer(number), u32::MAX);
+        app.limiter.processing(limits::Client { kind: limits::ClientKind::Staff, ..peer(number).into() }, u32::MAX);
         assert!(file.frame().now_or_never().is_none(), "{path}");
     }
 }
@@ -54,7 +54,7 @@ async fn a_download_waits_once_its_address_has_used_up_the_budget() {
 async fn rows_that_a_page_sends_uncounted_use_the_share_of_its_address() {
     let (app, seller) = (World::shared().await.app(), Client::new().await);
     let shares = Arc::new(FairShares::new(Quota { requests: 1, window_s: 3_600 }, 1));
-    let meter = Meter { limiter: app.limiter.clone(), shares: shares.clone(), peer: peer(1) };
+    let meter = Meter { limiter: app.limiter.clone(), shares: shares.clone(), client: peer(1).into() };
     let rows = json!(vec![json!({"title": "x", "price": 5}); 1_000]).to_string();
     let sent = request(&seller, "POST", "/api/tickets/bulk?check=true", rows.into());
     assert_eq!(meter.run(false, crate::router(app).oneshot(sent)).await.unwrap().unwrap().status(), 200);

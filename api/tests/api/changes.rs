@@ -1,0 +1,157 @@
+//! The one habit of every `PUT` and `PATCH` in the OpenAPI document: an omitted member keeps its value, `null` removes
+//! it, and what was read can be sent back. A new route or member fails here until its example has it.
+
+use std::panic::AssertUnwindSafe;
+
+use futures_util::FutureExt;
+use holdfast_testkit::client::{Client, PASSWORD, new_email, nobody};
+use holdfast_testkit::people::Person;
+use holdfast_testkit::shows::Show;
+use holdfast_testkit::world::World;
+use serde_json::{Value, json};
+
+/// Members that say how to make the change, and are not stored.
+const INSTRUCTIONS: &[&str] = &["isOtherEvent", "newSecret", "password", "previousName"];
+/// Members that always have a value, for which `null` is the same as an omission.
+const PERMANENT: &[&str] = &["currency", "externalId", "productionId", "provider", "relaysEvents", "sellers"];
+/// Members of responses that change by themselves.
+const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
+
+/// Returns a caller, the path of an entity of theirs, and a value other than the default for each of its members.
+async fn example(world: &World, route: &str) -> (Client, String, Value) {
+    let Person { mut client, id: own_id, .. } = Person::operator(world).await;
+    let (mut other, mut guest) = (Person::at(&world.url).await, Client::anonymous(&world.url));
+    let mut show = Show::draft(&client, json!({"currency": "USD"})).await;
+    let category = show.category(json!({"name": "Floor", "price": 20, "capacity": 9})).await;
+    show.publish().await;
+    guest.post("/api/users/guest", json!({})).await.is(201);
+    let order = show.order(&guest, json!({"quantity": 1})).await.is(201).id();
+    guest.post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": new_email()})).await.is(201);
+    let (hook, email) = (json!({"url": "https://example.org/hook"}), json!({"email": new_email()}));
+    let id = match route.split_once("/{id}").map_or("", |(list, _)| list) {
+        "/api/shows" => show.id.clone(),
+        "/api/orders" => {
+            client = guest;
+            order.clone()
+        }
+        "/api/tickets" => {
+            client.post("/api/tickets", json!({"title": "Gala", "price": 9, "externalId": "7"})).await.is(201).id()
+        }
+        list if list.ends_with("webhooks") => client.post(list, hook).await.is(201).id(),
+        _ => other.id.clone(),
+    };
+    let time = |day: u32| format!("2031-05-{day:02}T18:00:00.000Z");
+    let body = match route {
+        "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c"}),
+        "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
+        "/api/operator/room-ceiling" => json!({"passesPerSecond": 25}),
+        "/api/operator/show-policy" => {
+            json!({"approvalRequired": true, "showsPerOrganiserMax": 7, "sellers": "approved"})
+        }
+        "/api/operator/users/{id}/email" | "/api/orders/{id}/email" | "/api/shows/{id}/orders/{orderId}/email" => email,
+        "/api/operator/users/{id}/organiser" => json!({"approved": true, "showsMax": 7}),
+        "/api/operator/users/{id}/roles" => json!({"roles": ["operator-read"]}),
+        "/api/operator/webhooks/{id}" | "/api/organisers/me/webhooks/{id}" => {
+            json!({"url": "https://ann:secret@example.org/", "eventTypes": ["order:completed"]})
+        }
+        "/api/orders/{id}/name" => json!({"name": "Ada"}),
+        "/api/organisers/me" => json!({
+            "name": "Players", "legalName": "Players Ltd", "address": "1 Lane", "taxNumber": "GB1", "taxNote": "Exempt",
+            "contactEmail": "box@example.org", "termsUrl": "https://example.org/t", "privacyUrl": "https://example.org/p",
+        }),
+        "/api/shows/{id}" => json!({
+            "name": "Hamlet", "venue": "Barn", "city": "Leeds", "address": "1 Lane", "organiserName": "Players",
+            "timeZone": "Europe/Berlin", "currency": "USD", "productionId": id, "description": "Long", "refundRule": "Ask",
+            "saleStartsAt": time(1), "refundsEndAt": time(2), "transfersEndAt": time(3), "saleEndsAt": time(4),
+            "doorsAt": time(5), "startsAt": time(5), "endsAt": time(6), "asksName": true, "resaleAllowed": false,
+            "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true,
+        }),
+        "/api/shows/{id}/categories/{categoryId}" => json!({
+            "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19",
+            "prices": [{"name": "Crew", "price": 5, "from": time(1), "until": time(2), "limit": 2, "code": "moth-lamp"}],
+        }),
+        "/api/shows/{id}/room" => json!({"mode": "account", "accountsCreatedBefore": time(1)}),
+        "/api/tickets/{id}" => json!({
+            "title": "Gala", "price": 30, "currency": "USD", "externalId": "7", "eventName": "Gala", "venue": "Barn",
+            "section": "Stalls", "row": "A", "seat": "1", "startsAt": time(2), "saleEndsAt": time(1),
+            "timeZone": "Europe/Berlin", "sellsAfterStart": true,
+        }),
+        "/api/tickets/{id}/next-price" => {
+            other.client.order(&id).await;
+            json!({"price": 30})
+        }
+        "/api/users/me/email" => json!({"email": new_email(), "password": PASSWORD}),
+        "/api/users/me/emails" => json!({"dailySalesSummary": true}),
+        "/api/users/me/password" => json!({"password": PASSWORD, "newPassword": PASSWORD}),
+        "/api/users/me/workplace" => json!({"organiserId": own_id}),
+        _ => panic!("{route} needs an example"),
+    };
+    (client, route.replace("{id}", &id).replace("{categoryId}", &category).replace("{orderId}", &order), body)
+}
+
+/// Returns the JSON pointers of a schema's optional members, with those of the first element of each list.
+fn optional_members(document: &Value, schema: &Value, at: &str) -> Vec<String> {
+    let schema = schema["$ref"].as_str().map_or(schema, |path| document.pointer(&path[1..]).unwrap());
+    let mut pointers = Vec::new();
+    for (name, member) in schema["properties"].as_object().into_iter().flatten() {
+        let is_required = schema["required"].as_array().is_some_and(|names| names.contains(&json!(name)));
+        if !is_required && member["readOnly"] != true && !INSTRUCTIONS.contains(&name.as_str()) {
+            pointers.push(format!("{at}/{name}"));
+        }
+        pointers.extend(optional_members(document, &member["items"], &format!("{at}/{name}/0")));
+    }
+    pointers
+}
+
+fn stable(mut view: Value) -> Value {
+    view.as_object_mut().into_iter().for_each(|members| members.retain(|name, _| !VOLATILE.contains(&name.as_str())));
+    view
+}
+
+async fn check(method: &str, route: &str, optional: &[String]) {
+    let world = World::fresh().await;
+    let (mut client, path, full) = example(&world, route).await;
+    let mut send = async |body: &Value| client.send(method, &path, Some(body.clone())).await;
+    let first = send(&full).await;
+    assert!(first.status < 300, "{route}: {}", first.body);
+    // This route returns a ticket, whose own price is not the next one.
+    if first.status == 200 && first.body != json!({}) && !route.ends_with("/next-price") {
+        let mut read = first.body.clone();
+        full.get("password").into_iter().for_each(|password| read["password"] = password.clone());
+        assert_eq!(stable(send(&read).await.body), stable(first.body), "{route} is sent back as it was read");
+    }
+    for pointer in optional {
+        let ((parent, name), mut change) = (pointer.rsplit_once('/').unwrap(), full.clone());
+        let saved = stable(send(&full).await.is(200).body);
+        let members = change.pointer_mut(parent).and_then(Value::as_object_mut);
+        assert!(members.and_then(|it| it.remove(name)).is_some(), "the example of {route} needs {pointer}");
+        assert_eq!(stable(send(&change).await.body), saved, "{route} without {pointer}");
+
+        change.pointer_mut(parent).unwrap()[name] = Value::Null;
+        let removed = send(&change).await;
+        if removed.status == 400 {
+            assert_eq!(removed.body["errors"][0]["field"], name, "{route} names a member that it needs");
+        } else {
+            let shown = if route.ends_with("/next-price") { "/nextPrice" } else { pointer };
+            let is_kept = removed.is(200).body.pointer(shown) == saved.pointer(shown);
+            assert_eq!(is_kept, PERMANENT.contains(&name), "{route} with null as {pointer}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn every_change_keeps_what_it_omits_and_takes_what_was_read() {
+    let document = nobody().get("/api/openapi.json").await.is(200).body;
+    let mut checks = Vec::new();
+    for (route, item) in document["paths"].as_object().unwrap() {
+        for method in ["put", "patch"] {
+            if let Some(schema) = item[method].pointer("/requestBody/content/application~1json/schema") {
+                let optional = optional_members(&document, schema, "");
+                checks.push(
+                    AssertUnwindSafe(check(&method.to_uppercase(), route, &optional)).catch_unwind().await.is_ok(),
+                );
+            }
+        }
+    }
+    assert!(checks.len() > 20 && !checks.contains(&false), "the failed routes are named above");
+}
