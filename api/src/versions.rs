@@ -89,3 +89,8 @@ pub fn has_authorized_charges(version: Version) -> bool {
 pub fn has_order_addresses(version: Version) -> bool {
     Feature::OrderAddresses.enabled(version)
 }
+
+/// Without them, the end of a price follows the start only if it is near it, and a new zone moves no period.
+pub fn has_price_meanings(version: Version) -> bool {
+    Feature::PriceMeanings.enabled(version)
+}

@@ -386,6 +386,8 @@ export interface UserCreated {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -402,6 +404,8 @@ export interface UserUpdated {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -418,6 +422,8 @@ export interface UserBanned {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -589,6 +595,8 @@ export interface UserApiKeyCreated {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -939,6 +947,8 @@ export interface UserSalesSummarised {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -1006,6 +1016,8 @@ export interface UserTicketsRequested {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
   /** Rises by one with every change. 0 when created. */
@@ -1129,8 +1141,71 @@ export interface UserTicketsMoved {
   id: string;
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
   /** The address was verified. */
   verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** Enough tickets are listed for resale in a category for which the user waits. */
+export interface UserResaleOffered {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
+  /** The address was verified. */
+  verified: boolean;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** Staff have replaced tickets of a paid order with others, at the same prices. */
+export interface OrderExchanged {
+  currency: string;
+  /** The expiry time of the lock, in ledger time. */
+  expiresAt: string;
+  id: string;
+  /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  /** The reason, if the order is cancelled. */
+  reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
+  /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
+  refund?: {
+    /** How the money travels: `ledger` at our request, `provider` by a refund made there, `dispute` by a chargeback, `manual` in another way, and `box_office` from the organiser's staff. */
+    channel: 'ledger' | 'provider' | 'dispute' | 'manual' | 'box_office';
+    id: string;
+    /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
+    reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  };
+  /** Present if this event is the buyer's request for a refund, or the decision on it. */
+  refundRequest?: {
+    /** The decision on a buyer's refund request. */
+    answer?: 'granted' | 'refused';
+    askedAt: string;
+  };
+  /** The money returned so far. In a complete order it is a part of the price. */
+  refunded?: number;
+  /** The status of an order. */
+  status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
+  /** The ticket, if the order has exactly one. */
+  ticket?: {
+    id: string;
+    price: number;
+  };
+  tickets: Array<{
+    id: string;
+    price: number;
+  }>;
+  /** The buyer. */
+  userId: string;
   /** Rises by one with every change. 0 when created. */
   version: number;
 }
@@ -1185,6 +1260,8 @@ export interface Events {
   'show:deleted': ShowDeleted;
   'category:deleted': CategoryDeleted;
   'user:tickets_moved': UserTicketsMoved;
+  'user:resale_offered': UserResaleOffered;
+  'order:exchanged': OrderExchanged;
 }
 
 export type EventType = keyof Events;

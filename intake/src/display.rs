@@ -75,6 +75,8 @@ pub struct ShowNotes {
     pub seller: String,
     /// May have several lines.
     pub refund_rule: String,
+    /// Whether a ticket admits once on each day.
+    pub is_daily: bool,
 }
 
 impl ShowNotes {
@@ -84,6 +86,15 @@ impl ShowNotes {
             doors: doors.map(|clock| format!("Doors open {clock}")).unwrap_or_default(),
             seller: if organiser.is_empty() { String::new() } else { format!("Presented by {organiser}") },
             refund_rule: refund_terms(deadline, rule),
+            is_daily: false,
+        }
+    }
+
+    /// Adds the length of the show. One of more than 24 hours admits once a day.
+    pub fn lasting(self, starts_ms: Option<u64>, ends_ms: Option<u64>) -> ShowNotes {
+        ShowNotes {
+            is_daily: starts_ms.zip(ends_ms).is_some_and(|(starts, ends)| ends > starts + 24 * 3_600_000),
+            ..self
         }
     }
 

@@ -98,6 +98,10 @@ pub enum More {
     MovedOrder {
         order: OrderId,
     },
+    /// The show of `user:resale_offered`. Since version 8 of the cluster.
+    AwaitedShow {
+        show: ShowId,
+    },
 }
 
 /// The refund that has changed an order, as it was then.

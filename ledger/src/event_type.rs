@@ -87,6 +87,8 @@ event_types! {
     ShowDeleted = "show:deleted" since Productions,
     CategoryDeleted = "category:deleted" since Productions,
     UserTicketsMoved = "user:tickets_moved" since OrderAddresses,
+    UserResaleOffered = "user:resale_offered" since WaitingNews,
+    OrderExchanged = "order:exchanged" since Exchanges,
 }
 
 impl EventType {

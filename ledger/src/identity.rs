@@ -46,14 +46,18 @@ pub(crate) fn key(name: &str, venue: &str, starts_ms: u64) -> ShowKey {
     key.try_into().expect("two digests and a minute")
 }
 
-/// Returns whether these details would move a show: it is published, and they have another venue, city or start. To
-/// name the city of a show that had none is no move. Below version 7, the name counts and the city does not.
-pub fn is_move(show: &Show, details: &ShowDetails, version: Version) -> bool {
+/// Returns whether these details would move a show: it is published, and they have another venue, city, address or
+/// start. A first city or address is no move. Below version 8 the address does not count, and below version 7 the name
+/// counts in place of the city.
+pub fn is_move(show: &Show, details: &ShowDetails, address: &str, version: Version) -> bool {
     let (was, has_productions) = (&show.details, Feature::Productions.enabled(version));
     let name = if has_productions { &was.name } else { &details.name };
-    let leaves_city = has_productions && !was.city.is_empty() && normalised(&was.city) != normalised(&details.city);
+    let leaves = |was: &str, new: &str| !was.is_empty() && normalised(was) != normalised(new);
+    let leaves_city = has_productions && leaves(&was.city, &details.city);
+    let leaves_address =
+        Feature::DateChanges.enabled(version) && !address.is_empty() && leaves(&show.extras.address, address);
     show.status == ShowStatus::Published
-        && (leaves_city || key_of_show(was) != key(name, &details.venue, details.starts_ms))
+        && (leaves_city || leaves_address || key_of_show(was) != key(name, &details.venue, details.starts_ms))
 }
 
 /// Returns whether both shows name a city, and not the same one.

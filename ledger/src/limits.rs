@@ -138,6 +138,8 @@ pub const LEASES_PER_SWEEP_BEFORE_4: usize = 200;
 pub const BULK_TICKETS_MAX: usize = 1_000;
 /// The number of tickets in one order, whatever the policy allows.
 pub const ORDER_TICKETS_MAX: usize = 100;
+/// The tickets that one order exchanges in all. Its row has a description of each.
+pub const EXCHANGES_PER_ORDER_MAX: usize = 300;
 /// The number of payments of one order, whatever the policy allows.
 pub const ORDER_PAYMENTS_MAX: usize = 10;
 /// The highest ledger time, in milliseconds since the Unix epoch: the end of the year 9999.

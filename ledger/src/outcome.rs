@@ -115,6 +115,22 @@ pub enum Reply {
     Holder {
         user: UserId,
     },
+    /// A change of all dates, of which these have kept a value of their own. Since version 8 of the cluster.
+    KeptDates {
+        reply: Box<Reply>,
+        dates: Vec<ShowId>,
+    },
+}
+
+impl Reply {
+    pub(crate) fn with_kept(self, dates: Vec<ShowId>) -> Reply {
+        if dates.is_empty() { self } else { Reply::KeptDates { reply: Box::new(self), dates } }
+    }
+
+    /// Returns the reply for the show that the command has named, and the dates that have kept their own values.
+    pub fn split_kept(&self) -> (&Reply, &[ShowId]) {
+        if let Reply::KeptDates { reply, dates } = self { (reply, dates) } else { (self, &[]) }
+    }
 }
 
 /// The field with the invalid input.
@@ -249,6 +265,8 @@ pub enum Bound {
     Names,
     /// The coming dates that one command changes.
     Dates,
+    /// The tickets that one order has exchanged.
+    Exchanges,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).

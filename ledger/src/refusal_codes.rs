@@ -127,6 +127,7 @@ refusal_codes! {
     ProductionNotFound => "production_not_found", "There is no such production";
     OtherOrganisersProduction => "production_not_yours", "The production belongs to another organiser";
     NotDraft => "show_not_draft", "Only a draft can be deleted";
+    TooMany { what: Bound::Exchanges, .. } => "too_many_exchanges", "The order has exchanged too many tickets";
     TooMany { what: Bound::Names, .. } => "too_many_names", "The show was renamed too often";
     TooMany { what: Bound::Dates, .. } => "too_many_dates", "The production has too many coming dates for one change";
     CategoryInUse { .. } => "category_in_use", "The category has locked or sold tickets, or waiting parties";
@@ -194,13 +195,19 @@ refusal_codes! {
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::NotCaptured, .. }) => "charge_not_captured",
         "The ticket's payment is not captured yet; retry later";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Disputed, .. }) => "charge_disputed",
-        "The ticket's payment is disputed, so a resale cannot refund it";
+        "The ticket's payment is disputed, so it can be neither resold nor exchanged";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::ChargeTooOld, .. }) => "charge_too_old",
         "The ticket's payment is more than 180 days old, so a resale cannot refund it";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::NothingPaid, .. }) => "nothing_paid",
         "The ticket was free, or its whole price was refunded";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::BoxOffice, .. }) => "paid_at_box_office",
         "The ticket was paid at the box office, so a resale cannot refund it";
+    Transfer(TransferRefusal::OtherProduction) => "other_production",
+        "An exchange needs a date of the same production, in the same currency";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Exchanged, .. }) => "ticket_exchanged",
+        "The ticket was exchanged for another";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::RefundedInOrder, .. }) => "refunded_in_order",
+        "The seat was refunded in this order, so an exchange cannot add it again";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::IsListing, .. }) => "ticket_is_listing",
         "The ticket is a resale listing, which its seller cannot change";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Migrating, .. }) => "resale_not_ready",

@@ -1,4 +1,4 @@
-//! The reasons why a transfer or a resale is rejected. Since version 6 of the cluster.
+//! The reasons why a transfer, a resale or an exchange is rejected. Since version 6 of the cluster.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +26,8 @@ pub enum TransferRefusal {
         ticket: TicketId,
         obstacle: Obstacle,
     },
+    /// The show of an exchange is no date of the same production, or has another currency.
+    OtherProduction,
 }
 
 /// Why a ticket cannot be transferred, resold, changed or used.
@@ -61,6 +63,10 @@ pub enum Obstacle {
     Migrating,
     /// It was paid at the box office, so there is no charge that a resale could refund.
     BoxOffice,
+    /// Its order has got another ticket for it.
+    Exchanged,
+    /// The order that is to get it in an exchange has a refunded line with it.
+    RefundedInOrder,
 }
 
 impl TransferRefusal {

@@ -39,6 +39,8 @@ pub enum Void {
     /// It is suspended while the ticket is listed for resale.
     Listed,
     Resold,
+    /// The order has got another ticket for it.
+    Exchanged,
 }
 
 /// The holder of a valid code, or why it is void. An earlier admission is not considered.
@@ -54,6 +56,7 @@ impl Void {
             Void::Transferred => "transferred",
             Void::Listed => "listed",
             Void::Resold => "resold",
+            Void::Exchanged => "exchanged",
         }
     }
 
@@ -75,6 +78,7 @@ impl Void {
             Void::Transferred => Obstacle::Transferred,
             Void::Listed => Obstacle::Listed,
             Void::Resold => Obstacle::Resold,
+            Void::Exchanged => Obstacle::Exchanged,
         }
     }
 }
@@ -139,6 +143,8 @@ impl Purchase {
         let is_paid = matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded);
         Ok(Err(if !is_paid {
             Void::NotSold(order.status)
+        } else if order.exchanged().iter().any(|old| old.ticket == *id && issue <= old.issue) {
+            Void::Exchanged
         } else if order.status == OrderStatus::Complete && order.lines.iter().all(|line| line.ticket != *id) {
             Void::NotFound
         } else if self.show.as_ref().is_some_and(Show::is_cancelled) {
@@ -187,6 +193,21 @@ impl Purchase {
             custody if custody.offer.is_some() => Err(Obstacle::Offered),
             custody if custody.offers >= OFFERS_PER_TICKET_MAX => Err(Obstacle::TooManyOffers),
             _ => Ok(ends_ms),
+        }))
+    }
+
+    /// Checks that staff may exchange the ticket: its payer holds a valid and unused code, and disputes nothing.
+    pub fn check_exchange<S: Read>(&self, state: &State<S>) -> Checked<()> {
+        let (custody, dispute) = (self.ticket.custody, self.payment(state)?.and_then(|payment| payment.dispute));
+        Ok(Err(match self.validity(state, custody.issue)? {
+            Err(void) => void.obstacle(),
+            _ if state.admission(self.id)?.is_some() => Obstacle::Admitted,
+            _ if custody.holder.is_some() => Obstacle::Transferred,
+            _ if custody.offer.is_some() => Obstacle::Offered,
+            _ if dispute == Some(Dispute::Opened) => Obstacle::Disputed,
+            // It was bought in a resale, and gets its seat with the capture.
+            _ if !self.ticket.is_in_stock() => Obstacle::NotCaptured,
+            _ => return Ok(Ok(())),
         }))
     }
 

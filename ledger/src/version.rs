@@ -164,6 +164,14 @@ features! {
     /// Requests and API keys name their organiser. A new role applies at once, and only an organiser who may sell has
     /// emails sent.
     NamedOrganisers = 8,
+    /// A price can be a concession, and its period can follow the start. A show has a tax rate.
+    PriceMeanings = 8,
+    /// Other dates get only what has changed. A new address is a move, unless it is declared a correction.
+    DateChanges = 8,
+    /// Staff exchange paid tickets, and move unsold rows to another category.
+    Exchanges = 8,
+    /// Waiting parties are told of a resale and of a cancellation.
+    WaitingNews = 8,
 }
 
 impl Feature {

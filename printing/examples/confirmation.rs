@@ -24,6 +24,7 @@ fn ticket(show: &str, seat: u32) -> Result<Ticket, Box<dyn Error>> {
         order_number: "000019".into(),
         price: "€58.00".into(),
         seller: "Presented by Riverside Players".into(),
+        is_daily: false,
         refund_rule: "You can request a refund until Sat 6 Feb 2027, 12:00 Berlin time.".into(),
         code: Code::of_ticket("https://tickets.example", &code)?,
     })

@@ -42,6 +42,8 @@ pub struct Ticket {
     /// `Presented by Riverside Players`
     pub seller: String,
     pub refund_rule: String,
+    /// Whether it admits once on each day.
+    pub is_daily: bool,
     pub code: Code,
 }
 
@@ -114,8 +116,10 @@ impl<'a> PageWriter<'a> {
         let facts: Vec<String> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
         self.line(&facts.join(" · "), regular(12.0, 16.0), BLACK, 6.0);
         self.line(&ticket.seller, regular(12.0, 16.0), BLACK, 6.0);
-        let advice = "Show this code at the door, on paper or on a screen. It admits once, so do not share it.";
-        self.line(advice, regular(10.0, 14.0), GREY, 2.0);
+        let times = if ticket.is_daily { "once a day" } else { "once" };
+        let advice =
+            format!("Show this code at the door, on paper or on a screen. It admits {times}, so do not share it.");
+        self.line(&advice, regular(10.0, 14.0), GREY, 2.0);
         self.line(&ticket.refund_rule, regular(10.0, 56.0), GREY, 2.0);
         if self.lacks_glyphs {
             let note = format!("{MISSING} marks a character that the shop's fonts lack. The ticket is valid.");
@@ -190,6 +194,7 @@ mod tests {
             price: "€58.00".into(),
             seller: text(),
             refund_rule: text().repeat(4),
+            is_daily: true,
             code: Code::of_ticket("https://tickets.example", &"A".repeat(125)).unwrap(),
         }
     }

@@ -66,6 +66,15 @@ function holdWords(form, noun, prices) {
 }
 
 /**
+ * Returns the price of each of a party's tickets of one kind. It rises where the party passes a limit.
+ * @param {HTMLElement} kind
+ * @param {number} count
+ */
+function amounts(kind, count) {
+  return Array.from({ length: count }, (_, at) => Number(kind.dataset.steps?.split(" ")[at] || kind.dataset.minor));
+}
+
+/**
  * Returns the words of the button for the chosen offer, or for the numbers of each kind of ticket.
  * @param {HTMLFormElement} form
  * @param {HTMLInputElement | null} offer
@@ -74,11 +83,11 @@ function offerWords(form, offer) {
   if (offer && !offer.dataset.minor) return offer.dataset.button;
   const kinds = offer ? offer.closest("label")?.nextElementSibling : form.querySelector(".kinds");
   if (!kinds) return undefined;
-  const prices = [...kinds.querySelectorAll("select")].flatMap((kind) => Array(Number(kind.value)).fill(Number(kind.dataset.minor)));
+  const prices = [...kinds.querySelectorAll("select")].flatMap((kind) => amounts(kind, Number(kind.value)));
   if (!offer) return holdWords(form, "ticket", prices);
   const standard = Number(new FormData(form).get("tickets")) - prices.length;
   if (standard < 0) return offer.dataset.button;
-  return holdWords(form, offer.dataset.tickets ? "seat" : "ticket", [...prices, ...Array(standard).fill(Number(offer.dataset.minor))]);
+  return holdWords(form, offer.dataset.tickets ? "seat" : "ticket", [...prices, ...amounts(offer, standard)]);
 }
 
 /**

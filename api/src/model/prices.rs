@@ -26,6 +26,12 @@ pub struct NamedPriceView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub until: Option<Rfc3339>,
+    /// With `until`: whether that moves with the show's start, or is a fixed time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub follows_start: Option<bool>,
+    /// Present and true if it is marked as a concession.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub by_name_only: Option<bool>,
     /// The maximum number of tickets that are locked or sold at it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<u32>,

@@ -185,6 +185,13 @@ pub struct ShowView<'a> {
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sections: Option<Vec<Cow<'a, str>>>,
+    /// The tax rate of its new categories, in percent. Absent if it is 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tax_rate: Option<String>,
+    /// After a change with `allDates`: the dates that have kept a value of their own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<EntityId>, required = false)]
+    pub kept_dates: Vec<ShowId>,
 }
 
 /// One stock of an organised show, with its prices.
@@ -218,6 +225,10 @@ pub struct CategoryView<'a> {
     /// Present and true if it is hidden, and sells only at its prices with codes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code_only: Option<bool>,
+    /// After a change with `allDates`: the dates that have kept a value of their own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<EntityId>, required = false)]
+    pub kept_dates: Vec<ShowId>,
 }
 
 /// A place on the waiting list of a category.
@@ -234,4 +245,13 @@ pub struct PartyView {
     pub quantity: u32,
     #[schema(value_type = Time)]
     pub joined_at: Rfc3339,
+}
+
+/// The result of moving seats to another category.
+#[derive(Default, Serialize, Deserialize, ToSchema)]
+pub struct MovedSeats {
+    /// The number of the named seats that are in the category now.
+    pub moved: u32,
+    /// The number of those that have stayed, because a seat between the same aisles is locked or sold.
+    pub stayed: u32,
 }

@@ -6,6 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Provider, TestEmail, TestEmailResult};
 use holdfast_ledger::id::UserId;
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
@@ -41,7 +42,13 @@ fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
         Provider::StripeTest => "stripe_test",
         Provider::StripeLive => "stripe_live",
     };
+    let mut organisers_without_profile = 0;
+    for (id, organiser) in query::organisers(state, None, PAGE_ROWS_MAX)?.rows {
+        let is_active = organiser.shows > 0 && query::personal(state, id)?.is_some();
+        organisers_without_profile += u32::from(is_active && query::profile(state, id)?.is_none());
+    }
     Ok(GoLiveView {
+        organisers_without_profile,
         sellers: state.sellers()?.into(),
         provider: provider.into(),
         test_email: query::test_email(state)?.map(test_email_view),

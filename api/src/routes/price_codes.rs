@@ -6,10 +6,9 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::compat::OrderRequest;
-use holdfast_ledger::entities::{Category, CategoryPrice, PriceAccess, TaxRate};
+use holdfast_ledger::entities::{Category, CategoryPrice, PriceAccess, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
-use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -102,13 +101,15 @@ impl Audience<'_> {
         self.is_staff || category.is_visible(self.code)
     }
 
-    fn price<'a>(&self, category: &Category, price: &'a CategoryPrice, currency: Currency) -> NamedPriceView<'a> {
+    fn price<'a>(&self, category: &Category, price: &'a CategoryPrice, show: &Show) -> NamedPriceView<'a> {
         let access = PriceAccess::Buyer { now_ms: self.now_ms, code: self.code };
         NamedPriceView {
             name: Cow::from(&price.name),
-            price: Price::new(price.price_minor, currency),
+            price: Price::new(price.price_minor, show.currency),
             from: price.rules.from_ms.map(rfc3339),
             until: price.rules.until_ms.map(rfc3339),
+            follows_start: price.rules.follows_start(show.details.starts_ms),
+            by_name_only: price.rules.tagged.by_name_only.map(|()| true),
             limit: price.rules.limit,
             left: price.left(),
             needs_code: price.rules.code.is_some().then_some(true),
@@ -118,14 +119,14 @@ impl Audience<'_> {
     }
 
     /// Returns a category with the prices that the reader may see.
-    pub fn category<'a>(&self, id: CategoryId, category: &'a Category, currency: Currency) -> CategoryView<'a> {
+    pub fn category<'a>(&self, id: CategoryId, category: &'a Category, show: &Show) -> CategoryView<'a> {
         let prices = category.prices.iter().filter(|price| self.is_staff || price.is_visible(self.code));
         CategoryView {
             id,
             name: Cow::from(&category.name),
             seated: category.capacity().is_none(),
-            price: Price::new(category.price_minor, currency),
-            prices: prices.map(|price| self.price(category, price, currency)).collect(),
+            price: Price::new(category.price_minor, show.currency),
+            prices: prices.map(|price| self.price(category, price, show)).collect(),
             capacity: category.capacity().unwrap_or(category.stock.live()),
             free: category.stock.free,
             locked: category.stock.locked,
@@ -135,6 +136,7 @@ impl Audience<'_> {
             by_name_only: category.by_name_only.then_some(true),
             tax_rate: (category.tax_rate != TaxRate::ZERO).then(|| category.tax_rate.to_string()),
             code_only: category.code_only.then_some(true),
+            kept_dates: Vec::new(),
         }
     }
 }

@@ -147,7 +147,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             tax,
             gross,
             rates: rates.collect(),
-            lines: BookingLineView::all_of(query::booking_record(state, order, booking.clone())?),
+            lines: BookingLineView::all_of(query::receipt_record(state, order, at, booking.clone())?),
         });
     }
     Ok(views)

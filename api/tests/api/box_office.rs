@@ -160,3 +160,30 @@ async fn a_first_address_keeps_a_printed_ticket_valid_and_a_correction_replaces_
     assert_eq!(gate.verdict(&read(&mut show, &tickets).await[1], "third").await, "in");
     show.send("POST", &format!("/orders/{order}/resend"), Value::Null).await.is(200);
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_exchange_moves_the_takings_and_leaves_the_receipt_as_it_was_issued() {
+    let (mut show, seats) = theatre().await;
+    let (mut clerk, _) = hire(&mut show, "box_office").await;
+    let mut later = Show::draft(&show.organiser, json!({"productionId": show.id})).await;
+    let floor = later.category(json!({"name": "Floor", "price": 5, "capacity": 1})).await;
+    later.publish().await;
+    let order = issue(&mut show, json!({"ticketIds": seats[..2], "method": "cash"})).await.is(201).id();
+    let (path, receipts) = (show.path(&format!("/orders/{order}/exchange")), format!("/api/orders/{order}/receipts"));
+    let receipt = show.organiser.get(&receipts).await.is(200).body[0].clone();
+    let mut exchange = async |old: &[Value], to: &Value| clerk.post(&path, json!({"ticketIds": old, "to": to})).await;
+    let (taken, best) =
+        (json!({"showId": show.id, "ticketIds": [seats[1]]}), json!({"showId": later.id, "categoryId": floor}));
+    rejected(&exchange(&seats[..2], &taken).await, 400, "invalid", Some("to.ticketIds"));
+    assert_eq!(exchange(&seats[..1], &taken).await.is(409).code(), "ticket_sold");
+    assert_eq!(exchange(&seats[..2], &best).await.is(409).code(), "sold_out");
+    let new = exchange(&seats[..1], &best).await.is(200).body["tickets"][0].clone();
+    assert_eq!(json!([new["showId"], new["price"]]), json!([later.id, 40]));
+    for date in [&mut show, &mut later] {
+        assert_eq!(read(date, "/takings").await["totals"][0]["earned"], 40);
+    }
+    later.send("POST", &format!("/orders/{order}/refund"), json!({})).await.is(202);
+    let documents = show.organiser.get(&receipts).await.is(200).body;
+    assert_eq!((&documents[0], &documents[1]["lines"][0]["ticketId"]), (&receipt, &new["id"]));
+    assert_eq!([show.stock().await, later.stock().await], [[3, 0, 1], [1, 0, 0]]);
+}

@@ -11,7 +11,7 @@ use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 /// Members that say how to make the change, and are not stored.
-const INSTRUCTIONS: &[&str] = &["isOtherEvent", "newSecret", "password", "previousName"];
+const INSTRUCTIONS: &[&str] = &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName"];
 /// Members that always have a value, for which `null` is the same as an omission.
 const PERMANENT: &[&str] = &["currency", "externalId", "productionId", "provider", "relaysEvents", "sellers"];
 /// Members of responses that change by themselves.
@@ -64,11 +64,14 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "timeZone": "Europe/Berlin", "currency": "USD", "productionId": id, "description": "Long", "refundRule": "Ask",
             "saleStartsAt": time(1), "refundsEndAt": time(2), "transfersEndAt": time(3), "saleEndsAt": time(4),
             "doorsAt": time(5), "startsAt": time(5), "endsAt": time(6), "asksName": true, "resaleAllowed": false,
-            "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true,
+            "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true, "taxRate": "7",
         }),
         "/api/shows/{id}/categories/{categoryId}" => json!({
             "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19",
-            "prices": [{"name": "Crew", "price": 5, "from": time(1), "until": time(2), "limit": 2, "code": "moth-lamp"}],
+            "prices": [{
+                "name": "Crew", "price": 5, "from": time(1), "until": time(2), "followsStart": true, "limit": 2,
+                "code": "moth-lamp", "byNameOnly": true,
+            }],
         }),
         "/api/shows/{id}/room" => json!({"mode": "account", "accountsCreatedBefore": time(1)}),
         "/api/tickets/{id}" => json!({

@@ -243,6 +243,10 @@ impl Things {
             ("POST", "/api/shows/{id}/plan") => {
                 json!({"text": "row,seats,category,price\nP,1-2,Plan,20", "createCategories": true})
             }
+            ("POST", "/api/shows/{id}/seats/move") => json!({"categoryId": seated, "section": "Stalls"}),
+            ("POST", "/api/shows/{id}/orders/{orderId}/exchange") => {
+                json!({"ticketIds": [NO_SUCH_ID], "to": {"showId": NO_SUCH_ID, "categoryId": seated}})
+            }
             ("POST", "/api/shows/{id}/move") => json!({"venue": "Corn Exchange"}),
             ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),

@@ -170,6 +170,9 @@ impl Scan {
             EventType::UserTicketsRequested => {
                 self.mails_may.insert(format!("tickets-resent.{entity}.{version}"));
             }
+            EventType::UserResaleOffered => {
+                self.mails_may.insert(format!("resale-offered.{entity}.{version}"));
+            }
             EventType::UserTicketsMoved => {
                 self.mails_may.insert(format!("tickets-moved.{entity}.{version}"));
             }

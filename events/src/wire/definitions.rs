@@ -85,6 +85,8 @@ pub(super) fn description(event_type: EventType) -> &'static str {
         EventType::UserCreated => "A user signed up.",
         EventType::UserUpdated => "An account changed.",
         EventType::UserApiKeyCreated => "An API key was created for an account.",
+        EventType::OrderExchanged => "Staff have replaced tickets of a paid order with others, at the same prices.",
+        EventType::UserResaleOffered => "Enough tickets are listed for resale in a category for which the user waits.",
         EventType::UserTicketsMoved => "A correction has moved tickets from this user's address to another.",
         EventType::UserTicketsRequested => "A user's tickets are to be sent to their address again.",
         EventType::UserSalesSummarised => "A seller's daily summary of sales is complete.",
@@ -133,6 +135,7 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::OrderCancelled
         | EventType::OrderCompleted
         | EventType::OrderReinstated
+        | EventType::OrderExchanged
         | EventType::OrderRefunded => of::<Order>(),
         EventType::ExpirationComplete => of::<Expiration>(),
         EventType::RefundRequested | EventType::RefundUpdated | EventType::RefundRecorded => {
@@ -145,6 +148,7 @@ fn body_schema(event_type: EventType) -> Schema {
         | EventType::UserBanned
         | EventType::UserApiKeyCreated
         | EventType::UserTicketsMoved
+        | EventType::UserResaleOffered
         | EventType::UserTicketsRequested => of::<User>(),
         EventType::UserResetRequested | EventType::UserVerificationRequested => of::<UserRequest>(),
         EventType::UserStaffInvited | EventType::UserContactRequested | EventType::UserTestEmailRequested => {

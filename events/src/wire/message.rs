@@ -110,6 +110,7 @@ impl Message {
             | EventType::OrderCancelled
             | EventType::OrderCompleted
             | EventType::OrderReinstated
+            | EventType::OrderExchanged
             | EventType::OrderRefunded => Body::Order(json(&envelope, body)?),
             EventType::RefundRequested | EventType::RefundUpdated | EventType::RefundRecorded => {
                 Body::Refund(json(&envelope, body)?)
@@ -124,6 +125,7 @@ impl Message {
             | EventType::UserBanned
             | EventType::UserApiKeyCreated
             | EventType::UserTicketsMoved
+            | EventType::UserResaleOffered
             | EventType::UserTicketsRequested => Body::User(json(&envelope, body)?),
             EventType::UserResetRequested
             | EventType::UserVerificationRequested

@@ -27,7 +27,7 @@ pub struct OwedSum {
     pub currency: Currency,
 }
 
-/// `notice:created`: news about a show for one payer or holder. A job emits one for each person.
+/// `notice:created`: news about a show for one payer or holder, or of a cancellation for one waiting party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Notice {

@@ -271,6 +271,10 @@ pub struct User {
     #[serde(default, rename = "orderId", skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<IdText>")]
     pub order_id: Option<OrderId>,
+    /// In `user:resale_offered`: the show for which the user waits.
+    #[serde(default, rename = "showId", skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub show_id: Option<holdfast_ledger::id::ShowId>,
 }
 
 /// `user:reset_requested`, `user:verification_requested`: an email with a link was requested. No event contains the

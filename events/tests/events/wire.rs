@@ -160,7 +160,9 @@ pub fn samples() -> Vec<Event> {
         EventType::TicketCreated | EventType::TicketUpdated => ticket_event(*event_type),
         EventType::OrderCreated => order_event(*event_type, OrderStatus::Created),
         EventType::OrderUpdated => order_event(*event_type, OrderStatus::AwaitingPayment),
-        EventType::OrderCompleted | EventType::OrderReinstated => order_event(*event_type, OrderStatus::Complete),
+        EventType::OrderCompleted | EventType::OrderReinstated | EventType::OrderExchanged => {
+            order_event(*event_type, OrderStatus::Complete)
+        }
         EventType::OrderRefunded => order_event(*event_type, OrderStatus::Refunded),
         EventType::OrderCancelled => order_event(*event_type, OrderStatus::Cancelled(CancelReason::Expired)),
         EventType::ExpirationComplete => event(*event_type, id(3), EventBody::Expiration { order: OrderId(id(3)) }),
@@ -175,6 +177,7 @@ pub fn samples() -> Vec<Event> {
         | EventType::UserUpdated
         | EventType::UserApiKeyCreated
         | EventType::UserTicketsMoved
+        | EventType::UserResaleOffered
         | EventType::UserTicketsRequested => event(*event_type, id(1), user(false)),
         EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),

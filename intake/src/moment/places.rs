@@ -92,7 +92,8 @@ const AMERICAN: &str = "al|ak|az|ar|ca|co|ct|de|fl|ga|hi|id|il|in|ia|ks|ky|la|me
     georgia|hawaii|idaho|illinois|indiana|iowa|kansas|kentucky|louisiana|maine|maryland|massachusetts|michigan|minnesota|mississippi|\
     missouri|montana|nebraska|nevada|new hampshire|new jersey|new mexico|new york|north carolina|north dakota|ohio|oklahoma|oregon|\
     pennsylvania|rhode island|south carolina|south dakota|tennessee|texas|utah|vermont|virginia|washington|west virginia|wisconsin|\
-    wyoming|ontario|quebec|british columbia|alberta|manitoba|usa|united states|canada";
+    wyoming|ontario|quebec|british columbia|alberta|manitoba|saskatchewan|nova scotia|new brunswick|newfoundland|\
+    prince edward island|usa|united states|canada";
 
 /// Longer venue names, in bytes, are ignored.
 const VENUE_BYTES_MAX: usize = 1_000;

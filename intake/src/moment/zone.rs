@@ -155,6 +155,12 @@ impl Zone {
         Some(at.strftime("%Y-%m-%dT%H:%M").to_string())
     }
 
+    /// Returns the time at which the clocks of `other` read what this zone's clocks read at `ms`.
+    pub fn same_clock_in(&self, other: &Zone, ms: u64) -> Option<u64> {
+        let clock = self.0.to_datetime(Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?);
+        u64::try_from(other.0.to_timestamp(clock).ok()?.as_millisecond()).ok()
+    }
+
     pub(super) fn zone(&self) -> &TimeZone {
         &self.0
     }
@@ -227,6 +233,11 @@ mod tests {
         assert!(zones().len() > 300 && zones().contains(&"Europe/Berlin"));
         assert!(zones().iter().all(|name| Zone::read(name).unwrap() == Zone::read(&name.to_lowercase()).unwrap()));
         assert!(TIMES.iter().all(|(_, name)| Zone::read(name).is_ok()));
+    }
+
+    #[test]
+    fn a_province_rules_out_a_namesake_on_another_continent() {
+        assert_eq!(Zone::of_venue("Sydney, Nova Scotia"), None);
     }
 
     #[test]

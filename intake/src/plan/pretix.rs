@@ -8,9 +8,10 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 
 use super::builder::{Builder, Position, Seat, check_names, name};
-use super::placed::{self, PlacedRow, outside};
+use super::placed::{self, PlacedRow};
 use super::segment::Offer;
 use super::shape::Front;
+use super::venue_columns::is_kept_category;
 use crate::ParseError;
 use crate::file::columns::key;
 
@@ -88,9 +89,16 @@ pub(super) fn add(
         let section = name(zone.name.as_deref().unwrap_or_default());
         for row in &zone.rows {
             let origin = zone.position.unwrap_or_default().moved_by(row.position.unwrap_or_default());
-            rows.extend(read_row(&section, row, origin, size, &mut lines, builder)?);
+            rows.extend(read_row(&section, row, origin, &mut lines, builder)?);
         }
     }
+    let is_beyond =
+        |at: &Position| size.is_some_and(|it| !(0.0..=it.width).contains(&at.x) || !(0.0..=it.height).contains(&at.y));
+    let beyond = rows.iter().flat_map(|row| &row.seats).filter(|(_, position)| is_beyond(position)).count();
+    builder
+        .plan
+        .notes
+        .extend((beyond > 0).then(|| format!("Seats beyond the size of the plan, which are added too: {beyond}")));
     placed::add(rows, zones.iter().find_map(Zone::stage), front, builder);
     if zones.iter().any(|zone| !zone.areas.is_empty()) {
         builder.plan.notes.push("Areas are not read. Standing places are a category with a capacity".into());
@@ -103,7 +111,6 @@ fn read_row(
     section: &str,
     row: &Row<'_>,
     origin: Position,
-    size: Option<Size>,
     lines: &mut Lines<'_>,
     builder: &mut Builder,
 ) -> Result<Option<PlacedRow>, ParseError> {
@@ -117,16 +124,12 @@ fn read_row(
             section.len() + row_name.len() + label.len() + category.as_ref().map_or(0, String::len),
         )?;
         let (offer, position) = (Offer { category, ..Offer::default() }, origin.moved_by(placed.position));
-        let is_beyond =
-            |size: &Size| !(0.0..=size.width).contains(&position.x) || !(0.0..=size.height).contains(&position.y);
-        let misplaced = size.filter(is_beyond).map(|Size { width, height }| {
-            outside(section, &row_name, &label, position, &format!("its size is {width:.0} by {height:.0}"))
-        });
-        if let Some(fault) = check_names(section, &row_name, [label.as_str()].into_iter(), &offer).err().or(misplaced) {
+        if let Some(fault) = check_names(section, &row_name, [label.as_str()].into_iter(), &offer).err() {
             builder.plan.faults.push(fault.on(line));
             return Ok(None);
         }
-        seats.push((Seat::new(line, label, Rc::new(offer)), position));
+        let is_kept = offer.category.as_deref().is_some_and(is_kept_category);
+        seats.push((Seat { is_kept, ..Seat::new(line, label, Rc::new(offer)) }, position));
     }
     let is_valid = !seats.is_empty() && builder.are_new(section, &row_name, seats.iter().map(|(seat, _)| seat));
     Ok(is_valid.then(|| PlacedRow { section: section.into(), row: row_name, seats }))

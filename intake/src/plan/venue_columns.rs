@@ -18,6 +18,8 @@ const NAMES: [(Column, &str); 4] = [
     (Column::Seat, "seatlabel seatname seatnum seatnr seatnos seatrange sitznummer sitze sitzplatze"),
     (Column::Category, "categoryname seatcategory seattype pricezone pricetier priceclass band cat"),
 ];
+/// Names of the column of seats in a table that has a column of rows.
+const NUMBERS: &str = "number no nr num nummer numero";
 /// Names of the column of seats that can also head the number of seats.
 const PLURALS: &str = "seats platze plaetze sitze sitzplatze asientos sieges";
 const X: &str = "x posx xpos positionx xposition seatx xcoordinate xcoord";
@@ -30,7 +32,8 @@ const STATES: &str = "status state seatstatus availability zustand estado statut
 const KEPT: &str = "blocked kept keptback held hold onhold house houseseat reserved killed kill closed unavailable \
     notavailable notforsale offsale gesperrt reserviert bloqueado reservado bloque reserve";
 /// Names of categories whose seats are kept back. “Reserved” is also a name of seats that are on sale.
-const KEPT_CATEGORIES: &str = "blocked keptback killed kill unavailable notforsale offsale gesperrt bloqueado bloque";
+const KEPT_CATEGORIES: &str =
+    "blocked keptback killed kill unavailable notavailable notforsale offsale gesperrt bloqueado bloque";
 /// States of seats that are on sale.
 const FREE: &str = "available free open ok active onsale forsale unsold notsold notyetsold frei verfugbar offen libre \
     disponible";
@@ -50,6 +53,18 @@ pub(super) fn recognise(columns: &mut [Named]) {
             found.1 = Some(column);
         }
     }
+    let has = |wanted| columns.iter().any(|(_, column)| *column == Some(wanted));
+    if has(Column::Row)
+        && !has(Column::Seat)
+        && !has(Column::SeatFrom)
+        && let Some(found) = columns.iter_mut().find(|(name, taken)| taken.is_none() && is_in(NUMBERS, name))
+    {
+        found.1 = Some(Column::Seat);
+    }
+}
+
+pub(super) fn is_kept_category(name: &str) -> bool {
+    is_in(KEPT_CATEGORIES, name)
 }
 
 /// Returns whether the column of seats can have their number.
@@ -154,7 +169,7 @@ impl VenueColumns {
         };
         let on_sale = text(self.on_sale);
         let is_off_sale = on_sale.as_ref().is_some_and(|text| yes_no::read(text) == Ok(false))
-            || category.is_some_and(|name| is_in(KEPT_CATEGORIES, name));
+            || category.is_some_and(is_kept_category);
         // A column such as “available” can have a state in place of yes or no.
         let states = [text(self.state), on_sale.filter(|text| yes_no::read(text).is_err())];
         if is_off_sale || states.iter().flatten().any(|state| is_in(KEPT, state)) {

@@ -170,11 +170,6 @@ fn a_front_that_is_not_certain_is_a_question() {
 fn a_position_outside_the_plan_is_a_fault_with_its_cause() {
     let table = |x: &str| format!("row,seat,x,y\nA,1,1,1\nA,2,2,1\nA,3,3,1\nA,4,{x},1\n");
     for (file, code, words) in [
-        (
-            pretix(&[("A", [380, 0], PAIR)]).to_string(),
-            "outside_plan",
-            "at x 415.0 and y 10.0, is outside the plan: its size is 400 by 300",
-        ),
         (table("40000"), "outside_plan", "Seat 4 of row A, at x 40000.0"),
         (
             json!({"segments": [{"seats": ["1"], "positions": [[-1, 0]]}]}).to_string(),
@@ -300,4 +295,22 @@ fn coordinates_move_the_seats_of_a_show_only_if_the_plan_has_them_all() {
     assert_eq!(parted.moved, [(0, [0, 100, 400].map(|x| Point { x, y: 0 }).to_vec())]);
     let partial = changes("A,1,1,1\nA,2,2,1\n");
     assert!(partial.moved.is_empty() && partial.notes[0].contains("lacks seat 3 of row A"), "{:?}", partial.notes);
+}
+
+#[test]
+fn seats_beyond_the_size_of_a_pretix_plan_get_a_note() {
+    let plan = read(&pretix(&[("A", [380, 0], PAIR)]).to_string());
+    assert_eq!((plan.faults.len(), plan.seats()), (0, 2));
+    assert!(plan.notes.iter().any(|note| note.starts_with("Seats beyond the size")), "{:?}", plan.notes);
+}
+
+#[test]
+fn a_table_and_a_pretix_plan_keep_the_same_categories_back() {
+    for (category, kept) in [("Blocked", 1), ("Not available", 1), ("Stalls", 0)] {
+        let mut drawn = pretix(&[("A", [0, 0], PAIR)]);
+        drawn["zones"][0]["rows"][0]["seats"][0]["category"] = json!(category);
+        for file in [drawn.to_string(), format!("Category,Sector,Row,Number\n{category},East,1,1\n")] {
+            assert_eq!(read(&file).segments.iter().map(|it| it.kept.count_ones()).sum::<u32>(), kept, "{file}");
+        }
+    }
 }

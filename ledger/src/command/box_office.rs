@@ -38,3 +38,19 @@ pub enum IssueStock {
     /// A seat that is free or kept back.
     Seat(TicketId),
 }
+
+/// Paid tickets of one order, and what their buyer gets for them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exchange {
+    pub tickets: Vec<TicketId>,
+    /// Their own show, or another date of its production.
+    pub to: ShowId,
+    pub stock: ExchangeStock,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ExchangeStock {
+    /// One for each ticket.
+    Seats(Vec<TicketId>),
+    Best(CategoryId),
+}

@@ -31,10 +31,10 @@ use crate::version::{FIRST, Feature, Version};
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
-pub use box_office::{Issue, IssueItem, IssueStock};
+pub use box_office::{Exchange, ExchangeStock, Issue, IssueItem, IssueStock};
 pub use door::{OfflineScan, Scanner};
 pub use prices::{PriceTerms, PricedCategory};
-pub use productions::{DateDetails, MoveTerms, ShowChange};
+pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
 pub use properties::{Properties, Target};
 pub use refunds::{
@@ -965,6 +965,43 @@ pub enum Command {
     AcceptTransferAt {
         transfer: crate::id::TransferId,
         email: String,
+        tagged: NoFields,
+    },
+    /// Like `CreateDate`, with tagged fields.
+    CreateTaggedDate {
+        date: Box<DateDetails>,
+        currency: Currency,
+        tagged: crate::entities::ShowFields,
+    },
+    /// Like `ChangeShow`, with tagged fields.
+    ChangeTaggedShow {
+        show: ShowId,
+        version: Option<u64>,
+        change: Box<ShowChange>,
+        all_dates: bool,
+        tagged: ChangeFields,
+    },
+    /// Like `PutPricedCategory` or `PutCategoryOnDates`, with tagged fields for each price.
+    PutTaggedCategory {
+        show: ShowId,
+        category: Option<CategoryId>,
+        priced: Box<PricedCategory>,
+        prices: Vec<crate::entities::PriceFields>,
+        all_dates: bool,
+        tagged: NoFields,
+    },
+    /// Moves those of these segments that nobody has a seat in to a category. Replies `Seats`. Actor: the organiser.
+    MoveSeats {
+        show: ShowId,
+        category: CategoryId,
+        segments: Vec<u32>,
+        tagged: NoFields,
+    },
+    /// Gives a paid order other tickets, at the same prices. Replies `Order`. Actor: staff who may issue.
+    ExchangeTickets {
+        show: ShowId,
+        order: OrderId,
+        exchange: Exchange,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

@@ -3,14 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Command, NewCategory};
-use crate::entities::{Category, CategoryPrice, PriceRules, TaxRate};
+use crate::entities::{Category, CategoryPrice, PriceFields, PriceRules, Shift, TaxRate};
 use crate::id::{CategoryId, ShowId};
-use crate::limits::TIME_MS_MAX;
 use crate::money::Currency;
 use crate::version::{Feature, Version};
-
-/// The time before a show's start within which a period belongs to that date: two days.
-const NEAR_START_MS: u64 = 2 * 24 * 60 * 60 * 1_000;
 
 /// The rules of a named price.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,28 +49,37 @@ impl PricedCategory {
         PricedCategory { new, tax_rate: category.tax_rate, code_only: category.code_only, terms }
     }
 
-    /// Adapts the periods of a show that starts at `from_ms` to one that starts at `to_ms`. Times near the start move
-    /// with it, as for a door price. Earlier ones stay, because a presale or an early-bird price is the same for all
-    /// dates. A period that would no longer end after it begins moves as a whole.
-    pub fn moved(mut self, from_ms: u64, to_ms: u64) -> PricedCategory {
-        let moved = |ms: u64| ms.saturating_add(to_ms).saturating_sub(from_ms).min(TIME_MS_MAX);
+    /// Adapts the periods to a show with another `start`. Times that do not follow the start move by `fixed`.
+    pub fn moved(mut self, start: Shift, fixed: Shift) -> PricedCategory {
         for PriceTerms { rules, .. } in &mut self.terms {
-            let adapted = |ms: u64| if ms.saturating_add(NEAR_START_MS) >= from_ms { moved(ms) } else { ms };
-            (rules.from_ms, rules.until_ms) = match (rules.from_ms.map(adapted), rules.until_ms.map(adapted)) {
-                (Some(from), Some(until)) if until <= from => (rules.from_ms.map(moved), rules.until_ms.map(moved)),
-                period => period,
-            };
+            *rules = rules.moved(start, |ms| fixed.apply(ms));
         }
         self
     }
 
-    /// Returns the command that creates the category or changes the given one, for a cluster at `version`. Below version
-    /// 7 it is rejected only if it has a tax rate or a rule.
-    pub fn command(self, show: ShowId, category: Option<CategoryId>, version: Version) -> Command {
-        let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
-        if Feature::PriceRules.enabled(version) || has_rules || self.code_only || self.tax_rate != TaxRate::ZERO {
-            return Command::PutPricedCategory { show, category, priced: Box::new(self) };
+    /// Returns the category with the tagged fields that a command carries for its prices.
+    pub(crate) fn with_fields(&self, prices: &[PriceFields]) -> PricedCategory {
+        let mut priced = self.clone();
+        for (at, terms) in priced.terms.iter_mut().enumerate() {
+            terms.rules.tagged = prices.get(at).cloned().unwrap_or_default();
         }
-        Command::PutCategory { show, category, new: self.new }
+        priced
+    }
+
+    /// Returns the command that creates the category or changes the given one. A cluster at `version` rejects it only
+    /// if it uses what that version lacks.
+    pub fn command(mut self, show: ShowId, category: Option<CategoryId>, all_dates: bool, version: Version) -> Command {
+        let prices: Vec<_> = self.terms.iter_mut().map(|terms| std::mem::take(&mut terms.rules.tagged)).collect();
+        let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
+        let (is_plain, priced) = (!has_rules && !self.code_only && self.tax_rate == TaxRate::ZERO, Box::new(self));
+        if prices.iter().any(|fields| *fields != PriceFields::default()) {
+            Command::PutTaggedCategory { show, category, priced, prices, all_dates, tagged: Default::default() }
+        } else if all_dates {
+            Command::PutCategoryOnDates { show, category, priced }
+        } else if Feature::PriceRules.enabled(version) || !is_plain {
+            Command::PutPricedCategory { show, category, priced }
+        } else {
+            Command::PutCategory { show, category, new: priced.new }
+        }
     }
 }

@@ -1,9 +1,13 @@
 //! The arguments of the commands about productions.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{ShowDetails, ShowExtras};
+use crate::entities::{ShowDetails, ShowExtras, TaxRate};
 use crate::id::ProductionId;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// Everything that an organiser says about one date.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,4 +35,16 @@ pub struct ShowChange {
     pub is_other_event: bool,
     /// With terms, the change is rejected unless it is a move.
     pub terms: Option<MoveTerms>,
+}
+
+tagged_fields! {
+    /// What a change of a show has beside its details.
+    pub struct ChangeFields {
+        /// The show's new rate. Categories that had its old one get it too.
+        1 => tax_rate: TaxRate, since Feature::PriceMeanings.since();
+        /// A new venue, city or address names the same place, and is no move.
+        2 => is_correction: (), since Feature::DateChanges.since();
+        /// With a new time zone, the new value of each time in the periods of prices. The ledger knows no zones.
+        3 => times_in_zone: BTreeMap<u64, u64>, since Feature::PriceMeanings.since();
+    }
 }

@@ -261,6 +261,15 @@ impl Command {
             PutTaggedProfile { .. } => since(Feature::TaxNotes).audited_by_reply(Action::PutProfile),
             SetOrderEmail { order, .. } => since(Feature::OrderAddresses).changes(Target::Order(*order)),
             AcceptTransferAt { .. } => since(Feature::OrderAddresses),
+            CreateTaggedDate { .. } => since(Feature::PriceMeanings).begins(),
+            ChangeTaggedShow { .. } => {
+                since(Feature::DateChanges).changes(Target::Checked).audited_by_reply(Action::MoveShow)
+            }
+            PutTaggedCategory { .. } => since(Feature::PriceMeanings),
+            MoveSeats { .. } => since(Feature::Exchanges),
+            ExchangeTickets { order, .. } => {
+                since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -220,7 +220,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
 
         Command::CreateShow { details, currency } => {
             let date = crate::command::DateDetails { details: *details.clone(), ..Default::default() };
-            shows::create_show::run(entry, caller, &date, *currency)
+            shows::create_show::run(entry, caller, &date, *currency, &Default::default())
         }
         Command::ReviseShow { show, details, version } => {
             shows::revise_show::run(entry, caller, *show, details, *version, None)
@@ -322,12 +322,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             refunds::record_manual_refund::run(entry, caller, *order, *refund)
         }
         Command::ResumeSale { show } => shows::resume_sale::run(entry, caller, *show),
-        Command::CreateDate { date, currency } => shows::create_show::run(entry, caller, date, *currency),
+        Command::CreateDate { date, currency } => {
+            shows::create_show::run(entry, caller, date, *currency, &Default::default())
+        }
         Command::ChangeShow { show, version, change, all_dates } => {
-            shows::change_show::run(entry, caller, (*show, *version), change, *all_dates)
+            shows::change_show::run(entry, caller, (*show, *version), (change, &Default::default()), *all_dates)
         }
         Command::PutCategoryOnDates { show, category, priced } => {
-            shows::put_category_on_dates::run(entry, caller, *show, *category, priced)
+            shows::put_category_on_dates::run(entry, caller, *show, *category, priced, true)
         }
         Command::DeleteShow { show } => shows::delete_show::run(entry, caller, *show),
         Command::DeleteCategory { show, category, all_dates } => {
@@ -350,6 +352,21 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SettleOverpayment { order, .. } => refunds::settle_overpayment::run(entry, caller, *order),
         Command::PutTaggedProfile { details, tagged } => {
             organisers::put_profile::run(entry, caller, details, tagged.tax_note.as_deref())
+        }
+        Command::CreateTaggedDate { date, currency, tagged } => {
+            shows::create_show::run(entry, caller, date, *currency, tagged)
+        }
+        Command::ChangeTaggedShow { show, version, change, all_dates, tagged } => {
+            shows::change_show::run(entry, caller, (*show, *version), (change, tagged), *all_dates)
+        }
+        Command::PutTaggedCategory { show, category, priced, prices, all_dates, .. } => {
+            shows::put_category_on_dates::run(entry, caller, *show, *category, &priced.with_fields(prices), *all_dates)
+        }
+        Command::MoveSeats { show, category, segments, .. } => {
+            shows::move_seats::run(entry, caller, *show, *category, segments)
+        }
+        Command::ExchangeTickets { show, order, exchange, .. } => {
+            box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange)
         }
         Command::SetOrderEmail { order, email, .. } => accounts::set_order_email::run(entry, caller, *order, email),
         Command::AcceptTransferAt { transfer, email, .. } => {

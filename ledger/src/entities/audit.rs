@@ -95,6 +95,8 @@ pub enum AuditAction {
     WithdrawClaim,
     RecordUnpaid,
     SettleOverpayment,
+    CorrectPlace,
+    ExchangeTickets,
 }
 
 impl Operation {
@@ -173,6 +175,8 @@ impl AuditAction {
             AuditAction::WithdrawClaim => "withdraw_claim",
             AuditAction::RecordUnpaid => "record_unpaid",
             AuditAction::SettleOverpayment => "settle_overpayment",
+            AuditAction::CorrectPlace => "correct_place",
+            AuditAction::ExchangeTickets => "exchange_tickets",
         }
     }
 }

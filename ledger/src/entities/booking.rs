@@ -1,7 +1,8 @@
 //! Bookings: a seller's dated record of each sale and each refund, with its tax and its receipt. Since version 7 of the
 //! cluster.
 //!
-//! A booking is never changed. Money that comes back to the seller after a refund gets a booking of its own.
+//! The money of a booking never changes, and only an exchange changes its tickets. Money that comes back to the seller
+//! after a refund gets a booking of its own.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,5 +1,7 @@
 //! The stock of organised shows: categories, and the segments of their seating plans. Since version 6 of the cluster.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::price::CategoryPrice;
@@ -62,6 +64,9 @@ pub struct Category {
     /// The number of ids that its prices have used.
     #[serde(skip)]
     pub prices_minted: u32,
+    /// For each size of party, the last waiting one that was told of a resale. Since version 8 of the cluster.
+    #[serde(skip)]
+    pub told_of_resale: BTreeMap<u32, PlaceId>,
 }
 
 impl Category {

@@ -70,7 +70,7 @@ pub use keys::{
 };
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};
-pub use order::{CancelReason, Fence, Order, OrderLine, OrderStatus};
+pub use order::{CancelReason, ExchangedTicket, Fence, Order, OrderFields, OrderLine, OrderStatus};
 pub use organiser::{
     ContactRequest, Membership, OrganiserEmails, Permission, Principal, Profile, ProfileDetails, ProfileFields,
     Sellers, StaffMember, StaffRole, StaffStatus, Workplace,
@@ -78,7 +78,7 @@ pub use organiser::{
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
-pub use price::{CategoryPrice, PriceAccess, PriceId, PriceRules};
+pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
 pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{
@@ -93,7 +93,7 @@ pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use seat_map::{Placement, Point, SectionNames, VenuePicture};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
-pub use show::{ShowExtras, ShowPast};
+pub use show::{ShowExtras, ShowFields, ShowPast};
 pub use show_job::{JobKind, JobStage, Recipient, ShowJob};
 pub use tax_rate::{TaxRate, TaxRateError};
 pub use test_email::{TestEmail, TestEmailResult};

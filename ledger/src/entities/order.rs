@@ -8,11 +8,14 @@ use super::change::Change;
 use super::policy::Policy;
 use super::price::PriceId;
 use super::refund::OrderRefunds;
+use super::sale::Sale;
 use crate::id::{Id, OrderId, PaymentId, ShowId, TicketId, UserId};
 use crate::limits::ORDER_PAYMENTS_MAX;
 use crate::listing::TicketChange;
 use crate::money::Currency;
 use crate::outcome::Refusal;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The grant of a lock. A result that carries an older grant is stale.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -65,7 +68,7 @@ pub enum CancelReason {
     Operator,
 }
 
-/// One ticket in an order, as it was when it was locked.
+/// One ticket in an order, as it was when it was locked or received in an exchange.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderLine {
     pub ticket: TicketId,
@@ -126,9 +129,40 @@ pub struct Order {
     /// The terms of each line at the lock. Empty if all its tickets are loose, and for locks from before version 7.
     #[serde(skip)]
     pub terms: Vec<LineTerms>,
+    #[serde(skip)]
+    pub tagged: OrderFields,
+}
+
+tagged_fields! {
+    pub struct OrderFields {
+        /// Oldest first.
+        1 => exchanged: Vec<ExchangedTicket>, since Feature::Exchanges.since();
+    }
+}
+
+/// A ticket that an order has exchanged for another.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExchangedTicket {
+    /// The position of its line in the order.
+    pub line: u32,
+    pub ticket: TicketId,
+    /// The issue of its last code, which stays void if the order gets the ticket again.
+    pub issue: u32,
+    /// Its description on the receipts of the order's first `bookings` bookings.
+    pub sale: Sale,
+    pub bookings: u32,
 }
 
 impl Order {
+    pub fn exchanged(&self) -> &[ExchangedTicket] {
+        self.tagged.exchanged.as_deref().unwrap_or_default()
+    }
+
+    /// Returns the show whose tills have the money of an issued order: the one for which it was issued.
+    pub fn till_show(&self) -> Option<ShowId> {
+        self.exchanged().first().map_or(self.shows.first().copied(), |first| first.sale.show)
+    }
+
     /// Returns how many more payments may begin.
     pub fn attempts_left(&self, policy: &Policy) -> u32 {
         let max = (policy.payment_attempts_max + self.attempts_excused).min(ORDER_PAYMENTS_MAX as u32);

@@ -4,7 +4,13 @@ use serde::{Deserialize, Serialize};
 
 use super::category::Category;
 use crate::folding::folded;
+use crate::limits::TIME_MS_MAX;
 use crate::outcome::Unavailable;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
+
+/// A time from two days before a show's start belongs to that date, unless the organiser says otherwise.
+const NEAR_START_MS: u64 = 2 * 24 * 60 * 60 * 1_000;
 
 /// The id of a named price within its category. It survives a new name, and is never used again.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -21,6 +27,59 @@ pub struct PriceRules {
     pub limit: Option<u32>,
     /// The code that a buyer must give, as the organiser typed it. Only the organiser's staff may see it.
     pub code: Option<String>,
+    /// Rows and commands carry these beside the rules.
+    #[serde(skip)]
+    pub tagged: PriceFields,
+}
+
+tagged_fields! {
+    /// What the organiser says that a price means.
+    pub struct PriceFields {
+        /// It is a concession, which only a buyer who chooses it gets.
+        1 => by_name_only: (), since Feature::PriceMeanings.since();
+        /// Whether its end is relative to the show's start. Read it with [`PriceRules::follows_start`].
+        2 => follows_start: bool, since Feature::PriceMeanings.since();
+    }
+}
+
+/// The way from one time to another.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Shift {
+    pub from_ms: u64,
+    pub to_ms: u64,
+}
+
+impl Shift {
+    /// Moves another time by as much.
+    pub fn apply(self, ms: u64) -> u64 {
+        ms.saturating_add(self.to_ms).saturating_sub(self.from_ms).min(TIME_MS_MAX)
+    }
+}
+
+fn is_near(ms: u64, starts_ms: u64) -> bool {
+    ms.saturating_add(NEAR_START_MS) >= starts_ms
+}
+
+impl PriceRules {
+    /// Returns whether the end of the period moves with the start of its show, or `None` if there is no end.
+    pub fn follows_start(&self, starts_ms: u64) -> Option<bool> {
+        self.until_ms.map(|until_ms| self.tagged.follows_start.unwrap_or(is_near(until_ms, starts_ms)))
+    }
+
+    /// Adapts the period to another start. `fixed` returns the new value of a time that does not follow the start. A
+    /// period that would no longer end after it begins moves as a whole.
+    pub fn moved(&self, start: Shift, fixed: impl Fn(u64) -> u64) -> PriceRules {
+        let follows = self.follows_start(start.from_ms);
+        let adapted = |ms: u64, follows: bool| if follows { start.apply(ms) } else { fixed(ms) };
+        let from_ms = self.from_ms.map(|ms| adapted(ms, is_near(ms, start.from_ms) && follows != Some(false)));
+        let [from_ms, until_ms] = match [from_ms, self.until_ms.map(|ms| adapted(ms, follows == Some(true)))] {
+            [Some(from), Some(until)] if until <= from => {
+                [self.from_ms, self.until_ms].map(|ms| Some(start.apply(ms?)))
+            }
+            period => period,
+        };
+        PriceRules { from_ms, until_ms, ..self.clone() }
+    }
 }
 
 /// A price other than a category's standard one, such as "Reduced". It may be 0.
@@ -60,6 +119,11 @@ impl CategoryPrice {
     /// Returns whether the price can be locked before its show's sale starts: it has a code and a start of its own.
     pub fn is_presale(&self) -> bool {
         self.rules.code.is_some() && self.rules.from_ms.is_some()
+    }
+
+    /// Returns whether it is marked as a concession, or has no rule that could end it.
+    fn is_concession(&self) -> bool {
+        self.rules.tagged.by_name_only.is_some() || self.rules == PriceRules::default()
     }
 
     /// Returns how many more tickets the limit allows, or `None` if there is no limit.
@@ -116,17 +180,17 @@ impl Category {
     }
 
     /// Returns the named price at which anybody can lock `quantity` tickets most cheaply at `now_ms`, or `None` if that
-    /// is the standard one. It has a period or a limit, such as an early-bird price. Other named prices are concessions,
-    /// to which not everybody is entitled.
-    pub fn best_public_price(&self, quantity: u32, now_ms: u64) -> Option<&CategoryPrice> {
+    /// is the standard one. It has a period or a limit, and is no concession. A price of 0 counts only `with_free`.
+    pub fn best_public_price(&self, quantity: u32, now_ms: u64, with_free: bool) -> Option<&CategoryPrice> {
         let access = PriceAccess::Buyer { now_ms, code: None };
-        let lower = self.prices.iter().filter(|price| price.price_minor < self.price_minor);
-        let open = lower.filter(|price| price.rules != PriceRules::default() && price.check(quantity, access).is_ok());
+        let lower =
+            self.prices.iter().filter(|it| it.price_minor < self.price_minor && (with_free || it.price_minor > 0));
+        let open = lower.filter(|price| !price.is_concession() && price.check(quantity, access).is_ok());
         open.min_by_key(|price| price.price_minor)
     }
 
     /// Returns the lowest amount at which anybody can lock one ticket at `now_ms`.
     pub fn lowest_public_price(&self, now_ms: u64) -> u64 {
-        self.best_public_price(1, now_ms).map_or(self.price_minor, |price| price.price_minor)
+        self.best_public_price(1, now_ms, false).map_or(self.price_minor, |price| price.price_minor)
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! A production has no row. It is the set of shows with its id, which all have one organiser.
 
+use super::price::Shift;
 use super::show::Show;
 use super::ticket::{Holding, Ticket};
 use crate::id::{CategoryId, ProductionId};
@@ -18,6 +19,13 @@ impl Show {
     /// Returns the time until which the show lasts at least: the latest of its start, its end and the end of its sale.
     pub fn lasts_until_ms(&self) -> u64 {
         self.details.starts_ms.max(self.extras.ends_ms.unwrap_or(0)).max(self.sale_ends_ms())
+    }
+
+    /// Returns how far the start of another show is from this one's, and how far the start of its sale is.
+    pub fn shifts_to(&self, other: &Show) -> (Shift, Shift) {
+        let sales = self.details.sale_starts_ms.zip(other.details.sale_starts_ms);
+        let sale = sales.map(|(from_ms, to_ms)| Shift { from_ms, to_ms }).unwrap_or_default();
+        (Shift { from_ms: self.details.starts_ms, to_ms: other.details.starts_ms }, sale)
     }
 
     /// Returns the number of the day to which a scan at `at_ms` belongs. A ticket admits once on each. A show of at most

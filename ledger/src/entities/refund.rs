@@ -160,6 +160,10 @@ pub struct OrderRefund {
 }
 
 impl OrderRefund {
+    pub fn concerns(&self, show: ShowId) -> bool {
+        self.lines.iter().any(|line| line.show == Some(show))
+    }
+
     /// Returns whether the payments service has to work on the refund.
     pub fn is_current(&self) -> bool {
         self.status.is_at_provider() && self.channel == RefundChannel::Ledger

@@ -1,6 +1,7 @@
 //! The facts from which a seller's statement is made: sales and their refunds. Since version 6 of the cluster.
 //!
 //! A sale keeps the ticket's description as it was sold. Later edits and a second sale of the seat do not change it.
+//! An exchange moves it to the new ticket.
 
 use serde::{Deserialize, Serialize};
 
@@ -80,6 +81,15 @@ impl Takings {
         self.sold_minor = self.sold_minor.saturating_add(other.sold_minor);
         self.refunded_minor = self.refunded_minor.saturating_add(other.refunded_minor);
         self.reversed_minor = self.reversed_minor.saturating_add(other.reversed_minor);
+    }
+
+    /// Removes a part that was added.
+    pub(crate) fn subtract(&mut self, part: &Takings) {
+        self.sales -= part.sales;
+        self.sales_refunded -= part.sales_refunded;
+        self.sold_minor -= part.sold_minor;
+        self.refunded_minor -= part.refunded_minor;
+        self.reversed_minor -= part.reversed_minor;
     }
 
     pub(crate) fn of_sale(sale: &Sale) -> Takings {

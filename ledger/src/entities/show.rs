@@ -6,9 +6,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::order::Order;
+use super::tax_rate::TaxRate;
 use crate::id::{CategoryId, Id, OrderId, ProductionId, ShowId, UserId};
 use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
 use crate::money::Currency;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The status of a show. An open show is never a draft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,12 +174,25 @@ pub struct Show {
     pub extras: ShowExtras,
     #[serde(skip)]
     pub past: ShowPast,
+    #[serde(skip)]
+    pub tagged: ShowFields,
+}
+
+tagged_fields! {
+    pub struct ShowFields {
+        /// The rate of its new categories.
+        1 => tax_rate: TaxRate, since Feature::PriceMeanings.since();
+    }
 }
 
 impl Show {
     /// Returns whether lists and searches contain the show.
     pub fn is_listed(&self) -> bool {
         self.status == ShowStatus::Published && (self.organiser.is_some() || self.stock.live() > 0)
+    }
+
+    pub fn tax_rate(&self) -> TaxRate {
+        self.tagged.tax_rate.unwrap_or_default()
     }
 
     pub fn is_cancelled(&self) -> bool {

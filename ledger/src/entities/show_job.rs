@@ -62,7 +62,7 @@ impl JobKind {
     }
 }
 
-/// What a job has found of one person, who has paid for tickets of the show or holds some.
+/// What a job has found of one person, who has paid for tickets of the show, holds some, or has waited for some.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recipient {
     /// One of the orders that they have paid for. `None` if they only hold tickets.

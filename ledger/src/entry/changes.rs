@@ -451,11 +451,15 @@ impl<S: Write> Entry<'_, S> {
 
     /// Requests the email that tells a user that an order, or all that they had, has gone to another address.
     pub fn report_moved(&mut self, id: UserId, order: Option<OrderId>) -> Result<(), StoreError> {
+        self.tell_user(id, EventType::UserTicketsMoved, order.map_or(More::Nothing, |order| More::MovedOrder { order }))
+    }
+
+    /// Emits an event of a user that only causes an email.
+    pub fn tell_user(&mut self, id: UserId, event_type: EventType, more: More) -> Result<(), StoreError> {
         let mut user = self.user_required(id)?;
         user.version = self.next_version(id.0, user.version);
         self.put_user(id, &user);
-        let more = order.map_or(More::Nothing, |order| More::MovedOrder { order });
-        self.emit(Emitted { more, ..user_event(EventType::UserTicketsMoved, id, &user) })
+        self.emit(Emitted { more, ..user_event(event_type, id, &user) })
     }
 
     /// Changes a user by a request for an email. The request counts as a change of the account, so that the email's sender

@@ -11,10 +11,12 @@ use crate::entities::{CancelReason, IssueMethod, Order, OrderStatus, RefundChann
 use crate::entry::box_office::buyer_names::name_keys;
 use crate::entry::box_office::tills::till_parts;
 use crate::id::{ID_BYTES, OrderId, ShowId, UserId};
+use crate::query;
 use crate::storage::keys;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
+use crate::validity::Code;
 
 /// The sums of each show and method: from the orders, and from the tills.
 #[derive(Default)]
@@ -32,26 +34,38 @@ impl<S: Read> Scan<'_, S> {
                 self.index_once_migrated(is_due, Table::OrdersByShow, &keys::pair(show.0, id.0))?;
             }
         }
+        for old in order.exchanged() {
+            let code = Code { ticket: old.ticket, order: id, issue: old.issue };
+            let has_price = order.lines.get(old.line as usize).is_some_and(|it| it.price_minor == old.sale.price_minor);
+            self.holds(has_price && query::validity(self.state, code)?.is_err(), || {
+                format!("order {id} has changed the price or kept the code of {old:?}")
+            });
+        }
         let refunds = self.state.refunds_of(id, order)?;
         let mut with_money = refunds.iter().map(|(_, refund)| refund).filter(|refund| refund.amount_minor() > 0);
         let is_routed = with_money.all(|it| (it.channel == RefundChannel::BoxOffice) == order.issued.is_some());
         self.holds(is_routed, || format!("order {id} was paid by {:?}, and has the refunds {refunds:?}", order.issued));
         let Some(issued) = order.issued else { return Ok(()) };
         let account = self.state.refund_book(id, order)?.account(order.total_minor());
-        let is_outside = order.is_sold() && order.payments.is_empty() && order.shows.len() == 1;
+        let is_outside = order.is_sold()
+            && order.payments.is_empty()
+            && (1..=1 + order.exchanged().len()).contains(&order.shows.len());
         self.holds(is_outside && account.is_balanced() && account.returned_minor == order.refunded_minor, || {
             format!("issued order {id} has {account:?}: {order:?}")
         });
-        let Some(show) = order.shows.first() else { return Ok(()) };
+        let Some(show) = order.till_show() else { return Ok(()) };
         let unpaid_minor: u64 = refunds.iter().filter_map(|(_, it)| it.tagged.unpaid.map(|()| it.amount_minor())).sum();
         let (tickets, taken_minor) = (order.lines.len() as u64, order.total_minor() - unpaid_minor);
         let till =
             Till { orders: 1, tickets, taken_minor, repaid_minor: account.returned_minor.saturating_sub(unpaid_minor) };
-        self.tills.of_orders.entry((*show, issued.method)).or_default().add(&till);
-        match refunds.iter().any(|(_, refund)| refund.status != RefundStatus::Done) {
-            true => self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &()),
-            false => Ok(()),
-        }
+        self.tills.of_orders.entry((show, issued.method)).or_default().add(&till);
+        let is_due =
+            |show: &&ShowId| refunds.iter().any(|(_, it)| it.status != RefundStatus::Done && it.concerns(**show));
+        order
+            .shows
+            .iter()
+            .filter(is_due)
+            .try_for_each(|show| self.index(Table::RepaymentsDue, &keys::pair(show.0, id.0), &()))
     }
 
     /// Checks names and tills, after all orders.

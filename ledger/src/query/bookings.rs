@@ -75,6 +75,26 @@ pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) 
     Ok(BookingRecord { order: id, booking, sales, intent_id })
 }
 
+/// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.
+pub fn receipt_record<S: Read>(
+    state: &State<S>,
+    id: OrderId,
+    number: usize,
+    booking: Booking,
+) -> Result<BookingRecord, StoreError> {
+    let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+    let mut record = booking_record(state, id, booking)?;
+    for (line, (sale, _)) in record.booking.lines.iter_mut().zip(&mut record.sales) {
+        let at = order.lines.iter().position(|it| it.ticket == line.ticket);
+        if let Some(old) =
+            order.exchanged().iter().find(|it| Some(it.line as usize) == at && number < it.bookings as usize)
+        {
+            (line.ticket, *sale) = (old.ticket, old.sale.clone());
+        }
+    }
+    Ok(record)
+}
+
 /// Returns what is known of a line that was locked before version 7: the present name of its category.
 fn earlier_terms<S: Read>(state: &State<S>, ticket: TicketId) -> Result<LineTerms, StoreError> {
     let ticket: Ticket = state.row_required(Table::Tickets, ticket.as_bytes())?;

@@ -49,6 +49,7 @@ pub use availability::{
 };
 pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
+    receipt_record,
 };
 pub use box_office::{repayments_due, tills};
 pub use branding::{branding, logo};

@@ -219,8 +219,9 @@ pub fn public_terms<S: Read>(
     };
     let price =
         order.lines.iter().zip(&order.price_ids).find(|(line, _)| line.ticket == id).and_then(|(_, price)| *price);
-    let is_hidden =
-        price.is_some_and(|price| category.price_with_id(price).is_none_or(|price| !price.is_visible(None)));
+    // An exchanged ticket may have a hidden price of another category.
+    let is_hidden = !order.exchanged().is_empty()
+        || price.is_some_and(|price| category.price_with_id(price).is_none_or(|price| !price.is_visible(None)));
     if !is_hidden && order.issued.is_none_or(|issued| issued.method != IssueMethod::Complimentary) {
         return Ok(None);
     }

@@ -1,17 +1,47 @@
 //! The formats of a category's row. Since version 7, the first format is followed by the tax rate and the prices' rules.
 
+use std::collections::BTreeMap;
+
 use super::codec::{self, CodecError};
 use super::forms::Versioned;
-use crate::entities::{Category, PriceId, PriceRules, TaxRate};
+use super::tagged::{read_row, tagged_fields, write_row};
+use crate::entities::{Category, PriceFields, PriceId, PriceRules, TaxRate};
+use crate::id::PlaceId;
 use crate::version::{Feature, Version};
 
 const PRICES: Version = Feature::PriceRules.since();
 
 /// The fields of a price that the first format leaves out.
-type PriceFields = (PriceId, PriceRules, u32);
+type SkippedFields = (PriceId, PriceRules, u32);
+
+tagged_fields! {
+    struct CategoryFields {
+        1 => prices: Vec<PriceFields>, since Feature::PriceMeanings.since();
+        2 => told_of_resale: BTreeMap<u32, PlaceId>, since Feature::WaitingNews.since();
+    }
+}
 
 impl Versioned for Category {
     fn write(&self, version: Version, bytes: &mut Vec<u8>) {
+        let prices = || self.prices.iter().map(|price| price.rules.tagged.clone());
+        let fields = CategoryFields {
+            prices: prices().any(|it| it != PriceFields::default()).then(|| prices().collect()),
+            told_of_resale: Some(self.told_of_resale.clone()).filter(|it| !it.is_empty()),
+        };
+        write_row(bytes, &fields, |bytes| self.write_positional(version, bytes));
+    }
+
+    fn read(bytes: &[u8]) -> Result<Category, CodecError> {
+        let (mut category, fields): (Category, CategoryFields) = read_row(bytes, Category::read_positional)?;
+        for (price, tagged) in category.prices.iter_mut().zip(fields.prices.unwrap_or_default()) {
+            price.rules.tagged = tagged;
+        }
+        Ok(Category { told_of_resale: fields.told_of_resale.unwrap_or_default(), ..category })
+    }
+}
+
+impl Category {
+    fn write_positional(&self, version: Version, bytes: &mut Vec<u8>) {
         if version < PRICES {
             return codec::encode_into(bytes, self);
         }
@@ -19,7 +49,7 @@ impl Versioned for Category {
         codec::encode_as(bytes, PRICES, &(self, self.tax_rate, self.code_only, self.prices_minted, prices));
     }
 
-    fn read(bytes: &[u8]) -> Result<Category, CodecError> {
+    fn read_positional(bytes: &[u8]) -> Result<Category, CodecError> {
         if codec::form(bytes)? < PRICES {
             // No ticket refers to a price yet, so the positions can become the ids.
             let mut category: Category = codec::decode(bytes)?;
@@ -34,7 +64,7 @@ impl Versioned for Category {
             TaxRate,
             bool,
             u32,
-            Vec<PriceFields>,
+            Vec<SkippedFields>,
         ) = codec::decode_as(bytes, PRICES)?;
         if prices.len() != category.prices.len() {
             return Err(CodecError::Malformed("the numbers of prices and rules differ".into()));

@@ -197,9 +197,8 @@ of_several_forms! {
         EXTENDED: disabled, previous;
     }
 }
-as_shipped!(Deployment, Event, Meta, Order, Webhook);
-as_shipped!(RefundRequest, Show);
-with_tagged_fields!(LostCharge, OrderRefund, Payment, User);
+as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
+with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]

@@ -501,8 +501,9 @@ fn new_category() -> BoxedStrategy<NewCategory> {
 }
 
 fn priced_category() -> BoxedStrategy<Box<PricedCategory>> {
-    let rules = (maybe(number()), maybe(number()), maybe(small()), maybe(name()))
-        .prop_map(|(from_ms, until_ms, limit, code)| PriceRules { from_ms, until_ms, limit, code });
+    let rules = (maybe(number()), maybe(number()), maybe(small()), maybe(name())).prop_map(
+        |(from_ms, until_ms, limit, code)| PriceRules { from_ms, until_ms, limit, code, ..Default::default() },
+    );
     let terms = (rules, maybe(name())).prop_map(|(rules, previous_name)| PriceTerms { rules, previous_name });
     (new_category(), small(), any::<bool>(), vec(terms, 2..4), prop::bool::weighted(0.9))
         .prop_map(|(new, rate, code_only, mut terms, fits)| {
@@ -575,8 +576,8 @@ pub fn about_shows() -> BoxedStrategy<Command> {
 }
 
 fn about_productions() -> BoxedStrategy<Command> {
-    use holdfast_ledger::command::{DateDetails, MoveTerms, ShowChange};
-    use holdfast_ledger::entities::ShowExtras;
+    use holdfast_ledger::command::{ChangeFields, DateDetails, Exchange, ExchangeStock, MoveTerms, ShowChange};
+    use holdfast_ledger::entities::{PriceFields, ShowExtras, ShowFields};
     use holdfast_ledger::id::ProductionId;
     let first = |entry: u64| prop_oneof![4 => Just(Id::mint(0, SHOW_INDEX + entry, 0)), 1 => id()];
     let (show, category) = (|| first(0).prop_map(ShowId), || first(1).prop_map(CategoryId));
@@ -591,8 +592,63 @@ fn about_productions() -> BoxedStrategy<Command> {
     };
     let terms = (maybe(number()), name()).prop_map(|(refunds_end_ms, message)| MoveTerms { refunds_end_ms, message });
     let change = (date(), any::<bool>(), maybe(terms))
-        .prop_map(|(date, is_other_event, terms)| Box::new(ShowChange { date, is_other_event, terms }));
+        .prop_map(|(date, is_other_event, terms)| Box::new(ShowChange { date, is_other_event, terms }))
+        .boxed();
+    let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
+    let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
+    let fields = (rate(), flag(), times).prop_map(|(tax_rate, is_correction, times_in_zone)| ChangeFields {
+        tax_rate,
+        is_correction,
+        times_in_zone,
+    });
+    let price = (flag(), maybe(any::<bool>()))
+        .prop_map(|(by_name_only, follows_start)| PriceFields { by_name_only, follows_start });
+    let tickets = || vec(id().prop_map(TicketId), 0..3);
+    let stock = prop_oneof![tickets().prop_map(ExchangeStock::Seats), category().prop_map(ExchangeStock::Best)];
+    let exchange = (tickets(), show(), stock).prop_map(|(tickets, to, stock)| Exchange { tickets, to, stock });
     prop_oneof![
+        (date(), currency(), rate())
+            .prop_map(|(date, currency, tax_rate)| Command::CreateTaggedDate {
+                date: Box::new(date),
+                currency,
+                tagged: ShowFields { tax_rate }
+            })
+            .boxed(),
+        (show(), change.clone(), any::<bool>(), fields)
+            .prop_map(|(show, change, all_dates, tagged)| Command::ChangeTaggedShow {
+                show,
+                version: None,
+                change,
+                all_dates,
+                tagged
+            })
+            .boxed(),
+        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>())
+            .prop_map(|(show, category, priced, prices, all_dates)| Command::PutTaggedCategory {
+                show,
+                category,
+                priced,
+                prices,
+                all_dates,
+                tagged: Default::default()
+            })
+            .boxed(),
+        (show(), category(), vec(0..3u32, 0..3))
+            .prop_map(|(show, category, segments)| Command::MoveSeats {
+                show,
+                category,
+                segments,
+                tagged: Default::default()
+            })
+            .boxed(),
+        (show(), id().prop_map(OrderId), exchange)
+            .prop_map(|(show, order, exchange)| Command::ExchangeTickets {
+                show,
+                order,
+                exchange,
+                tagged: Default::default()
+            })
+            .boxed(),
         (date(), currency())
             .prop_map(|(date, currency)| Command::CreateDate { date: Box::new(date), currency })
             .boxed(),

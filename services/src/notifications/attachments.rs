@@ -64,7 +64,7 @@ fn described(content: &EmailContent, details: &Details) -> (String, ShowNotes) {
 fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     let details = &pass.details;
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
-    let (venue, ShowNotes { doors, seller, refund_rule }) = described(content, details);
+    let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
     pdf::Ticket {
         show: details.event().into(),
         starts: text(&details.starts_in_full()),
@@ -78,6 +78,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         price: pass.price.map(|paid| price(paid, pass.currency)).unwrap_or_default(),
         seller,
         refund_rule,
+        is_daily,
         code,
     }
 }

@@ -113,6 +113,11 @@ impl Rendering<'_> {
         if let Some(Unsubscribe::OneClick(url)) = &self.content.unsubscribe { Some(url) } else { None }
     }
 
+    /// Returns how often a code admits.
+    fn admissions(&self) -> &'static str {
+        if self.content.groups.iter().any(|group| group.notes.is_daily) { "once a day" } else { "once" }
+    }
+
     /// Returns the sentence about the attachments.
     fn attached(&self) -> Option<&'static str> {
         self.files.pdf.as_ref().map(|_| match self.files.calendar {

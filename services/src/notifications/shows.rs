@@ -16,6 +16,7 @@ use crate::client::Signed;
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct ShowFacts {
     status: String,
+    name: String,
     pub(super) version: u64,
     city: String,
     address: String,
@@ -68,6 +69,12 @@ impl ShowFacts {
         self.status == "cancelled"
     }
 
+    /// Returns the show as the details of a ticket.
+    pub(super) fn details(&self) -> Details {
+        let (title, time_zone, venue) = (self.name.clone(), self.time_zone.clone(), self.venue.clone());
+        Details { title, starts_at: self.starts_at, time_zone, venue, ..Details::default() }
+    }
+
     pub(super) fn with_city(&self, venue: &str) -> String {
         display::venue_with_address(venue, &self.address, &self.city)
     }
@@ -84,10 +91,7 @@ impl ShowFacts {
         if self.organiser_id.is_none() {
             return ShowNotes::default();
         }
-        let at = |time: Time| {
-            let (time_zone, venue) = (self.time_zone.clone(), self.venue.clone());
-            Details { starts_at: Some(time), time_zone, venue, ..Details::default() }.starts()
-        };
+        let at = |time: Time| Details { starts_at: Some(time), ..self.details() }.starts();
         let deadline = match self.refunds_end_at {
             None => RefundDeadline::None,
             Some(end) if end.ms <= now_ms => RefundDeadline::Passed,
@@ -100,7 +104,9 @@ impl ShowFacts {
         });
         let of_profile = self.seller.as_ref().filter(|_| self.organiser_name.is_empty());
         let seller = of_profile.map_or(&self.organiser_name, |seller| &seller.name);
-        ShowNotes::new(doors.as_deref(), seller, &deadline, &self.refund_rule).ending(&end.unwrap_or_default())
+        ShowNotes::new(doors.as_deref(), seller, &deadline, &self.refund_rule)
+            .ending(&end.unwrap_or_default())
+            .lasting(self.starts_at.map(|it| it.ms), self.ends_at.map(|it| it.ms))
     }
 }
 

@@ -106,6 +106,7 @@ impl Verdict {
             Some(Rejection::Cancelled) => "The event is cancelled.",
             Some(Rejection::Transferred) => "It was given to somebody else, who has a new code.",
             Some(Rejection::Listed) => "It is listed for resale. Its holder can withdraw the listing.",
+            Some(Rejection::Exchanged) => "It was exchanged, and the buyer has another ticket.",
             Some(Rejection::Resold) => "It was resold, and its buyer has a new code.",
             // Only a gate gives the last four reasons.
             Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)

@@ -80,6 +80,13 @@ fn links(facts: &GoLiveView) -> (bool, String) {
     }
 }
 
+fn receipts(facts: &GoLiveView) -> (bool, String) {
+    match facts.organisers_without_profile {
+        0 => (true, "No organiser with events lacks a profile.".into()),
+        count => (false, format!("Organisers without a profile, whose buyers get no receipts: {count}.")),
+    }
+}
+
 fn backups(facts: &GoLiveView) -> (bool, String) {
     let Some(backups) = &facts.backups else { return (false, "None are scheduled.".into()) };
     match &backups.last_at {
@@ -109,6 +116,7 @@ pub async fn checks(visit: &Visit, cluster: &Cluster) -> Vec<Check> {
         Check::new("provider", "Payments", provider(&facts)),
         Check::new("mail", "Mail server", mail_server(&facts)),
         Check::new("links", "Legal links", links(&facts)),
+        Check::new("receipts", "Receipts", receipts(&facts)),
         Check::new("backups", "Backups", backups(&facts)),
         Check::new("nodes", "Nodes", nodes(cluster)),
     ]

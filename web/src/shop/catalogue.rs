@@ -5,6 +5,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
 
 use crate::client::api::Api;
@@ -21,6 +22,8 @@ pub struct Entry {
     pub show: Show,
     /// `2027-07-25`, in the venue's time zone.
     pub day: String,
+    /// The day of its end, if it lasts more than 24 hours. Otherwise empty.
+    last_day: String,
     /// Without case and accents.
     city: String,
     /// The id of its production. Open shows have none, and are grouped among themselves by name and venue.
@@ -31,6 +34,7 @@ impl Entry {
     fn new(show: Show) -> Entry {
         let starts = show.as_seat().starts_plain().unwrap_or_default();
         Entry {
+            last_day: last_day(&show).unwrap_or_default(),
             day: starts.split(' ').next().unwrap_or_default().to_string(),
             city: normalised(show.city()),
             production: show
@@ -41,6 +45,12 @@ impl Entry {
             show: Show { description: String::new(), refund_rule: String::new(), ..show },
         }
     }
+}
+
+fn last_day(show: &Show) -> Option<String> {
+    let day_later_ms = show.starts_at.ms()? + 24 * 3_600_000;
+    let ends_ms = show.ends_at?.ms().filter(|ends_ms| *ends_ms > day_later_ms)?;
+    Zone::read(show.time_zone.as_deref()?).ok()?.field(ends_ms - 1)?.split('T').next().map(String::from)
 }
 
 pub struct Catalogue {
@@ -99,7 +109,7 @@ impl Catalogue {
         let city = normalised(city);
         let is_wanted = |entry: &&Entry| {
             (city.is_empty() || entry.city == city)
-                && first_day <= entry.day.as_str()
+                && first_day <= entry.day.as_str().max(&entry.last_day)
                 && (last_day.is_empty() || entry.day.as_str() <= last_day)
         };
         let (mut productions, mut positions) = (Vec::<Vec<&Show>>::new(), HashMap::new());

@@ -12,8 +12,12 @@ pub trait OrderChangesExt {
 impl OrderChangesExt for Order {
     fn cancellation_heading(&self) -> Option<String> {
         let cancelled = self.tickets.iter().find(|line| line.show_cancelled)?;
-        Some(match &cancelled.seat.event_name {
-            Some(name) if self.tickets.iter().any(|line| !line.show_cancelled) => format!("{name} is cancelled"),
+        let others = Vec::from_iter(self.tickets.iter().filter(|line| !line.show_cancelled));
+        Some(match (&cancelled.seat.event_name, cancelled.seat.starts()) {
+            (name, Some(starts)) if others.iter().any(|line| line.seat.event_name == *name) => {
+                format!("The date on {} is cancelled", starts.local)
+            }
+            (Some(name), _) if !others.is_empty() => format!("{name} is cancelled"),
             _ => "This event is cancelled".into(),
         })
     }

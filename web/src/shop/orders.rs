@@ -194,6 +194,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         "done=cancelled" => "The tickets are released. Nothing was charged.",
         "done=address" => "The address is corrected, and your tickets are on their way to it.",
         "done=name" => "Your name is saved.",
+        "done=next-price" => "Not enough tickets were left at the lowest price, so the rest have the next one.",
         "done=other-seats" => {
             "The best seats changed while you chose. We hold the best that are free now, at the same price."
         }

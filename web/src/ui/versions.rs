@@ -83,6 +83,18 @@ impl ClusterVersion {
         Feature::TaxNotes.enabled(self.0)
     }
 
+    pub fn has_price_meanings(self) -> bool {
+        Feature::PriceMeanings.enabled(self.0)
+    }
+
+    pub fn has_date_changes(self) -> bool {
+        Feature::DateChanges.enabled(self.0)
+    }
+
+    pub fn has_exchanges(self) -> bool {
+        Feature::Exchanges.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

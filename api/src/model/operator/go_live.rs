@@ -23,6 +23,9 @@ pub struct GoLiveView {
     pub test_email: Option<TestEmailView>,
     /// The settings for links in the footer that the node lacks: `help-address`, `terms-url` and `privacy-url`.
     pub missing_links: Vec<String>,
+    /// How many of the first 100 organisers have shows and no profile, so that their buyers get no receipts.
+    #[serde(default)]
+    pub organisers_without_profile: u32,
     /// Absent if the node has no schedule of backups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupsView>,

@@ -22,7 +22,7 @@ use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
-fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId), ApiError> {
+pub(super) fn ids(PathTexts(show, order): &PathTexts) -> Result<(ShowId, OrderId), ApiError> {
     Ok((path_id(show, "id")?, path_id(order, "orderId")?))
 }
 

@@ -3,6 +3,7 @@
 
 mod actions;
 mod buyer_name;
+mod exchange;
 mod issue;
 mod orders;
 mod totals;
@@ -20,6 +21,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(orders::show_order), Need::Sell, Load::Exempt)
         .route(routes!(orders::issued_tickets), Need::Sell, Load::Exempt)
         .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
+        .route(routes!(exchange::exchange_tickets), Need::Sell, Load::Exempt)
         .route(routes!(actions::record_repaid), Need::Sell, Load::Exempt)
         .route(routes!(actions::record_unpaid), Need::Sell, Load::Exempt)
         .route(routes!(actions::withdraw_repayments), Need::Sell, Load::Exempt)

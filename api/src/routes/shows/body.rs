@@ -2,8 +2,8 @@
 
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::{DateDetails, ShowChange};
-use holdfast_ledger::entities::{Show, ShowDetails};
+use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
+use holdfast_ledger::entities::{Show, ShowDetails, ShowFields, TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
 use holdfast_ledger::money::Currency;
@@ -55,6 +55,15 @@ pub struct ShowBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
+    /// `true`: a new venue, city or address names the same place, so the show is not moved. Requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    is_correction: Raw<'a>,
+    /// The tax rate of new categories, in percent. Categories that have the old rate follow a change. Requires cluster
+    /// version 8.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    tax_rate: Raw<'a>,
     /// The seller's name as buyers see it.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
@@ -124,6 +133,8 @@ impl Members for ShowBody<'_> {
         "endsAt",
         "asksName",
         "isOtherEvent",
+        "isCorrection",
+        "taxRate",
         "organiserName",
         "timeZone",
         "startsAt",
@@ -143,7 +154,7 @@ impl Members for ShowBody<'_> {
 
 impl ShowBody<'_> {
     /// Returns the details and the currency of a new show.
-    pub fn new_show(&self) -> Result<(DateDetails, Currency), ApiError> {
+    pub fn new_show(&self) -> Result<(DateDetails, Currency, ShowFields), ApiError> {
         let mut errors = FieldErrors::default();
         let required =
             [(self.name, "name"), (self.venue, "venue"), (self.time_zone, "timeZone"), (self.starts_at, "startsAt")];
@@ -151,26 +162,31 @@ impl ShowBody<'_> {
             errors.require(raw, field, "A new show needs this field");
         }
         let currency = errors.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
-        let date = self.applied_to_date(DateDetails::default(), &mut errors);
-        errors.settle(currency.map(|currency| (date, currency)))
+        let date = self.applied_to_date(DateDetails::default(), false, &mut errors);
+        let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
+        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate })))
     }
 
     /// Returns this change of a show.
-    pub fn change(&self, show: &Show) -> Result<ShowChange, ApiError> {
+    pub fn change(&self, show: &Show) -> Result<(ShowChange, ChangeFields), ApiError> {
         let mut errors = FieldErrors::default();
         if self.currency.is_some() && self.currency() != Some(show.currency) {
             errors.add("currency", "currency_differs", "A show keeps its currency");
         }
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
-        let date = self.applied_to_date(saved, &mut errors);
+        let is_correction = errors.flag(self.is_correction, "isCorrection");
+        let date = self.applied_to_date(saved, is_correction, &mut errors);
+        let rate = self.tax_rate.map(|_| tax_rate(filled(self.tax_rate), &mut errors).unwrap_or_default());
+        let tax_rate = rate.filter(|rate| *rate != show.tax_rate());
+        let tagged = ChangeFields { tax_rate, is_correction: is_correction.then_some(()), times_in_zone: None };
         let is_other_event = errors.flag(self.is_other_event, "isOtherEvent");
-        errors.settle(Some(ShowChange { date, is_other_event, terms: None }))
+        errors.settle(Some((ShowChange { date, is_other_event, terms: None }, tagged)))
     }
 
-    fn applied_to_date(&self, saved: DateDetails, errors: &mut FieldErrors) -> DateDetails {
+    fn applied_to_date(&self, saved: DateDetails, is_correction: bool, errors: &mut FieldErrors) -> DateDetails {
         let DateDetails { details: was, mut extras, .. } = saved;
         let details = self.applied(was.clone(), errors);
-        let is_left = |was: &str, new: &str| !was.is_empty() && normalised(was) != normalised(new);
+        let is_left = |was: &str, new: &str| !is_correction && !was.is_empty() && normalised(was) != normalised(new);
         if self.address.is_some() || is_left(&was.venue, &details.venue) || is_left(&was.city, &details.city) {
             let sent = errors.optional(filled(self.address), fields::text, "address", "Must be a string");
             extras.address = tidy(&sent.unwrap_or_default());
@@ -255,4 +271,10 @@ impl ShowBody<'_> {
         details.transfers_end_ms = time(self.transfers_end_at, "transfersEndAt", shifted(details.transfers_end_ms));
         details.sale_starts_ms = time(self.sale_starts_at, "saleStartsAt", details.sale_starts_ms);
     }
+}
+
+/// Reads a percentage: a number, or a string as people type it.
+pub fn tax_rate(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<TaxRate> {
+    let rate = fields::scalar(Some(raw?)).map_or(Err(TaxRateError::NotANumber), |text| text.parse::<TaxRate>());
+    rate.map_err(|error| errors.add("taxRate", "invalid", error.to_string())).ok()
 }

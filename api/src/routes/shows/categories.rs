@@ -4,8 +4,8 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::{Command, NewCategory, PriceTerms, PricedCategory};
-use holdfast_ledger::entities::{PriceRules, Show, TaxRate, TaxRateError};
+use holdfast_ledger::command::{NewCategory, PriceTerms, PricedCategory};
+use holdfast_ledger::entities::{Category, PriceFields, PriceRules, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
@@ -18,6 +18,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
+use super::body::tax_rate;
 use super::productions::AllDatesQuery;
 use super::visibility::own_show;
 use crate::app::App;
@@ -28,6 +29,7 @@ use crate::extract::{PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::CategoryView;
 use crate::routes::price_codes::{Audience, read_code};
 use crate::routes::tickets::price_or_free;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked};
@@ -59,7 +61,7 @@ pub struct CategoryBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     by_name_only: Raw<'a>,
-    /// The tax that all its prices include, in percent, such as `"7.7"`. The default is 0.
+    /// The tax that all its prices include, in percent, such as `"7.7"`. The default is the show's rate.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_rate: Raw<'a>,
@@ -93,6 +95,15 @@ struct NamedPriceBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     until: Raw<'a>,
+    /// `true`: `until` keeps its distance to the show's start, in a move and on other dates. `false`: it is a fixed time.
+    /// By default, an end from two days before the start follows it. Requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    follows_start: Raw<'a>,
+    /// `true`: a concession, which only a buyer who chooses it gets. Requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    by_name_only: Raw<'a>,
     /// The maximum number of tickets that are locked or sold at it.
     #[serde(borrow)]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
@@ -108,8 +119,20 @@ struct NamedPriceBody<'a> {
 }
 
 impl Members for NamedPriceBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["name", "price", "from", "until", "limit", "code", "previousName", "left", "needsCode", "closed"];
+    const KNOWN: &'static [&'static str] = &[
+        "name",
+        "price",
+        "from",
+        "until",
+        "followsStart",
+        "byNameOnly",
+        "limit",
+        "code",
+        "previousName",
+        "left",
+        "needsCode",
+        "closed",
+    ];
 }
 
 impl NamedPriceBody<'_> {
@@ -119,6 +142,10 @@ impl NamedPriceBody<'_> {
             until_ms: errors.time_ms(self.until, "until", zone),
             limit: self.limit.and_then(|_| errors.number(self.limit, "limit", 0..=CAPACITY_MAX)),
             code: new_code(self.code, errors),
+            tagged: PriceFields {
+                by_name_only: errors.flag(self.by_name_only, "byNameOnly").then_some(()),
+                follows_start: self.follows_start.map(|_| errors.flag(self.follows_start, "followsStart")),
+            },
         };
         let previous_name =
             self.previous_name.and_then(|_| errors.line(self.previous_name, "previousName", PRICE_NAME_CHARS_MAX));
@@ -135,7 +162,14 @@ fn new_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 }
 
 /// Returns a change of a category with the members that it omits, also those of its named prices.
-fn whole(change: &JsonBody, mut saved: CategoryView) -> JsonBody {
+fn whole(change: &JsonBody, (id, category): (CategoryId, &Category), show: &Show) -> JsonBody {
+    let mut saved = Audience::organiser(0).category(id, category, show);
+    // Unless the organiser has chosen, this depends on the new end.
+    saved
+        .prices
+        .iter_mut()
+        .zip(&category.prices)
+        .for_each(|(view, it)| view.follows_start = it.rules.tagged.follows_start);
     // The default depends on the name, and is only for a new category.
     saved.by_name_only.get_or_insert(false);
     let change = change.edited(|change| {
@@ -161,17 +195,8 @@ fn whole(change: &JsonBody, mut saved: CategoryView) -> JsonBody {
     change.over::<CategoryBody, _>(&saved)
 }
 
-/// Reads a percentage: a number, or a string as people type it.
-fn tax_rate(raw: Raw<'_>, errors: &mut FieldErrors) -> TaxRate {
-    let read = |_| fields::scalar(raw).map_or(Err(TaxRateError::NotANumber), |text| text.parse::<TaxRate>());
-    raw.map_or(Ok(TaxRate::ZERO), read).unwrap_or_else(|error| {
-        errors.add("taxRate", "invalid", error.to_string());
-        TaxRate::ZERO
-    })
-}
-
 impl CategoryBody<'_> {
-    fn read(&self, app: &App, show: &Show) -> Result<PricedCategory, ApiError> {
+    fn read(&self, app: &App, show: &Show, default_rate: TaxRate) -> Result<PricedCategory, ApiError> {
         let (currency, zone) = (show.currency, show.details.zone.as_deref().and_then(|name| Zone::read(name).ok()));
         let mut errors = FieldErrors::default();
         let name = errors.line(self.name, "name", CATEGORY_NAME_CHARS_MAX);
@@ -186,12 +211,19 @@ impl CategoryBody<'_> {
         let named = |price: NamedPriceBody, errors: &mut FieldErrors| {
             let name = errors.line(price.name, "name", PRICE_NAME_CHARS_MAX);
             let amount = price_or_free(app, price.price, currency, errors);
-            let terms = price.terms(zone.as_ref(), errors);
+            let mut terms = price.terms(zone.as_ref(), errors);
+            // An older cluster takes a price as it was read, with the default.
+            if !versions::has_price_meanings(app.cluster_version()) {
+                let sent = terms.rules.tagged.follows_start.take();
+                terms.rules.tagged.follows_start =
+                    sent.filter(|_| sent != terms.rules.follows_start(show.details.starts_ms));
+            }
             Some((name.zip(amount)?, terms))
         };
         let prices = sent.iter().take(NAMED_PRICES_MAX).enumerate();
         let (prices, terms) = prices.filter_map(|(at, price)| errors.element("prices", at, price, named)).unzip();
-        let (tax_rate, code_only) = (tax_rate(self.tax_rate, &mut errors), errors.flag(self.code_only, "codeOnly"));
+        let (tax_rate, code_only) =
+            (tax_rate(self.tax_rate, &mut errors).unwrap_or(default_rate), errors.flag(self.code_only, "codeOnly"));
         let (name, price) = errors.settle(name.zip(price))?;
         let new = NewCategory { name, price, prices, capacity, by_name_only };
         Ok(PricedCategory { new, tax_rate, code_only, terms })
@@ -249,21 +281,20 @@ async fn put(
         Some(id) => {
             let saved = app.read(Consistency::Stale, |state| query::category(state, id)).await?.value;
             let saved = saved.filter(|it| it.show == show).ok_or_else(|| ApiError::not_found("category_not_found"))?;
-            whole(&body, Audience::organiser(0).category(id, &saved, own.currency))
+            whole(&body, (id, &saved), &own)
         }
         None => body,
     };
-    let command = match body.parse_known::<CategoryBody>()?.read(app, &own)? {
-        priced if all_dates => Command::PutCategoryOnDates { show, category, priced: Box::new(priced) },
-        priced => priced.command(show, category, app.cluster_version()),
-    };
+    let default_rate = if category.is_none() { own.tax_rate() } else { TaxRate::ZERO };
+    let priced = body.parse_known::<CategoryBody>()?.read(app, &own, default_rate)?;
+    let command = priced.command(show, category, all_dates, app.cluster_version());
     let done = idempotency::once_for(app, caller, headers, &request, command).await??;
-    let Reply::Category { category: id, .. } = done.reply else {
+    let (&Reply::Category { category: id, .. }, kept) = done.reply.split_kept() else {
         unreachable!("a command on a category replies with its id")
     };
     let seen = app.read_own(done.index, |state| query::category(state, id)).await?;
     let row = seen.value.ok_or_else(|| ApiError::not_found("category_not_found"))?;
     let status = if category.is_some() { StatusCode::OK } else { StatusCode::CREATED };
-    let audience = Audience::organiser(done.now_ms);
-    Ok(marked(json(status, &audience.category(id, &row, own.currency), seen.index), done.replayed))
+    let view = CategoryView { kept_dates: kept.to_vec(), ..Audience::organiser(done.now_ms).category(id, &row, &own) };
+    Ok(marked(json(status, &view, seen.index), done.replayed))
 }

@@ -6,7 +6,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{Command, MoveTerms, ShowChange};
-use holdfast_ledger::entities::{JobKind, Show, ShowDetails, ShowStatus};
+use holdfast_ledger::entities::{JobKind, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::identity::is_move;
 use holdfast_ledger::limits::MESSAGE_CHARS_MAX;
@@ -61,7 +61,7 @@ impl Members for CancelBody<'_> {
     const KNOWN: &'static [&'static str] = &["message", "dryRun"];
 }
 
-/// The move of a show. It needs a different start, venue or city. Omitted members are unchanged.
+/// The move of a show. It needs a different start, venue, city or address. Omitted members are unchanged.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = Move, example = json!({"startsAt": "2031-04-17T19:30", "message": "Our Hamlet is ill."}))]
 #[serde(rename_all = "camelCase")]
@@ -205,7 +205,7 @@ pub async fn relocate(
     let (sent, id, expected) = (body.parse_known::<MoveBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
     check_published(id, &show)?;
-    let change = body.parse::<ShowBody>()?.change(&show)?;
+    let (change, tagged) = body.parse::<ShowBody>()?.change(&show)?;
     let (details, now_ms, mut errors) = (&change.date.details, app.now_s() * 1_000, FieldErrors::default());
     let zone = details.zone.as_deref().and_then(|name| Zone::read(name).ok());
     let refunds_end_ms = errors.time_ms(filled(sent.refunds_until), "refundsUntil", zone.as_ref());
@@ -214,7 +214,7 @@ pub async fn relocate(
     if is_dry_run || query.dry_run == Some(true) {
         check_start(&app, &show, &change)?;
         let version = app.cluster_version();
-        let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, details, refunds_end_ms, now_ms, version)?));
+        let refunds_end_at = Some(rfc3339(checked_deadline_ms(&show, &change, refunds_end_ms, now_ms, version)?));
         let (found, index) = DryRun::read(&app, (&caller, limited), id, JobKind::Move).await?;
         return Ok(json(StatusCode::OK, &DryRun { refunds_end_at, ..found }, index));
     }
@@ -222,7 +222,7 @@ pub async fn relocate(
     // instead.
     let key = idempotency::key(&headers, &codec::encode(&("move", id, expected, body.bytes())))?;
     let change = ShowChange { terms: Some(MoveTerms { refunds_end_ms, message }), ..change };
-    let command = revision(&app, (id, &show), expected, change, false)?;
+    let command = revision(&app, (id, &show), expected, (change, tagged), false).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
     jobs::accepted(&app, id, &done).await
 }
@@ -230,16 +230,16 @@ pub async fn relocate(
 /// Returns the deadline for refunds that a move would set, or the ledger's rejection of that move.
 fn checked_deadline_ms(
     show: &Show,
-    details: &ShowDetails,
+    ShowChange { date, .. }: &ShowChange,
     wanted_ms: Option<u64>,
     now_ms: u64,
     version: Version,
 ) -> Result<u64, ApiError> {
     let invalid = |field| refused(&Refusal::Invalid { field }, now_ms);
-    if !is_move(show, details, version) {
+    if !is_move(show, &date.details, &date.extras.address, version) {
         return Err(invalid(Field::Move));
     }
-    show.move_refunds_end_ms(details.starts_ms, wanted_ms, now_ms).ok_or_else(|| invalid(Field::RefundsUntil))
+    show.move_refunds_end_ms(date.details.starts_ms, wanted_ms, now_ms).ok_or_else(|| invalid(Field::RefundsUntil))
 }
 
 /// `POST /api/shows/:id/messages`: emails a message to each payer and holder of a show. A show has at most 10.

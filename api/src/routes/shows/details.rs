@@ -61,14 +61,13 @@ impl Detailed {
 
     /// Returns the show as its reader sees it, who has given `code`.
     fn view(&self, code: Option<&str>) -> ShowView<'_> {
-        let currency = self.stocked.show.currency;
         let mut view = ShowView::new(&self.stocked);
         view.seller.clone_from(&self.seller);
         let audience = Audience { is_staff: self.is_staff, sees_codes: self.sees_codes, code, now_ms: self.now_ms };
         view.accepts_codes = self.categories.iter().flat_map(|(_, row)| &row.prices).any(|it| it.rules.code.is_some());
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
         view.free += seen.clone().filter(|(_, row)| row.code_only).map(|(_, row)| row.stock.free).sum::<u32>();
-        view.categories = Some(seen.map(|(id, row)| audience.category(*id, row, currency)).collect());
+        view.categories = Some(seen.map(|(id, row)| audience.category(*id, row, &self.stocked.show)).collect());
         view
     }
 
@@ -126,16 +125,16 @@ pub async fn create(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (date, currency) = body.parse_known::<ShowBody>()?.new_show()?;
-    let command = creation(&caller, date, currency, app.cluster_version());
+    let new = body.parse_known::<ShowBody>()?.new_show()?;
+    let command = creation(&caller, new, app.cluster_version());
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Show { show: id, .. } = done.reply else { unreachable!("creating a show replies with its id") };
     Ok(located(changed(&app, &caller, StatusCode::CREATED, id, &done).await?, &format!("/api/shows/{id}")))
 }
 
-/// `PATCH /api/shows/:id`: changes the members that are sent. A new start, venue or city moves a published show: its
-/// tickets stay valid, and their buyers are notified. With `allDates`, the other dates get its texts and rules, and the
-/// place and times that change, but keep their start. All of them change, or none.
+/// `PATCH /api/shows/:id`: changes the members that are sent. A new start, venue, city or address moves a published
+/// show: its tickets stay valid, and their buyers are notified. With `allDates`, each changed member but the start also
+/// changes on the other dates that had the same value. All of them change, or none.
 #[utoipa::path(
     patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])), params(AllDatesQuery, IdempotencyParam),
     request_body = ShowBody, responses((status = 200, description = "The changed show", body = ShowView))
@@ -157,7 +156,7 @@ pub async fn revise(
     let mut request = codec::encode(&(id, expected, body.bytes())).to_vec();
     request.extend(query.is_set().then_some(1));
     let key = idempotency::key(&headers, &request)?;
-    let command = revision(&app, (id, &show), expected, change, query.is_set())?;
+    let command = revision(&app, (id, &show), expected, change, query.is_set()).await?;
     let done = revised(app.propose(caller.actor(), key, command).await?, expected)?;
     changed(&app, &caller, StatusCode::OK, id, &done).await
 }
@@ -202,8 +201,10 @@ pub async fn changed(
     done: &Done,
 ) -> Result<Response, ApiError> {
     let seen = found(app.read_own(done.index, |state| Detailed::read(app, state, id, Some(caller))).await?)?;
-    let view = seen.value.view(None);
+    let mut view = seen.value.view(None);
+    let tag = seen.value.tag(&view);
+    view.kept_dates = done.reply.split_kept().1.to_vec();
     let mut response = json(status, &view, seen.index);
-    response.headers_mut().insert(header::ETAG, seen.value.tag(&view).value());
+    response.headers_mut().insert(header::ETAG, tag.value());
     Ok(marked(response, done.replayed))
 }

@@ -8,8 +8,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_intake::moment;
-use holdfast_ledger::entities::Permission;
-use holdfast_ledger::entities::Show;
+use holdfast_ledger::entities::{Permission, Show};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, ShowFilter};
@@ -22,10 +21,9 @@ use super::matching::{Search, Zones};
 use super::view::StockedShow;
 use super::visibility::check_version;
 use crate::app::{App, Ledger};
-use crate::extract::acting;
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, QueryOf};
+use crate::extract::{PageQuery, QueryOf, acting};
 use crate::model::shows::ShowView;
 use crate::routes::tickets::PriceRange;
 use crate::wire::error::ApiError;
@@ -51,6 +49,8 @@ pub struct ShowsQuery {
     from: Option<String>,
     /// The latest start (exclusive).
     to: Option<String>,
+    /// Leaves out the shows that have ended before this time. One without an end counts by its start.
+    ends_from: Option<String>,
     /// The minimum `lowestPrice`. Without `currency`, it is compared in each show's own currency.
     min_price: Option<String>,
     /// The maximum `lowestPrice`.
@@ -75,6 +75,7 @@ struct Wanted {
     search: Option<Search>,
     from_ms: Option<u64>,
     to_ms: Option<u64>,
+    ends_from_ms: Option<u64>,
     prices: PriceRange,
 }
 
@@ -93,6 +94,7 @@ impl ShowsQuery {
             search: given(&self.q).and_then(Search::new),
             from_ms: time_ms(&self.from, "from")?,
             to_ms: time_ms(&self.to, "to")?,
+            ends_from_ms: time_ms(&self.ends_from, "endsFrom")?,
             prices: PriceRange::read(given(&self.min_price), given(&self.max_price), given(&self.currency))?,
         })
     }
@@ -134,7 +136,9 @@ impl Wanted {
 
     fn has(&self, state: &Ledger, id: ShowId, show: &Show, zones: &mut Zones) -> Result<bool, StoreError> {
         let starts_ms = show.details.starts_ms;
-        if self.from_ms.is_some_and(|from_ms| starts_ms < from_ms) || self.to_ms.is_some_and(|to_ms| to_ms <= starts_ms)
+        if Some(show.extras.ends_ms.unwrap_or(starts_ms)) < self.ends_from_ms
+            || self.from_ms.is_some_and(|from_ms| starts_ms < from_ms)
+            || self.to_ms.is_some_and(|to_ms| to_ms <= starts_ms)
         {
             return Ok(false);
         }
@@ -152,7 +156,7 @@ impl Wanted {
     }
 
     fn is_filtered(&self) -> bool {
-        self.search.is_some() || self.prices != PriceRange::default()
+        self.search.is_some() || self.ends_from_ms.is_some() || self.prices != PriceRange::default()
     }
 }
 

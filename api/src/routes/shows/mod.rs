@@ -11,6 +11,7 @@ mod dry_run;
 mod jobs;
 mod list;
 pub mod matching;
+mod moved_seats;
 mod offers;
 mod orders;
 mod picture;
@@ -43,6 +44,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(productions::delete_draft), Need::Sell, Load::Exempt)
         .route(routes!(productions::dates), Need::SellOrRead, Load::Exempt)
         .route(routes!(resale::resale_offers), Need::SellOrRead, Load::Look)
+        .route(routes!(moved_seats::move_seats), Need::Sell, Load::Exempt)
         .route(routes!(details::publish), Need::Sell, Load::Exempt)
         .route(routes!(changes::cancel), Need::Sell, Load::Exempt)
         .route(routes!(changes::relocate), Need::Sell, Load::Exempt)

@@ -1,10 +1,12 @@
 //! The dates of a production, the commands that create and change them, and the deletion of drafts and categories.
 
+use holdfast_ledger::command::{ChangeFields, Command, DateDetails, MoveTerms, ShowChange};
+use holdfast_ledger::entities::{Show, ShowExtras, ShowFields, ShowStatus};
+use std::collections::BTreeMap;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::parse_rfc3339;
-use holdfast_ledger::command::{Command, DateDetails, MoveTerms, ShowChange};
-use holdfast_ledger::entities::{Show, ShowExtras, ShowStatus};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::identity::inherited_production;
 use holdfast_ledger::limits::{DATES_PER_CHANGE_MAX, PAGE_ROWS_MAX};
@@ -24,6 +26,7 @@ use crate::extract::paging::LongListing;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, idempotency};
 use crate::model::shows::ShowView;
+use crate::routes::door::entry_window::zone_of;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
@@ -45,7 +48,14 @@ impl AllDatesQuery {
 }
 
 /// Returns the command that creates a draft. Below version 7, a show's production follows from its details.
-pub fn creation(caller: &Caller, date: DateDetails, currency: Currency, version: Version) -> Command {
+pub fn creation(
+    caller: &Caller,
+    (date, currency, tagged): (DateDetails, Currency, ShowFields),
+    version: Version,
+) -> Command {
+    if tagged != ShowFields::default() {
+        return Command::CreateTaggedDate { date: Box::new(date), currency, tagged };
+    }
     let is_implied = |production| {
         !versions::has_productions(version) && production == inherited_production(caller.signed_in.user, &date.details)
     };
@@ -56,11 +66,11 @@ pub fn creation(caller: &Caller, date: DateDetails, currency: Currency, version:
 }
 
 /// Returns the command that changes a show, if it has the version `expected` or still the one that was read.
-pub fn revision(
+pub async fn revision(
     app: &App,
     (id, show): (ShowId, &Show),
     expected: Option<u64>,
-    change: ShowChange,
+    (change, mut tagged): (ShowChange, ChangeFields),
     all_dates: bool,
 ) -> Result<Command, ApiError> {
     let (version, date) = (expected.or(Some(show.version)), &change.date);
@@ -68,6 +78,12 @@ pub fn revision(
     if all_dates && date.details.zone != show.details.zone {
         let message = "A new time zone cannot be applied to all dates. Change each date, with its start";
         return Err(ApiError::bad_field("timeZone", "invalid", message));
+    }
+    if date.details.zone != show.details.zone && versions::has_price_meanings(app.cluster_version()) {
+        tagged.times_in_zone = Some(times_in_zone(app, show, date).await?);
+    }
+    if tagged != ChangeFields::default() {
+        return Ok(Command::ChangeTaggedShow { show: id, version, change: Box::new(change), all_dates, tagged });
     }
     let is_plain = date.extras == show.extras && date.production.is_none_or(|it| Some(it) == show.production());
     if versions::has_productions(app.cluster_version()) || all_dates || !is_plain {
@@ -82,6 +98,15 @@ pub fn revision(
         }
         None => Command::ReviseShow { show: id, details, version },
     })
+}
+
+/// Returns each time in the periods of a show's prices, with the time at which the new zone has the same clock.
+async fn times_in_zone(app: &App, show: &Show, new: &DateDetails) -> Result<BTreeMap<u64, u64>, ApiError> {
+    let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
+    let (was, is) = (zone_of(&show.details), zone_of(&new.details));
+    let prices = categories.iter().flat_map(|(_, category)| &category.prices);
+    let times = prices.flat_map(|price| [price.rules.from_ms, price.rules.until_ms]).flatten();
+    Ok(times.filter_map(|ms| Some((ms, was.same_clock_in(&is, ms)?))).collect())
 }
 
 /// Rejects a new start in the past, where the ledger does not decide.

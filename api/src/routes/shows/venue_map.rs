@@ -239,7 +239,7 @@ async fn apply(
             let mut moved = Vec::new();
             for segment in &theirs.stock.segments {
                 let Some(twin) = twins.get(&(&segment.section, &segment.row, &segment.seats)) else {
-                    let (starts, place) = (rfc3339(theirs.starts_ms), segment.place());
+                    let (starts, place) = (rfc3339(theirs.show.details.starts_ms), segment.place());
                     let message = format!("The date {} has other seats in {place}", &starts.as_str()[..10]);
                     let error =
                         ApiError::new(StatusCode::CONFLICT, vec![FieldError::new("date_rejects_change", message)]);

@@ -51,6 +51,8 @@ pub enum Rejection {
     /// It is listed for resale.
     Listed,
     Resold,
+    /// The buyer has got another ticket for it.
+    Exchanged,
     /// At a door: it is for another show.
     OtherShow,
     /// At a door: another seller has sold it.
@@ -73,6 +75,7 @@ impl From<Void> for Rejection {
             Void::ShowCancelled => Rejection::Cancelled,
             Void::Transferred => Rejection::Transferred,
             Void::Listed => Rejection::Listed,
+            Void::Exchanged => Rejection::Exchanged,
             Void::Resold => Rejection::Resold,
         }
     }
@@ -92,6 +95,7 @@ impl Rejection {
             "show_cancelled" => Rejection::Cancelled,
             "ticket_transferred" => Rejection::Transferred,
             "ticket_listed" => Rejection::Listed,
+            "ticket_exchanged" => Rejection::Exchanged,
             "ticket_resold" => Rejection::Resold,
             _ => return None,
         })

@@ -223,6 +223,11 @@ impl ApiError {
         self
     }
 
+    pub fn with_status(mut self, status: StatusCode) -> ApiError {
+        self.0.status = status;
+        self
+    }
+
     pub fn retry_after(mut self, seconds: u64) -> ApiError {
         self.0.retry_after_s = Some(seconds);
         self

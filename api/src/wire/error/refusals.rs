@@ -162,6 +162,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
         Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
         Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
+        Bound::Exchanges => (StatusCode::CONFLICT, "This order has exchanged too many tickets"),
         Bound::Names => (StatusCode::CONFLICT, "The show was renamed too often"),
         Bound::Dates => (StatusCode::CONFLICT, "The production has too many coming dates to change them at once"),
         Bound::Messages => (StatusCode::CONFLICT, "The buyers of this show have had too many messages"),

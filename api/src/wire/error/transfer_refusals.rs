@@ -13,6 +13,7 @@ pub(super) fn status_and_message(refusal: &TransferRefusal) -> (StatusCode, &'st
         TransferRefusal::Used => conflict("These tickets have already been accepted"),
         TransferRefusal::Expired => conflict("This link has expired; ask the sender for a new one"),
         TransferRefusal::Cancelled => conflict("This link was cancelled; ask the sender about it"),
+        TransferRefusal::OtherProduction => conflict("Choose a date of the same event, in the same currency"),
         TransferRefusal::Own => conflict("These are your own tickets; send the link to your friend"),
         TransferRefusal::ResaleNotFound => (StatusCode::NOT_FOUND, "This ticket is not listed for resale"),
         TransferRefusal::PriceTooHigh { .. } => conflict("You cannot ask for more than you paid"),
@@ -28,19 +29,23 @@ pub fn obstacle_message(obstacle: Obstacle) -> &'static str {
         Obstacle::Offered => "This ticket is being sent to somebody; take it back first",
         Obstacle::Listed => "This ticket is listed for resale; withdraw the listing first",
         Obstacle::Resold => "This ticket has been resold",
-        Obstacle::Transferred => "This ticket was transferred, so its first code is void and it cannot be resold",
+        Obstacle::Transferred => {
+            "This ticket was transferred, so its first code is void and it cannot be resold or exchanged"
+        }
         Obstacle::Refunded => "This ticket was refunded, or is being refunded",
         Obstacle::ShowCancelled => "This event is cancelled",
         Obstacle::Closed => "Tickets for this event can no longer be transferred or resold",
         Obstacle::ResaleForbidden => "The organiser does not allow resale",
         Obstacle::NotCaptured => "Your payment is still being processed; try again later",
-        Obstacle::Disputed => "The payment for this ticket is disputed, so it cannot be refunded for a resale",
+        Obstacle::Disputed => "The payment for this ticket is disputed, so it cannot be resold or exchanged",
         Obstacle::ChargeTooOld => "The payment is more than 180 days old, so it cannot be refunded for a resale",
         Obstacle::NothingPaid => "This ticket was free, or its price was refunded, so it cannot be resold",
         Obstacle::BoxOffice => "This ticket was paid at the box office, so it cannot be resold",
         Obstacle::TooManyOffers => "A ticket can be offered 100 times, and you can have 50 open transfers and listings",
+        Obstacle::Exchanged => "This ticket was exchanged for another",
+        Obstacle::RefundedInOrder => "This seat was refunded in the same order; choose other seats",
         Obstacle::IsListing => "This ticket is a resale; only its reseller can withdraw it",
-        Obstacle::Migrating => "Resale is not available during an upgrade; try again in a few minutes",
+        Obstacle::Migrating => "This is not available during an upgrade; try again in a few minutes",
     }
 }
 

@@ -90,6 +90,16 @@ impl FieldErrors {
         raw: &'a RawValue,
         read: impl FnOnce(T, &mut FieldErrors) -> Option<R>,
     ) -> Option<R> {
+        self.object(format_args!("{field}[{at}]"), raw, read)
+    }
+
+    /// Reads a member that is an object. Its errors name their fields below `path`.
+    pub fn object<'a, T: Deserialize<'a> + Members, R>(
+        &mut self,
+        path: impl std::fmt::Display,
+        raw: &'a RawValue,
+        read: impl FnOnce(T, &mut FieldErrors) -> Option<R>,
+    ) -> Option<R> {
         let mut own = unknown_members::<T>(raw.get().as_bytes());
         let object = serde_json::from_str(raw.get()).ok().filter(|_| raw.get().starts_with('{'));
         if object.is_none() {
@@ -98,7 +108,7 @@ impl FieldErrors {
         let value = object.and_then(|object| read(object, &mut own));
         self.0.extend(own.0.into_iter().map(|error| {
             let member = error.field.map(|member| format!(".{member}")).unwrap_or_default();
-            FieldError { field: Some(format!("{field}[{at}]{member}").into()), ..error }
+            FieldError { field: Some(format!("{path}{member}").into()), ..error }
         }));
         value
     }

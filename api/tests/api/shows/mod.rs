@@ -2,6 +2,7 @@
 
 mod buying;
 mod changes;
+mod copies;
 mod finding;
 mod guest_orders;
 mod guests;

@@ -82,7 +82,7 @@ fn check_items(items: &[IssueItem]) -> Result<(), Refusal> {
     Ok(())
 }
 
-fn check_open<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
+pub(super) fn check_open<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
     let organiser = show.organiser.ok_or(Refusal::ShowNotFound)?;
     let closed = match show.status {
         ShowStatus::Draft => Some(Closed::Draft),
@@ -121,7 +121,7 @@ fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a Issue, show: &Show) -> Re
     Ok(plan)
 }
 
-fn has_room(category: &Category, quantity: u32) -> bool {
+pub(super) fn has_room(category: &Category, quantity: u32) -> bool {
     !category.is_promised() && category.largest_order() >= quantity
 }
 
@@ -136,7 +136,7 @@ fn best_category<S: Write>(entry: &mut Entry<S>, show: &Show, quantity: u32) -> 
 }
 
 /// Checks that a seat of the show is free or kept back, and returns its category.
-fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: TicketId) -> Result<CategoryId, Stop> {
+pub(super) fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: TicketId) -> Result<CategoryId, Stop> {
     let ticket = entry.ticket_seen(id)?.filter(|ticket| ticket.show == Some(show));
     let ticket = ticket.ok_or(Refusal::TicketNotFound { ticket: id })?;
     let category = ticket.allocation.ok_or(Refusal::TicketNotFound { ticket: id })?.category;

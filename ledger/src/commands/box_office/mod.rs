@@ -1,6 +1,7 @@
 //! The commands by which an organiser's staff issue tickets and help buyers, and the buyer's name.
 
 pub(super) mod correct_buyer_email;
+pub(super) mod exchange_tickets;
 pub(super) mod issue_tickets;
 pub(super) mod record_repaid;
 pub(super) mod record_unpaid;

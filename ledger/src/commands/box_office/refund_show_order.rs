@@ -45,7 +45,7 @@ pub(crate) fn run<S: Write>(
         RefundPart::Amount(amount) => refund_amount(entry, refunding, *amount, Some(&own))?,
     };
     if let (true, Reply::Refund { refund, .. }) = (is_issued, &reply) {
-        entry.repay(id, Some(*refund), staff)?;
+        entry.repay((show, id), Some(*refund), staff)?;
     }
     Ok(reply)
 }

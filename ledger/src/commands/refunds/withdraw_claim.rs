@@ -35,9 +35,9 @@ pub(crate) fn run<S: Write>(
     let mut refunding = entry.open_refunds(order, row)?;
     let book = &mut refunding.book;
     let ids: Vec<_> = match claims {
-        Claims::OfBoxOffice(_) => book
+        Claims::OfBoxOffice(show) => book
             .with_status(RefundStatus::Owed)
-            .filter(|(_, it)| it.channel == RefundChannel::BoxOffice)
+            .filter(|(_, it)| it.channel == RefundChannel::BoxOffice && it.concerns(show))
             .map(|(id, _)| id)
             .collect(),
         Claims::One(id) => match book.get(id).ok_or(Refusal::RefundNotFound)? {

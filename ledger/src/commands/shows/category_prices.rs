@@ -30,9 +30,7 @@ pub(super) fn with_rules(
         (None, Some(old)) => (old.tax_rate, old.code_only),
         (None, None) => (TaxRate::ZERO, false),
     };
-    if new.tax_rate > TaxRate::MAX {
-        return Err(Refusal::Price(PriceRefusal::InvalidTaxRate));
-    }
+    check_tax_rate(new.tax_rate)?;
     for (at, (price, before)) in new.prices.iter_mut().zip(before).enumerate() {
         if let Some(before) = before {
             (price.id, price.taken, price.rules) = (before.id, before.taken, before.rules.clone());
@@ -43,6 +41,7 @@ pub(super) fn with_rules(
         if let Some(terms) = terms.get(at) {
             price.rules = terms.rules.clone();
             price.rules.code = terms.rules.code.as_deref().map(|code| code.trim().to_string());
+            price.rules.tagged.follows_start = terms.rules.until_ms.and(terms.rules.tagged.follows_start);
             check_rules(at as u32, price).map_err(Refusal::Price)?;
         }
     }
@@ -78,4 +77,8 @@ fn check_rules(at: u32, price: &CategoryPrice) -> Result<(), PriceRefusal> {
         return Err(PriceRefusal::LimitTooLow { at, taken: price.taken });
     }
     Ok(())
+}
+
+pub(super) fn check_tax_rate(rate: TaxRate) -> Result<(), Refusal> {
+    if rate > TaxRate::MAX { Err(Refusal::Price(PriceRefusal::InvalidTaxRate)) } else { Ok(()) }
 }

@@ -1,5 +1,5 @@
-//! `ChangeShow`: replaces the details of a show, or of all coming dates of its production. By its organiser. Since
-//! version 7 of the cluster.
+//! `ChangeShow` and `ChangeTaggedShow`: replace the details of a show, or of all coming dates of its production. By its
+//! organiser. Since version 7 of the cluster.
 //!
 //! - Tickets read name, venue and times from their show, so the change of a date is one write.
 //! - A new start, venue or city moves a published show, and the new start must be in the future. Live orders are
@@ -11,23 +11,30 @@
 //! - A start that is six hours or more later clears the admissions. Listings end when the new details end the show's
 //!   resale.
 //! - A lower limit for each buyer takes nothing from those who have more.
-//! - Other dates get the texts and rules. They get the place and the times only if these change, and keep their start.
+//! - Since version 8, a new address is a move too, and the organiser can declare a new place a correction.
+//! - Since version 8, the periods of prices follow a new start or zone, and categories follow a new tax rate.
+//! - `other_dates.rs` has what the other dates get.
 //!
-//! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none".
+//! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
+//! "a place is corrected or left", "prices follow their show".
 
+use super::category_prices::check_tax_rate;
 use super::create_show::own_show;
+use super::other_dates::{OtherDate, copied_details};
 use super::publish_show::check_unique;
-use crate::command::{DateDetails, ShowChange};
-use crate::entities::{AuditAction, JobKind, Move, Show, ShowDetails, ShowExtras, ShowStatus};
+use super::put_category::{self, CategoryPut};
+use crate::command::{ChangeFields, DateDetails, ShowChange};
+use crate::entities::{AuditAction, JobKind, Move, Shift, Show, ShowDetails, ShowStatus, TaxRate};
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::event::EventType;
 use crate::id::{JobId, ShowId};
 use crate::identity::{self, are_in_other_cities, key_of_show, normalised, sale_end_after_move};
-use crate::limits::{MOVES_PER_SHOW_MAX, NAMES_PER_SHOW_MAX};
+use crate::limits::{MOVES_PER_SHOW_MAX, NAMES_PER_SHOW_MAX, TIME_MS_MAX};
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::{check_extras, check_message, check_show};
+use crate::version::Feature;
 
 /// The change of one date, which has passed all checks.
 struct Checked {
@@ -36,6 +43,9 @@ struct Checked {
     date: DateDetails,
     /// Whether tickets may have been locked under a name that the show no longer has.
     is_renamed: bool,
+    /// Whether the organiser has declared a new place a correction.
+    is_corrected: bool,
+    tagged: ChangeFields,
     /// The deadline for refunds, if the change is a move.
     refunds_end_ms: Option<u64>,
 }
@@ -44,7 +54,7 @@ pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     (id, version): (ShowId, Option<u64>),
-    change: &ShowChange,
+    (change, tagged): (&ShowChange, &ChangeFields),
     all_dates: bool,
 ) -> Decided {
     let show = own_show(entry, caller, id)?;
@@ -55,16 +65,24 @@ pub(crate) fn run<S: Write>(
     if let Some(production) = change.date.production.filter(|wanted| Some(*wanted) != show.production()) {
         entry.check_production(production, show.organiser)?;
     }
-    let own = check(entry, id, &show, change)?;
-    let mut others: Vec<Checked> = Vec::new();
+    let own = check(entry, id, &show, change, tagged.clone())?;
+    let (mut others, mut kept) = (Vec::new(), Vec::new());
     for (other_id, other) in entry.other_dates(id, &show, all_dates)? {
-        let date = copied(&show, &own.date, &other);
-        let is_same = (&date.details, &date.extras) == (&other.details, &other.extras);
+        let mut target = OtherDate::new(&show, &other);
+        let date = match entry.has(Feature::DateChanges) {
+            true => target.details(&own.date),
+            false => copied_details(&show, &own.date, &other),
+        };
+        let tax_rate = tagged.tax_rate.map(|rate| target.value(&show.tax_rate(), &rate, &other.tax_rate()));
+        let tax_rate = tax_rate.filter(|rate| *rate != other.tax_rate());
+        let tagged = ChangeFields { tax_rate, is_correction: tagged.is_correction, times_in_zone: None };
+        kept.extend(target.has_kept.then_some(other_id));
+        let is_same = (&date.details, &date.extras) == (&other.details, &other.extras) && tax_rate.is_none();
         if is_same && date.production.is_none_or(|wanted| Some(wanted) == other.production()) {
             continue;
         }
         let change = ShowChange { date, is_other_event: change.is_other_event, terms: None };
-        let checked = check(entry, other_id, &other, &change).and_then(|it| check_apart(it, &own, &others));
+        let checked = check(entry, other_id, &other, &change, tagged).and_then(|it| check_apart(it, &own, &others));
         others.push(on_date(other_id, &other, checked)?);
     }
     let message = change.terms.as_ref().map_or("", |terms| terms.message.as_str());
@@ -74,10 +92,16 @@ pub(crate) fn run<S: Write>(
             entry.audit_show(caller, AuditAction::MoveShow, show)?;
         }
     }
-    Ok(reply)
+    Ok(reply.with_kept(kept))
 }
 
-fn check<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show, change: &ShowChange) -> Result<Checked, Stop> {
+fn check<S: Write>(
+    entry: &mut Entry<S>,
+    id: ShowId,
+    show: &Show,
+    change: &ShowChange,
+    tagged: ChangeFields,
+) -> Result<Checked, Stop> {
     let (was, mut date, now_ms) = (&show.details, change.date.clone(), entry.now_ms());
     let (details, starts_ms) = (&mut date.details, change.date.details.starts_ms);
     details.sale_ends_ms = sale_end_after_move([was.sale_ends_ms, details.sale_ends_ms], was.starts_ms, starts_ms);
@@ -89,13 +113,17 @@ fn check<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show, change: &ShowC
     check_show(details)?;
     check_extras(&date.extras, starts_ms)?;
     let has_other_name = is_published && normalised(&was.name) != normalised(&details.name);
-    let is_move = identity::is_move(show, details, entry.state.meta.version) || has_other_name && change.is_other_event;
+    check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
+    let is_elsewhere = identity::is_move(show, details, &date.extras.address, entry.state.meta.version);
+    let keeps_start = starts_ms / identity::MINUTE_MS == was.starts_ms / identity::MINUTE_MS;
+    let is_corrected = is_elsewhere && keeps_start && tagged.is_correction.is_some();
+    let is_move = is_elsewhere && !is_corrected || has_other_name && change.is_other_event;
     match &change.terms {
         Some(_) if !is_move => return Err(Refusal::Invalid { field: Field::Move }.into()),
         Some(terms) => check_message(&terms.message)?,
         None => {}
     }
-    if is_move || has_other_name {
+    if is_elsewhere || has_other_name {
         check_unique(entry, id, details)?;
     }
     let is_renamed = entry.has_productions() && is_published && was.name != details.name;
@@ -109,7 +137,7 @@ fn check<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show, change: &ShowC
         let end_ms = show.move_refunds_end_ms(starts_ms, wanted_ms, now_ms);
         refunds_end_ms = Some(end_ms.ok_or(Refusal::Invalid { field: Field::RefundsUntil })?);
     }
-    Ok(Checked { id, is_published, date, is_renamed, refunds_end_ms })
+    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, refunds_end_ms })
 }
 
 /// Checks that a date does not become the same show as one that changes with it.
@@ -128,43 +156,35 @@ fn check_apart(date: Checked, own: &Checked, others: &[Checked]) -> Result<Check
     }
 }
 
-/// Returns the details that `other` gets when `source` gets the details `new`.
-fn copied(source: &Show, new: &DateDetails, other: &Show) -> DateDetails {
-    fn if_changed<T: Clone + PartialEq>(was: &T, new: &T, own: &T) -> T {
-        if was == new { own.clone() } else { new.clone() }
+/// Lets a show's categories follow its new start, zone and tax rate, before the show gets them.
+fn adapt_categories<S: Write>(entry: &mut Entry<S>, checked: &Checked) -> Result<(), Stop> {
+    let (show, tagged) = (entry.show_required(checked.id)?.clone(), &checked.tagged);
+    let start = Shift { from_ms: show.details.starts_ms, to_ms: checked.date.details.starts_ms };
+    let in_zone =
+        |ms: u64| tagged.times_in_zone.as_ref().and_then(|it| it.get(&ms)).map_or(ms, |new| TIME_MS_MAX.min(*new));
+    for id in &show.categories {
+        let old = entry.category_required(*id)?;
+        let mut new = old.clone();
+        new.tax_rate = tagged.tax_rate.filter(|_| old.tax_rate == show.tax_rate()).unwrap_or(old.tax_rate);
+        for price in &mut new.prices {
+            let follows = price.rules.follows_start(start.from_ms);
+            price.rules = price.rules.moved(start, in_zone);
+            // A fixed end stays fixed when the start comes near it.
+            if price.rules.follows_start(start.to_ms) != follows {
+                price.rules.tagged.follows_start = follows;
+            }
+        }
+        if new != *old {
+            put_category::write(entry, CategoryPut::Change(*id, new))?;
+        }
     }
-    let (was, to, own) = (&source.details, &new.details, &other.details);
-    let distance = |ms: Option<u64>, starts_ms: u64| ms.map(|ms| i128::from(ms) - i128::from(starts_ms));
-    // The time 0 means "never" on every date.
-    let shifted =
-        |ms: Option<u64>| ms.map(|ms| if ms == 0 { 0 } else { (ms + own.starts_ms).saturating_sub(to.starts_ms) });
-    let time = |was_ms, new_ms, own_ms| match distance(was_ms, was.starts_ms) == distance(new_ms, to.starts_ms) {
-        true => own_ms,
-        false => shifted(new_ms),
-    };
-    let details = ShowDetails {
-        venue: if_changed(&was.venue, &to.venue, &own.venue),
-        city: if_changed(&was.city, &to.city, &own.city),
-        zone: if_changed(&was.zone, &to.zone, &own.zone),
-        starts_ms: own.starts_ms,
-        doors_ms: time(was.doors_ms, to.doors_ms, own.doors_ms),
-        sale_starts_ms: if_changed(&was.sale_starts_ms, &to.sale_starts_ms, &own.sale_starts_ms),
-        sale_ends_ms: time(was.sale_ends_ms, to.sale_ends_ms, own.sale_ends_ms),
-        refunds_end_ms: shifted(to.refunds_end_ms),
-        transfers_end_ms: shifted(to.transfers_end_ms),
-        ..to.clone()
-    };
-    let ends_ms = time(source.extras.ends_ms, new.extras.ends_ms, other.extras.ends_ms);
-    let extras = ShowExtras {
-        address: if_changed(&source.extras.address, &new.extras.address, &other.extras.address),
-        ends_ms,
-        day_break_ms: if ends_ms == other.extras.ends_ms { other.extras.day_break_ms } else { new.extras.day_break_ms },
-        asks_name: new.extras.asks_name,
-    };
-    DateDetails { details, extras, production: new.production }
+    Ok(())
 }
 
 fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, message: &str) -> Decided {
+    if entry.has(Feature::PriceMeanings) {
+        adapt_categories(entry, &checked)?;
+    }
     let Checked { id, date: DateDetails { details, extras, production }, is_renamed, refunds_end_ms, .. } = checked;
     let ShowDetails { name, venue, city, starts_ms, .. } = entry.show_required(id)?.details.clone();
     let (now_ms, city) = (entry.now_ms(), entry.has_productions().then_some(city));
@@ -175,6 +195,7 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
     let event_type = if job.is_some() { EventType::ShowMoved } else { EventType::ShowUpdated };
     let version = entry.update_show(id, event_type, |show| {
         (show.details, show.extras, show.stored_production) = (details, extras, production.or(show.stored_production));
+        show.tagged.tax_rate = checked.tagged.tax_rate.or(show.tagged.tax_rate).filter(|rate| *rate != TaxRate::ZERO);
         if is_renamed && !show.past.names.contains(&name) {
             show.past.names.push(name.clone());
         }
@@ -185,6 +206,9 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
     })?;
     if is_renamed {
         entry.audit_show(caller, AuditAction::RenameShow, id)?;
+    }
+    if checked.is_corrected {
+        entry.audit_show(caller, AuditAction::CorrectPlace, id)?;
     }
     let Some((job, _)) = job else { return Ok(Reply::Show { show: id, version }) };
     entry.begin_job(id, job, JobKind::Move, message)?;

@@ -1,4 +1,5 @@
-//! `CreateShow` and `CreateDate`: create an organised show as a draft. By a seller. Since version 6 of the cluster.
+//! `CreateShow`, `CreateDate` and `CreateTaggedDate`: create an organised show as a draft. By a seller. Since version 6
+//! of the cluster.
 //!
 //! Since version 7, the show joins one of the organiser's productions, or begins one that has its own id.
 //!
@@ -6,8 +7,9 @@
 //!
 //! Story: "a show is drafted and published".
 
+use super::category_prices::check_tax_rate;
 use crate::command::DateDetails;
-use crate::entities::{Organiser, Permission, Show, ShowStatus, Stock};
+use crate::entities::{Organiser, Permission, Show, ShowFields, ShowStatus, Stock};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{ProductionId, ShowId};
 use crate::money::Currency;
@@ -21,6 +23,7 @@ pub(crate) fn run<S: Write>(
     caller: &Caller,
     DateDetails { details, extras, production }: &DateDetails,
     currency: Currency,
+    tagged: &ShowFields,
 ) -> Decided {
     caller.seller()?;
     // A further date is its production's, for whichever organiser the caller works at the moment.
@@ -31,6 +34,7 @@ pub(crate) fn run<S: Write>(
     entry.permit(caller, user, Permission::Shows)?;
     entry.check_may_sell(user)?;
     check_show(details)?;
+    check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
     check_extras(extras, details.starts_ms)?;
     if let Some(production) = production {
         entry.check_production(*production, Some(user))?;
@@ -66,6 +70,7 @@ pub(crate) fn run<S: Write>(
         stored_production: entry.has_productions().then(|| production.unwrap_or(ProductionId(id.0))),
         extras: extras.clone(),
         past: Default::default(),
+        tagged: tagged.clone(),
         created_ms: entry.now_ms(),
     };
     entry.create_show(id, show)?;

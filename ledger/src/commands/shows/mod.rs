@@ -10,6 +10,8 @@ pub(super) mod delete_show;
 pub(super) mod join_waiting_list;
 pub(super) mod leave_waiting_list;
 pub(super) mod message_buyers;
+pub(super) mod move_seats;
+mod other_dates;
 pub(super) mod place_seats;
 pub(super) mod publish_show;
 pub(super) mod put_category;

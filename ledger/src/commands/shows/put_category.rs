@@ -1,5 +1,5 @@
-//! `PutCategory` and `PutPricedCategory`: create or change a category of a show. By its organiser. Since version 6 of the
-//! cluster. `category_prices.rs` has what version 7 adds.
+//! `PutCategory`, `PutPricedCategory` and `PutTaggedCategory`: create or change a category of a show. By its organiser.
+//! Since version 6 of the cluster. `category_prices.rs` has what version 7 adds.
 //!
 //! - A ticket takes its category's price when it is locked, so a new price is one write and changes no live lock.
 //! - A category stays seated or standing. A capacity cannot be set below the locked and sold tickets.
@@ -109,7 +109,14 @@ fn changed(old: &Category, new: Category) -> Result<Category, Stop> {
         }
         _ => return Err(Refusal::Invalid { field: Field::Capacity }.into()),
     }
-    Ok(Category { version: old.version, kind, stock, waiting: old.waiting, ..new })
+    Ok(Category {
+        version: old.version,
+        kind,
+        stock,
+        waiting: old.waiting,
+        told_of_resale: old.told_of_resale.clone(),
+        ..new
+    })
 }
 
 /// Returns the category as it would be created, without a tax rate and without rules.
@@ -154,5 +161,6 @@ fn checked(show: ShowId, currency: Currency, new: &NewCategory) -> Result<Catego
         tax_rate: TaxRate::ZERO,
         code_only: false,
         prices_minted: 0,
+        told_of_resale: Default::default(),
     })
 }

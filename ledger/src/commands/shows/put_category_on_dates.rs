@@ -3,18 +3,21 @@
 //!
 //! - The category of another date is the one with the same name before the change, or else after it. A date without
 //!   one gets a new category only if the named show does.
-//! - Other dates keep their capacity, unless it changes.
+//! - `other_dates.rs` has what they get. At version 7 that is the whole category, but the capacity only if it changes.
 //!
 //! Story: "all coming dates change or none".
 
 use super::create_show::own_show;
-use super::put_category::{check, write};
+use super::other_dates::OtherDate;
+use super::put_category::{CategoryPut, check, write};
 use crate::command::PricedCategory;
+use crate::entities::Shift;
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{CategoryId, ShowId};
 use crate::outcome::Refusal;
 use crate::storage::store::Write;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -22,21 +25,34 @@ pub(crate) fn run<S: Write>(
     show_id: ShowId,
     id: Option<CategoryId>,
     priced: &PricedCategory,
+    all_dates: bool,
 ) -> Decided {
     let show = own_show(entry, caller, show_id)?;
     let own = check(entry, caller, show_id, id, &priced.new, Some(priced))?;
     let old = id.map(|id| entry.category_required(id).cloned()).transpose()?;
     let keeps_capacity = old.as_ref().is_some_and(|old| old.capacity() == priced.new.capacity);
-    let mut puts = Vec::new();
-    for (other_id, other) in entry.other_dates(show_id, &show, true)? {
+    let (mut puts, mut kept) = (Vec::new(), Vec::new());
+    for (other_id, other) in entry.other_dates(show_id, &show, all_dates)? {
         let by_old_name = old.as_ref().map(|old| entry.category_named(&other, &old.name)).transpose()?.flatten();
         let namesake = by_old_name.or(entry.category_named(&other, &priced.new.name)?);
-        let mut copy = priced.clone().moved(show.details.starts_ms, other.details.starts_ms);
-        match namesake {
-            Some(namesake) if keeps_capacity => copy.new.capacity = entry.category_required(namesake)?.capacity(),
-            None if old.is_some() => continue,
-            _ => {}
-        }
+        let theirs = namesake.map(|id| entry.category_required(id).cloned()).transpose()?;
+        let mut target = OtherDate::new(&show, &other);
+        let copy = match (&old, &own, theirs) {
+            (Some(_), _, None) => None,
+            (.., theirs) if !entry.has(Feature::DateChanges) => {
+                let mut copy = priced.clone().moved(show.shifts_to(&other).0, Shift::default());
+                copy.new.capacity = theirs.filter(|_| keeps_capacity).map_or(copy.new.capacity, |it| it.capacity());
+                Some(copy)
+            }
+            (None, _, None) => Some(target.new_category(priced)),
+            (Some(old), CategoryPut::Change(_, new), Some(theirs)) => Some(target.category(old, new, &theirs)),
+            (_, own, Some(_)) => {
+                target.has_kept = matches!(own, CategoryPut::Create(_));
+                None
+            }
+        };
+        kept.extend(target.has_kept.then_some(other_id));
+        let Some(copy) = copy else { continue };
         let checked = match other.currency == show.currency {
             true => check(entry, caller, other_id, namesake, &copy.new, Some(&copy)),
             false => Err(Refusal::CurrenciesDiffer.into()),
@@ -45,5 +61,5 @@ pub(crate) fn run<S: Write>(
     }
     let reply = write(entry, own)?;
     puts.into_iter().try_for_each(|put| write(entry, put).map(drop))?;
-    Ok(reply)
+    Ok(reply.with_kept(kept))
 }

@@ -23,5 +23,6 @@ pub(crate) fn run<S: Write>(
     let (was_ms, mut extras) = entry.show(id)?.map(|it| (it.details.starts_ms, it.extras.clone())).unwrap_or_default();
     extras.ends_ms = extras.ends_ms.map(|ends_ms| details.starts_ms.saturating_add(ends_ms - was_ms));
     let date = DateDetails { details: details.clone(), extras, production: None };
-    change_show::run(entry, caller, (id, version), &ShowChange { date, is_other_event: false, terms }, false)
+    let change = ShowChange { date, is_other_event: false, terms };
+    change_show::run(entry, caller, (id, version), (&change, &Default::default()), false)
 }

@@ -72,7 +72,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Removes the name that a user has in an order, and returns it.
-    fn remove_buyer_name(&mut self, user: UserId, id: OrderId) -> Result<Option<String>, StoreError> {
+    pub(super) fn remove_buyer_name(&mut self, user: UserId, id: OrderId) -> Result<Option<String>, StoreError> {
         let Some(name) = self.state.buyer_name(user, id)? else { return Ok(None) };
         for key in name_keys(id, &self.order_required(id)?, &name) {
             self.state.unmark(Table::OrdersByName, &key)?;

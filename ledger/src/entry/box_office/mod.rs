@@ -1,6 +1,7 @@
 //! What the box office's commands share. Since version 7 of the cluster.
 
 pub(crate) mod buyer_names;
+mod exchanges;
 mod relisting;
 pub(crate) mod tills;
 

@@ -3,7 +3,7 @@
 //! The refunds of an issued order are in its book like any others, so they never exceed its price. But none is ever
 //! requested from the provider. Each stays owed until staff record that they have repaid it.
 
-use crate::entities::{IssueMethod, Order, RefundChannel, RefundReason, RefundStatus, Till};
+use crate::entities::{IssueMethod, Order, OrderRefund, RefundChannel, RefundReason, RefundStatus, Till};
 use crate::entry::Entry;
 use crate::id::{ID_BYTES, OrderId, RefundId, ShowId, UserId};
 use crate::limits::TILL_SPAN_MS;
@@ -30,8 +30,8 @@ pub(crate) fn till_parts(key: &[u8]) -> Option<(UserId, IssueMethod)> {
 impl<S: Write> Entry<'_, S> {
     /// Adds to the till of a member of staff, under the method of an issued order.
     pub fn count_in_till(&mut self, order: &Order, staff: UserId, more: Till) -> Result<(), StoreError> {
-        let (Some(issued), Some(show)) = (order.issued, order.shows.first()) else { return Ok(()) };
-        let key = till_key(*show, self.now_ms(), staff, issued.method);
+        let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
+        let key = till_key(show, self.now_ms(), staff, issued.method);
         let mut till: Till = self.state.row(Table::Tills, &key)?.unwrap_or_default();
         till.add(&more);
         self.state.put(Table::Tills, &key, &till)
@@ -39,34 +39,54 @@ impl<S: Write> Entry<'_, S> {
 
     /// Takes money that never arrived out of the till in which its order was issued.
     pub fn remove_from_till(&mut self, order: &Order, amount_minor: u64) -> Result<(), StoreError> {
-        let (Some(issued), Some(show)) = (order.issued, order.shows.first()) else { return Ok(()) };
-        let key = till_key(*show, order.created_ms, issued.staff, issued.method);
+        let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
+        let key = till_key(show, order.created_ms, issued.staff, issued.method);
         let till: Till = self.state.row_required(Table::Tills, &key)?;
         self.state.put(Table::Tills, &key, &Till { taken_minor: till.taken_minor - amount_minor, ..till })
     }
 
     /// Leaves the owed refunds of an issued order to its box office, and lists the order while it has any.
     pub fn route_to_box_office(&mut self, id: OrderId, order: &Order, book: &mut RefundBook) -> Result<(), StoreError> {
-        let Some(show) = order.shows.first().filter(|_| order.issued.is_some()) else { return Ok(()) };
+        if order.issued.is_none() {
+            return Ok(());
+        }
         for (_, refund) in book.refunds.iter_mut().filter(|(_, refund)| refund.status == RefundStatus::Owed) {
             match refund.reason == RefundReason::Cancellation && at_work(Bug::CashRefundedByCard) {
                 true => refund.status = RefundStatus::Done,
                 false => refund.channel = RefundChannel::BoxOffice,
             }
         }
-        let is_due = book.with_status(RefundStatus::Owed).next().is_some();
-        self.state.set_mark(Table::RepaymentsDue, &keys::pair(show.0, id.0), is_due).map(drop)
+        self.list_repayments(id, order, &book.refunds)
     }
 
-    /// Records that a member of staff has repaid one owed refund of an issued order, or all of them. Returns whether
-    /// there was any.
-    pub fn repay(&mut self, id: OrderId, only: Option<RefundId>, staff: UserId) -> Result<bool, StoreError> {
+    /// Lists an issued order under each show for whose tickets it is owed money.
+    pub fn list_repayments(
+        &mut self,
+        id: OrderId,
+        order: &Order,
+        refunds: &[(RefundId, OrderRefund)],
+    ) -> Result<(), StoreError> {
+        for show in order.shows.iter().filter(|_| order.issued.is_some()) {
+            let is_due = refunds.iter().any(|(_, it)| it.status == RefundStatus::Owed && it.concerns(*show));
+            self.state.set_mark(Table::RepaymentsDue, &keys::pair(show.0, id.0), is_due)?;
+        }
+        Ok(())
+    }
+
+    /// Records that a member of staff has repaid one owed refund of an issued order, or all that concern a show.
+    /// Returns whether there was any.
+    pub fn repay(
+        &mut self,
+        (show, id): (ShowId, OrderId),
+        only: Option<RefundId>,
+        staff: UserId,
+    ) -> Result<bool, StoreError> {
         let order = self.order_required(id)?;
         let mut refunding = self.open_refunds(id, order.clone())?;
         let mut repaid_minor = 0;
         for (refund_id, refund) in &mut refunding.book.refunds {
             let is_owed = (refund.status, refund.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice);
-            if is_owed && only.is_none_or(|only| only == *refund_id) {
+            if is_owed && refund.concerns(show) && only.is_none_or(|only| only == *refund_id) {
                 refund.status = RefundStatus::Done;
                 repaid_minor += refund.amount_minor();
             }

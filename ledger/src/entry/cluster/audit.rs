@@ -34,7 +34,7 @@ impl<S: Write> Entry<'_, S> {
     /// Adds a row to the audit, if an operator's command has changed something.
     pub fn audit(&mut self, caller: &Caller, command: &Command, settled: &Settled) -> Result<(), StoreError> {
         let by_staff = std::mem::take(&mut self.acts_as_staff);
-        let Ok(reply) = settled else { return Ok(()) };
+        let Ok((reply, _)) = settled.as_ref().map(Reply::split_kept) else { return Ok(()) };
         if *reply == Reply::Unchanged || self.is_ordinary_use(caller, command, by_staff)? {
             return Ok(());
         }

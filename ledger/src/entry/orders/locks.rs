@@ -148,6 +148,7 @@ impl<S: Write> Entry<'_, S> {
             relist: Vec::new(),
             price_ids: picks.iter().map(|pick| pick.price_id).collect(),
             terms,
+            tagged: Default::default(),
         };
         self.create_order(id, order)?;
         for Pick { id: ticket, ticket: mut row, title, price_minor, price_id } in picks {

@@ -3,7 +3,7 @@
 //! A refund of ours names its tickets. Money that goes back at the provider does not, and is shared among the order's
 //! sales in proportion. So what all sellers lose is exactly what went back.
 
-use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings};
+use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings, Ticket};
 use crate::entry::Entry;
 use crate::entry::bookings::Posting;
 use crate::id::{OrderId, TicketId, UserId};
@@ -91,6 +91,38 @@ impl<S: Write> Entry<'_, S> {
         self.state.put(Table::Sales, &key, &sale)?;
         let is_whole = [was_minor, sale.refunded_minor].map(|minor| minor == sale.price_minor);
         self.count_takings(seller, &sale, Takings::of_refund(&refund, is_whole), refunded_ms)
+    }
+
+    /// Gives the sale of an exchanged ticket to the new one, with its refunds and its part of the takings. Returns the
+    /// sale as it was.
+    pub fn move_sale(
+        &mut self,
+        order: OrderId,
+        old: TicketId,
+        (new, ticket): (TicketId, &Ticket),
+    ) -> Result<Sale, StoreError> {
+        let [from, to] = [old, new].map(|id| keys::sale(ticket.seller, order, id));
+        let was: Sale = self.state.row_required(Table::Sales, &from)?;
+        let (title, details, zone) = (ticket.title.clone(), ticket.details.clone(), ticket.timing.zone.clone());
+        let sale = Sale { title, details, zone, show: ticket.show, ..was.clone() };
+        self.state.remove(Table::Sales, &from)?;
+        self.state.insert(Table::Sales, &to, &sale)?;
+        let (mut parts, mut sum_minor) = (vec![(Takings::of_sale(&sale), sale.sold_ms)], 0);
+        for number in 0..sale.refunds {
+            let refund: SaleRefund = self.state.row_required(Table::SaleRefunds, &keys::sale_refund(&from, number))?;
+            self.state.remove(Table::SaleRefunds, &keys::sale_refund(&from, number))?;
+            self.state.insert(Table::SaleRefunds, &keys::sale_refund(&to, number), &refund)?;
+            let is_whole = [sum_minor, sum_minor + refund.amount_minor].map(|minor| minor == sale.price_minor as i64);
+            sum_minor += refund.amount_minor;
+            parts.push((Takings::of_refund(&refund, is_whole), refund.refunded_ms));
+        }
+        for (part, time_ms) in parts {
+            self.count_takings(ticket.seller, &sale, part, time_ms)?;
+            for scope in Scope::all_of(ticket.seller, &was) {
+                self.cached.takings.change(self.state, scope.key(time_ms, was.currency), None)?.subtract(&part);
+            }
+        }
+        Ok(was)
     }
 
     fn count_takings(&mut self, seller: UserId, sale: &Sale, more: Takings, time_ms: u64) -> Result<(), StoreError> {

@@ -96,7 +96,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Adds a refund to the counters, or takes it from them if `sign` is -1.
-    fn count_refund(&mut self, refund: &OrderRefund, sign: i64) -> Result<(), StoreError> {
+    pub(in crate::entry) fn count_refund(&mut self, refund: &OrderRefund, sign: i64) -> Result<(), StoreError> {
         let count = self.meta().shows.refunds.of(refund.status);
         *count = count.saturating_add_signed(sign);
         if refund.tagged.hold == Some(RefundHold::Balance) {

@@ -8,8 +8,7 @@ use crate::entities::{
 };
 use crate::entry::Entry;
 use crate::entry::bookings::Posting;
-use crate::event::EventType;
-use crate::event::NamedRefund;
+use crate::event::{EventType, NamedRefund};
 use crate::id::{RefundId, TicketId};
 use crate::refund_book::BookLine;
 use crate::storage::keys;
@@ -191,7 +190,7 @@ impl<S: Write> Entry<'_, S> {
         })?;
         for line in order.lines.iter().filter(|line| voided.contains(&line.ticket)) {
             match taken.contains(&line.ticket) {
-                true => self.take_ticket_back(*id, line)?,
+                true => self.take_ticket_back(*id, line, true)?,
                 false => self.end_transfer_and_listing(line.ticket)?,
             }
         }

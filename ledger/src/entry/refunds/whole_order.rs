@@ -91,18 +91,23 @@ impl<S: Write> Entry<'_, S> {
 
     fn take_tickets_back(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
         let mut lines = order.lines.iter().filter(|line| !order.refunds.returned.contains(&line.ticket));
-        lines.try_for_each(|line| self.take_ticket_back(id, line))
+        lines.try_for_each(|line| self.take_ticket_back(id, line, true))
     }
 
-    /// Takes a ticket from its buyer, with its admission. It stays off sale, except for a standing ticket, which is no
-    /// particular seat.
-    pub(in crate::entry) fn take_ticket_back(&mut self, id: OrderId, line: &OrderLine) -> Result<(), StoreError> {
+    /// Takes a ticket from its buyer, with its admission. After a refund it stays off sale, except for a standing
+    /// ticket, which is no particular seat.
+    pub(in crate::entry) fn take_ticket_back(
+        &mut self,
+        id: OrderId,
+        line: &OrderLine,
+        is_refund: bool,
+    ) -> Result<(), StoreError> {
         self.end_transfer_and_listing(line.ticket)?;
         let mut ticket = self.ticket_required(line.ticket)?;
         assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
         self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
             ticket.holding = Holding::Free;
-            ticket.withdrawn = !ticket.is_standing();
+            ticket.withdrawn = is_refund && !ticket.is_standing();
             ticket.refunded = ticket.withdrawn.then_some(id);
             ticket.changed_after_sale = false;
             ticket.allocate(None, &line.title, line.price_minor);

@@ -12,6 +12,7 @@ use crate::id::{OrderId, ShowId, UserId};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Returns a cancelled show among those of a live order's tickets, if there is one.
@@ -51,13 +52,16 @@ impl<S: Write> Entry<'_, S> {
         Ok(tickets.len())
     }
 
-    /// Takes the next parties off the show's waiting lists.
-    pub(super) fn end_waiting_lists(&mut self, show: ShowId, limit: usize) -> Result<usize, StoreError> {
+    /// Takes the next parties off the show's waiting lists. Since version 8, each gets a notice.
+    pub(super) fn end_waiting_lists(&mut self, job: &mut RunningJob, limit: usize) -> Result<usize, StoreError> {
         let mut ended = 0;
-        for category in self.show_required(show)?.categories.clone() {
+        for category in self.show_required(job.show)?.categories.clone() {
             for key in self.state.keys(Table::WaitingLists, category.as_bytes(), limit - ended)? {
                 let user: UserId = self.state.row_required(Table::WaitingLists, &key)?;
                 self.remove_party(user, category)?;
+                if self.has(Feature::WaitingNews) {
+                    self.update_recipient(job, user, false, |_| ())?;
+                }
                 ended += 1;
             }
             if ended == limit {

@@ -96,6 +96,7 @@ impl<S: Write> Entry<'_, S> {
             stored_production: None,
             extras: Default::default(),
             past: Default::default(),
+            tagged: Default::default(),
             created_ms: self.now_ms(),
         };
         show.schedule_reminder(self.now_ms());

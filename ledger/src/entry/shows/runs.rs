@@ -96,14 +96,19 @@ impl<S: Write> Entry<'_, S> {
             if reused > 0 { self.state.ids_under(Table::FreeStanding, id.as_bytes(), reused)? } else { vec![] };
         let mut tickets: Vec<TicketId> = released.into_iter().map(TicketId).collect();
         while tickets.len() < quantity as usize {
-            let (ticket_id, ticket) = (TicketId(self.mint()), self.new_ticket_of(id, None)?);
-            self.create_ticket(ticket_id, ticket)?;
-            if let CategoryKind::Standing { minted, .. } = &mut self.category_counters(id)?.kind {
-                *minted += 1;
-            }
-            tickets.push(ticket_id);
+            tickets.push(self.mint_standing(id)?);
         }
         Ok(tickets)
+    }
+
+    /// Creates a standing ticket. The caller locks or sells it.
+    pub fn mint_standing(&mut self, id: CategoryId) -> Result<TicketId, StoreError> {
+        let (ticket_id, ticket) = (TicketId(self.mint()), self.new_ticket_of(id, None)?);
+        self.create_ticket(ticket_id, ticket)?;
+        if let CategoryKind::Standing { minted, .. } = &mut self.category_counters(id)?.kind {
+            *minted += 1;
+        }
+        Ok(ticket_id)
     }
 
     /// Returns a new ticket of a category, at its standard price.

@@ -141,7 +141,7 @@ impl<S: Write> Entry<'_, S> {
         while budget > 0 {
             let (rows, next) = match job.row.stage {
                 JobStage::Locked => (self.end_locks(job, budget)?, JobStage::WaitingLists),
-                JobStage::WaitingLists => (self.end_waiting_lists(job.show, budget)?, JobStage::Sold),
+                JobStage::WaitingLists => (self.end_waiting_lists(job, budget)?, JobStage::Sold),
                 JobStage::Sold if is_superseded => (0, JobStage::Notices),
                 JobStage::Sold if job.row.kind == JobKind::Cancellation => {
                     (self.refund_sold(job, budget)?, JobStage::Free)
@@ -217,7 +217,7 @@ impl<S: Write> Entry<'_, S> {
     /// Counts a ticket for its holder and, unless the job is a reminder, for its payer.
     pub(super) fn add_recipients(&mut self, job: &mut RunningJob, stake: &Stake) -> Result<(), StoreError> {
         if let Some(holder) = stake.holder {
-            self.update_recipient(job, holder, stake, |recipient| {
+            self.update_recipient(job, holder, stake.is_paid, |recipient| {
                 recipient.held += 1;
                 if recipient.tickets.len() < NOTICE_TICKETS_MAX {
                     recipient.tickets.push(stake.ticket);
@@ -230,7 +230,7 @@ impl<S: Write> Entry<'_, S> {
             JobKind::Cancellation if stake.is_paid => stake.refundable_minor,
             JobKind::Cancellation | JobKind::Move | JobKind::Message => 0,
         };
-        self.update_recipient(job, stake.payer, stake, |recipient| {
+        self.update_recipient(job, stake.payer, stake.is_paid, |recipient| {
             recipient.order.get_or_insert(stake.order);
             match recipient.refunds.iter_mut().find(|(currency, _)| *currency == stake.currency) {
                 Some((_, sum_minor)) => *sum_minor += refund_minor,
@@ -240,18 +240,18 @@ impl<S: Write> Entry<'_, S> {
         })
     }
 
-    fn update_recipient(
+    pub(super) fn update_recipient(
         &mut self,
         job: &mut RunningJob,
         user: UserId,
-        stake: &Stake,
+        is_paid: bool,
         change: impl FnOnce(&mut Recipient),
     ) -> Result<(), StoreError> {
         let key = keys::pair(job.id.0, user.0);
         let found: Option<Recipient> = self.state.row(Table::JobRecipients, &key)?;
         job.row.recipients += u32::from(found.is_none());
         let mut recipient = found.unwrap_or_default();
-        recipient.is_paid |= stake.is_paid;
+        recipient.is_paid |= is_paid;
         change(&mut recipient);
         self.state.put(Table::JobRecipients, &key, &recipient)
     }

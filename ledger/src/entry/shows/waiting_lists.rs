@@ -6,16 +6,17 @@
 //!
 //! The party gets the lowest price that anybody could lock for all its tickets then, such as an advance price.
 
-use crate::entities::{PriceAccess, WaitingParty};
+use crate::entities::{PriceAccess, Ticket, WaitingParty};
 use crate::entry::{Entry, settle};
+use crate::event::{EventType, More};
 use crate::id::{CategoryId, ID_BYTES, Id, PlaceId, ShowId, UserId};
 use crate::limits::{PARTIES_PER_SWEEP_MAX, WAITING_LISTS_PER_USER_MAX};
 use crate::outcome::Reply;
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::rows::corrupt;
-use crate::storage::store::{Read, StoreError, Write};
+use crate::storage::rows::{corrupt, decode};
+use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
 use crate::version::Feature;
 
@@ -23,6 +24,10 @@ use crate::version::Feature;
 const OFFER_DIVISOR: u64 = 24;
 /// The longest offer, in milliseconds, unless the policy's own is longer. It outlasts a night.
 const OFFER_MS_MAX: u64 = 12 * 3_600_000;
+/// The most parties that one listing is announced to.
+const TOLD_PER_LISTING_MAX: usize = 20;
+/// The number of a show's cheapest listings that are counted for that.
+const LISTINGS_COUNTED_MAX: usize = 100;
 
 impl<S: Read> State<S> {
     /// Returns the categories on whose waiting lists a user is.
@@ -54,6 +59,38 @@ impl<S: Write> Entry<'_, S> {
 
     pub fn leave_waiting_lists(&mut self, user: UserId) -> Result<(), StoreError> {
         self.state.categories_awaited(user)?.into_iter().try_for_each(|id| self.remove_party(user, id).map(drop))
+    }
+
+    /// Tells the oldest parties for which a category's listings are enough, the largest first. Each is told once.
+    pub fn announce_resale(&mut self, id: CategoryId) -> Result<(), StoreError> {
+        if !self.has(Feature::WaitingNews) {
+            return Ok(());
+        }
+        let category = self.category_required(id)?;
+        let (show, waiting, mut listed) = (category.show, category.waiting, 0);
+        if waiting.iter().all(|parties| *parties == 0) {
+            return Ok(());
+        }
+        for key in self.state.keys(Table::ResaleOffers, show.as_bytes(), LISTINGS_COUNTED_MAX)? {
+            let listing: Ticket = self.state.row_required(Table::Tickets, &key[key.len() - ID_BYTES..])?;
+            listed += usize::from(listing.allocation.is_some_and(|it| it.category == id));
+        }
+        let (table, mut left) = (Table::WaitingLists, TOLD_PER_LISTING_MAX);
+        for quantity in (1..=listed.min(waiting.len()) as u32).rev() {
+            let last = self.category_required(id)?.told_of_resale.get(&quantity).copied().unwrap_or_default();
+            let from = [&keys::waiting(id, quantity, last)[..], &[0]].concat();
+            let to = prefix_end(&from[..=ID_BYTES]);
+            for (key, user) in self.state.store.range(table, &from, to.as_deref(), Direction::Ascending, left)? {
+                let place = keys::id_at(&key, ID_BYTES + 1).ok_or_else(|| corrupt(table, &key, "short key"))?;
+                self.category_counters(id)?.told_of_resale.insert(quantity, PlaceId(place));
+                self.tell_user(decode(table, &key, &user)?, EventType::UserResaleOffered, More::AwaitedShow { show })?;
+                left -= 1;
+            }
+            if left == 0 {
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Serves waiting parties that the free stock fits, at most `max`.
@@ -117,8 +154,10 @@ impl<S: Write> Entry<'_, S> {
     fn serve(&mut self, user: UserId, id: CategoryId) -> Result<(), StoreError> {
         self.reclaim_user(user)?;
         let (quantity, now_ms) = (self.remove_party(user, id)?, self.now_ms());
+        let with_free = !self.has(Feature::PriceMeanings);
         let category = self.category_required(id)?;
-        let (show, name) = (category.show, category.best_public_price(quantity, now_ms).map(|it| it.name.clone()));
+        let (show, name) =
+            (category.show, category.best_public_price(quantity, now_ms, with_free).map(|it| it.name.clone()));
         let prices = vec![name.as_deref(); quantity as usize];
         let ttl_ms = self.offer_ms(show)?;
         let access = PriceAccess::Buyer { now_ms, code: None };

@@ -57,6 +57,7 @@ impl<S: Write> Entry<'_, S> {
             ending: None,
         };
         self.write_resale(id, &resale)?;
+        row.allocation.map_or(Ok(()), |allocation| self.announce_resale(allocation.category))?;
         Ok(listing)
     }
 

@@ -3,6 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats |
+//! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
@@ -11,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::command::{Claims, Command, Issue, IssueItem, IssueStock, RefundPart};
+use holdfast_ledger::command::{Claims, Command, Exchange, ExchangeStock, Issue, IssueItem, IssueStock, RefundPart};
 use holdfast_ledger::entities::{IssueMethod, Till};
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId};
 use holdfast_ledger::query;
@@ -23,6 +24,7 @@ use super::{Fallible, Story};
 
 pub const COMMANDS: &[&str] = &[
     "issue",
+    "exchange",
     "buyer_name",
     "order_email",
     "refund_order",
@@ -56,6 +58,17 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 order,
                 part: amount.or(named.map(RefundPart::Tickets)).unwrap_or(RefundPart::All),
             }
+        }
+        "exchange" => {
+            let to = arguments.take_key("to").map(|name| story.names.id(name)).transpose()?.map_or(show, ShowId);
+            let stock = match arguments.take_key("for").ok_or("for what?")? {
+                category if category.starts_with('c') => ExchangeStock::Best(CategoryId(story.names.id(category)?)),
+                seats => ExchangeStock::Seats(
+                    seats.split(' ').map(|name| story.names.id(name).map(TicketId)).collect::<Fallible<_>>()?,
+                ),
+            };
+            let exchange = Exchange { tickets: tickets(arguments, story)?, to, stock };
+            Command::ExchangeTickets { show, order, exchange, tagged: Default::default() }
         }
         "repaid" => Command::RecordRepaid { show, order },
         "unpaid" => Command::RecordUnpaid { show, order, tagged: Default::default() },

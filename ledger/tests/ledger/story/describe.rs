@@ -117,6 +117,9 @@ impl Names {
             Reply::Transfer { transfer } => format!(" {}", self.of(transfer.0)),
             Reply::Refund { refund, order } => format!(" {} for {}", self.of(refund.0), self.of(order.0)),
             Reply::Organiser { organiser } => format!(" for {}", self.of(organiser.0)),
+            Reply::KeptDates { reply, dates } => {
+                dates.iter().fold(self.reply(reply) + ", kept by", |told, date| format!("{told} {}", self.of(date.0)))
+            }
             Reply::Holder { user } => format!(" with {}", self.of(user.0)),
             Reply::Gate { gate } => format!(" {}", self.of(gate.0)),
             Reply::Conflicts(conflicts) => conflicts.iter().fold(String::new(), |told, conflict| match conflict {

@@ -316,6 +316,7 @@ impl<S: Write> Story<S> {
             "owed" => self.printed_owed()?,
             "journal" => self.printed_journal(arguments)?,
             "lost" => self.printed_lost(arguments)?,
+            "prices" => self.printed_prices(arguments)?,
             "find_orders" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,

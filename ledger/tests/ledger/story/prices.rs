@@ -2,7 +2,8 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [tax=N] [code_only=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=` and `was=`; the tax is in thousandths of a percent. |
+//! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [tax=N] [code_only=true] [all=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=` and `was=`; the tax is in thousandths of a percent. |
+//! | `prices s1` | prints the categories, with times in hours |
 //! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` is the standard one |
 //! | `bob: coded_seat t1 named=Fans code=…` | a seat at a price with a code |
 
@@ -12,7 +13,9 @@ use holdfast_ledger::command::{
 use holdfast_ledger::entities::TaxRate;
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
 use holdfast_ledger::money::Decimal;
+use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
+use holdfast_ledger::version::Feature;
 
 use super::arguments::{Arguments, clock, subject};
 use super::shows::text;
@@ -24,7 +27,8 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "priced" => {
             let category = arguments.take_key("id").map(|name| story.names.id(name)).transpose()?.map(CategoryId);
             let show = ShowId(subject(arguments, story)?);
-            Command::PutPricedCategory { show, category, priced: Box::new(priced(arguments)?) }
+            let all_dates = arguments.take_key("all").is_some();
+            priced(arguments)?.command(show, category, all_dates, Feature::PriceRules.since())
         }
         "parties" => {
             let (show, mut parties) = (ShowId(subject(arguments, story)?), Vec::new());
@@ -69,6 +73,8 @@ fn price(words: &str) -> Fallible<((String, Decimal), PriceTerms)> {
             Some(("until", time)) => terms.rules.until_ms = Some(DAY_MS + clock(time)?),
             Some(("limit", limit)) => terms.rules.limit = Some(limit.parse()?),
             Some(("code", code)) => terms.rules.code = Some(code.into()),
+            Some(("concession", _)) => terms.rules.tagged.by_name_only = Some(()),
+            Some(("follows", follows)) => terms.rules.tagged.follows_start = Some(follows.parse()?),
             Some(("was", name)) => terms.previous_name = Some(name.into()),
             _ => return Err(format!("no rule of a price: {word}").into()),
         }
@@ -85,4 +91,26 @@ fn party<S: Write>(show: ShowId, words: &str, story: &Story<S>) -> Fallible<Part
         price_max: None,
         price_names: prices.split(' ').filter(|name| *name != "-").map(String::from).collect(),
     })
+}
+
+impl<S: Write> Story<S> {
+    pub(super) fn printed_prices(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let show = query::show(self.state(), ShowId(subject(arguments, self)?))?.ok_or("no such show")?;
+        let mut lines = Vec::new();
+        for (_, category) in query::categories(self.state(), &show)? {
+            let mut line = format!("{} {}, tax {}", category.name, category.price_minor, category.tax_rate);
+            for price in category.prices {
+                let until = price.rules.until_ms.map(|ms| format!(" until {}", (ms - DAY_MS) / 3_600_000));
+                line += &format!(
+                    "; {} {}{}, {} taken",
+                    price.name,
+                    price.price_minor,
+                    until.unwrap_or_default(),
+                    price.taken
+                );
+            }
+            lines.push(line);
+        }
+        Ok(lines.join("\n"))
+    }
 }

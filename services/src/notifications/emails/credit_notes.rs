@@ -27,7 +27,13 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         return Ok(());
     }
     let content = |order: &Order| {
-        let purchase = order.purchase();
+        // After an exchange, an order can have tickets for a date that still takes place.
+        let purchase = match &received.message.body {
+            Body::Refund(refund) if order.show().is_none() => {
+                order.purchase_of(&Vec::from_iter(refund.tickets.iter().map(|line| line.id)))
+            }
+            _ => order.purchase(),
+        };
         EmailContent::new(CREDIT_NOTE, about, format!("Credit note: {}", purchase.event), BUYER)
             .says(cause)
             .says("Your credit note is attached.")

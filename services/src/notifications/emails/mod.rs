@@ -6,6 +6,7 @@ mod account;
 mod box_office;
 mod changes;
 mod credit_notes;
+mod exchanges;
 pub(super) mod locks;
 mod moved;
 pub(super) mod notices;
@@ -16,6 +17,7 @@ mod refunds;
 mod resent;
 mod summaries;
 mod transfers;
+mod waiting;
 mod watching;
 
 use prelude::{HandlerError, Mailer, Received, Template};
@@ -40,6 +42,7 @@ features! {
     box_office,
     changes,
     credit_notes,
+    exchanges,
     locks,
     moved,
     orders,
@@ -48,5 +51,6 @@ features! {
     resent,
     transfers,
     summaries,
+    waiting,
     watching,
 }

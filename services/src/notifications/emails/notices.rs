@@ -20,6 +20,7 @@ use tokio::time::Instant;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::prelude::*;
+use super::waiting::WAITING;
 use crate::notifications::content::{CancelledEntry, Group};
 use crate::notifications::format::Details;
 use crate::notifications::passes::CalendarKey;
@@ -111,6 +112,11 @@ impl Notices {
         let listed = Purchase { is_free: notice.free, ..tickets.unwrap_or_else(|| show.listed(notice.show_id)) };
         let facts = ShowFacts::read(&mailer.api, notice.show_id).await?.unwrap_or_default();
         let mut content = match notice.kind {
+            NoticeKind::Cancellation if notice.order_id.is_none() && notice.tickets_held == 0 => {
+                let content = EmailContent::new(CANCELLED, about, format!("Cancelled: {}", listed.event), WAITING)
+                    .says("This event is cancelled, so its waiting list has ended. You have paid nothing for your place on it.");
+                finish(with_message(content, &show), about, notice, listed)
+            }
             NoticeKind::Cancellation => {
                 let key = calendar_key(mailer, notice, &facts).await?;
                 let cancelled_entry = key.map(|key| CancelledEntry { key, details: show.details(notice.show_id) });

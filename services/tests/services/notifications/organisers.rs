@@ -71,3 +71,14 @@ async fn a_test_email_is_tried_once_and_reported() {
     running.has_handled_all().await;
     assert_eq!(routes.asked().iter().filter(|call| **call == report).count(), 2);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_for_several_days_admits_once_a_day() {
+    let (routes, show) = (Routes::with_buyer("Floor"), id(30));
+    routes.change_ticket(json!({ "showId": show }));
+    super::transfers::holds(&routes, buyer());
+    let festival =
+        json!({"organiserId": seller(), "startsAt": "2031-07-04T12:00:00.000Z", "endsAt": "2031-07-06T22:00:00.000Z"});
+    routes.set(format!("GET /api/shows/{show}"), 200, festival);
+    super::transfers::only(&sent(&routes, &[confirmed()]).await, "confirmed", &["It admits once a day"]);
+}

@@ -51,3 +51,12 @@ async fn an_address_that_has_lost_an_order_is_told() {
     let moved = Event { event_type: EventType::UserTicketsMoved, more, ..requested(1) };
     only(&sent(&routes_of_guest(), &[moved]).await, "tickets-moved", &["Order number", "another address"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_waiting_party_is_told_of_a_resale() {
+    let (routes, show) = (routes_of_guest(), holdfast_ledger::id::ShowId(order().0));
+    routes.set(format!("GET /api/shows/{show}"), 200, json!({"name": "Hamlet", "status": "published"}));
+    let more = holdfast_ledger::event::More::AwaitedShow { show };
+    let offered = Event { event_type: EventType::UserResaleOffered, more, ..requested(1) };
+    only(&sent(&routes, &[offered]).await, "resale-offered", &["Tickets for resale: Hamlet"]);
+}

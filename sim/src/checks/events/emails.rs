@@ -51,6 +51,7 @@ fn optional(row: &Row) -> &'static [&'static str] {
         ("resale:ended", _) => &["resale-ended"],
         ("line:offered", _) => &["offer"],
         ("ticket:updated", "price") => &["price-changed"],
+        ("user:resale_offered", _) => &["resale-offered"],
         ("user:staff_invited", _) => &["staff-invited"],
         ("user:reset_requested", _) => &["reset"],
         ("user:verification_requested", _) => &["verification"],

@@ -216,6 +216,28 @@ ann POST /shows/$show/orders/$order/withdraw-refunds {"reason": "Wrong"} -> /ref
 ann POST /shows/$show/orders/$order/unpaid -> /status=refunded /refunds/1/unpaid=true
 ann PATCH /shows/$show {"startsAt": "2020-07-01T19:00:00Z"} -> /rejected=invalid
 
+# Two dates, and an exchange between them.
+ann POST /shows {"name": "Dates $n", "taxRate": "10", "venue": "Barn", "timeZone": "UTC", "startsAt": "2030-07-01T19:00:00Z", "currency": "USD"} -> show=/id
+ann POST /shows {"name": "Dates $n", "productionId": "$show", "venue": "Barn", "timeZone": "UTC", "startsAt": "2030-07-02T19:00:00Z", "currency": "USD"} -> later=/id
+ann POST /shows/$show/plan {"text": "section,row,seat,category,price\nStalls,A,1-3,Stalls,9", "createCategories": true}
+ann POST /shows/$show/categories {"name": "Front", "price": "11.00", "prices": [{"name": "Young", "price": "5.00", "limit": 1, "byNameOnly": true}]} -> category=/id /taxRate=10
+ann POST /shows/$show/seats/move {"categoryId": "$category", "section": "Stalls"} -> /moved=3
+ann POST /shows/$later/categories {"name": "Floor", "price": "4.00", "capacity": 1} -> floor=/id
+ann PATCH /shows/$show?allDates=true {"taxRate": "20"} -> /keptDates/0=$later
+ann POST /shows/$show/publish -> /lowestPrice=11
+ann POST /shows/$later/publish
+bob POST /shows/$show/orders {"quantity": 2} -> order=/id ticket=/tickets/0/id other=/tickets/1/id
+bob POST /payments {"orderId": "$order", "token": "tok_visa"} -> /orderStatus=complete
+bob !POST /shows/$show/orders/$order/exchange {"ticketIds": ["$ticket"], "to": {"showId": "$later", "categoryId": "$floor"}}
+ann !POST /shows/$show/orders/$order/exchange {"ticketIds": ["$ticket", "$other"], "to": {"showId": "$later", "categoryId": "$floor"}}
+ann POST /shows/$show/orders/$order/exchange {"ticketIds": ["$ticket"], "to": {"showId": "$later", "categoryId": "$floor"}} -> new=/tickets/0/id /total=11
+ann POST /shows/$show/scans {"scanId": "1", "ticketId": "$ticket", "orderId": "$order", "anyDay": true} -> /admitted=false
+ann GET /shows/$show -> /free=2 /sold=1
+ann GET /shows/$later/takings -> /totals/0/earned=11
+ann POST /shows/$later/cancel {}
+ann ?GET /shows/$later/jobs -> /jobs/0/status=done
+bob GET /orders/$order -> /refunds/0/amount=11 /refunds/0/tickets/0/ticketId=$new
+
 # Guests with free tickets.
 ann POST /shows {"name": "Free $n", "venue": "Barn", "timeZone": "UTC", "startsAt": "2030-07-01T19:00:00Z", "currency": "USD"} -> show=/id
 ann POST /shows/$show/categories {"name": "Floor", "price": "0", "capacity": 9} -> category=/id

@@ -1,4 +1,4 @@
-//! A theatre puts a production on sale, and changes all its dates at once.
+//! A theatre puts a production on sale, changes all its dates at once, and runs them for a fortnight.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -10,7 +10,7 @@ use tokio::process::{Child, ChildStdout, Command};
 
 use super::taps::{SCREENS, Taps};
 use super::{PASSWORD, sign_in};
-use crate::support::browser::Driver;
+use crate::support::browser::{Browser, Driver};
 use crate::support::{TIMEOUT, TestDir, program, until};
 
 const ALL_DATES: &str = "input[name=allDates]";
@@ -65,17 +65,14 @@ fn emails(shop: &DevServer, to: &str) -> Vec<String> {
     templates
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
-    let dir = TestDir::new();
-    let (shop, driver) = (DevServer::open(dir.path()).await, Driver::start(dir.path()).await);
-    let (seller, browser) = (shop.account("seller@shop.example").await, driver.open(&shop.url, SCREENS[0]).await);
-    sign_in(&browser, &seller.email).await;
-    let mut taps = Taps::from_page(&browser, "/sell/shows/new").await;
+/// Returns the organiser's page of the first date.
+async fn publish_six_dates(browser: &Browser) -> String {
+    let mut taps = Taps::from_page(browser, "/sell/shows/new").await;
     for (label, text) in [("Name", "Ernest"), ("Venue", "Corn Exchange"), ("City", "Newbury"), ("Time zone", "UK")] {
         taps.fill(label, text).await;
     }
     taps.fill("Presented by", "Newbury Players").await;
+    taps.fill("Tax rate", "20").await;
     taps.press("Add more dates", "Date 6").await;
     taps.pick("#startsAt", "2031-02-03T19:30").await;
     for date in 0..5 {
@@ -98,6 +95,16 @@ async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
     taps.press("Ernest", "Publish all 6 dates").await;
     assert_eq!(browser.violations().await, Vec::<String>::new());
     taps.press("Publish all 6 dates", "The event is published").await;
+    manage
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
+    let dir = TestDir::new();
+    let (shop, driver) = (DevServer::open(dir.path()).await, Driver::start(dir.path()).await);
+    let (seller, browser) = (shop.account("seller@shop.example").await, driver.open(&shop.url, SCREENS[0]).await);
+    sign_in(&browser, &seller.email).await;
+    let manage = publish_six_dates(&browser).await;
     let prices = |show: &Value| {
         let of = |at: usize| json!([show["categories"][at]["price"], show["categories"][at]["prices"][0]["price"]]);
         json!([show["name"], show["currency"], show["free"], of(0), of(1)])
@@ -115,14 +122,13 @@ async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
     let mut taps = Taps::from_page(&browser, &manage).await;
     taps.press("Change details", "A new name is a correction").await;
     taps.pick("#name", "Earnest").await;
-    taps.tap(ALL_DATES, "This one and 5 others").await;
     assert_eq!(browser.violations().await, Vec::<String>::new());
     taps.press("Save", "saved for all coming dates").await;
     taps.fill("Change all prices", "+50 %").await;
     taps.press("Preview", "Check the new prices").await;
     taps.tap(ALL_DATES, "This one and 5 others").await;
     taps.press("Save these prices", "saved for all coming dates").await;
-    taps.assert_at_most(8);
+    taps.assert_at_most(7);
     for (at, show) in on_sale(&shop).await.iter().enumerate() {
         assert_eq!(prices(show), json!(["Earnest", "GBP", if at == 5 { 49 } else { 50 }, [48, 36], [27, 21]]));
     }
@@ -136,5 +142,89 @@ async fn a_theatre_sells_six_dates_and_corrects_all_of_them_without_an_email() {
     expected.push("show-message".into());
     expected.sort();
     assert_eq!(emails(&shop, &buyer.email), expected);
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_fortnight_has_a_matinee_a_rise_a_postponement_an_exchange_two_cancellations_and_the_next_play() {
+    let dir = TestDir::new();
+    let (shop, driver) = (DevServer::open(dir.path()).await, Driver::start(dir.path()).await);
+    let (seller, browser) = (shop.account("seller@shop.example").await, driver.open(&shop.url, SCREENS[0]).await);
+    sign_in(&browser, &seller.email).await;
+    let manage = publish_six_dates(&browser).await;
+    let ids: Vec<String> = on_sale(&shop).await.iter().map(|it| it["id"].as_str().expect("an id").into()).collect();
+    let page = async |date: usize| Taps::from_page(&browser, &format!("/sell/shows/{}", ids[date])).await;
+    let mut taps = Taps::from_page(&browser, &manage).await;
+    taps.press("fill in your profile", "Tax number").await;
+    taps.pick("#name", "Newbury Players").await;
+    taps.press("Save", "saved").await;
+
+    // The last date is the matinee. It keeps its price in the rise.
+    for (date, change, result) in [(5, "15", "The new prices are saved"), (0, "+10 %", "have kept them: Sat 8 Feb")] {
+        let mut taps = page(date).await;
+        taps.fill("Change all prices", change).await;
+        taps.press("Preview", "Check the new prices").await;
+        if date == 0 {
+            taps.tap(ALL_DATES, "This one and 5 others").await;
+        }
+        taps.press("Save these prices", result).await;
+    }
+    let prices: Value = on_sale(&shop).await.iter().map(|it| it["categories"][0]["price"].clone()).collect();
+    assert_eq!(prices, json!([35.2, 35.2, 35.2, 35.2, 35.2, 15]));
+
+    let buyer = shop.account("ada@shop.example").await;
+    let has_email =
+        async |name: &str| until(name, async || emails(&shop, &buyer.email).iter().any(|it| it == name)).await;
+    let lock = ApiRequest::post(format!("/api/shows/{}/orders", ids[0]), json!({ "quantity": 1 }));
+    let order = shop.ask(lock.by(&buyer), 201).await["id"].as_str().expect("an id").to_string();
+    shop.ask(ApiRequest::post("/api/payments", json!({ "orderId": order, "token": "tok_visa" })).by(&buyer), 201).await;
+    has_email("confirmed").await;
+    let receipts = async || shop.ask(ApiRequest::get(format!("/api/orders/{order}/receipts")).by(&buyer), 200).await;
+    let receipt = receipts().await[0].clone();
+
+    let mut taps = page(0).await;
+    taps.press("Move the event", "Your message").await;
+    taps.pick("#startsAt", "2031-02-14T19:30").await;
+    taps.press("Preview", "Move it to").await;
+    taps.tap("#move-show", "Changes and messages").await;
+    has_email("show-moved").await;
+
+    let mut taps = Taps::from_page(&browser, &format!("{manage}/orders/{order}")).await;
+    taps.press("Exchange tickets", "Another date").await;
+    taps.tap(&format!("a[href$='to={}']", ids[5]), "New tickets for Sat 8 Feb").await;
+    taps.press("Seats in Circle", "Row C").await;
+    taps.tap(".counter-seats label", "Row C").await;
+    assert_eq!(browser.violations().await, Vec::<String>::new());
+    taps.press("Exchange the ticked tickets", "The tickets are exchanged").await;
+    has_email("tickets-exchanged").await;
+
+    // Only the cancellation of the new date concerns the buyer. She gets back what she has paid.
+    for (date, refund) in [(0, Value::Null), (5, json!(35.2))] {
+        shop.ask(ApiRequest::post(format!("/api/shows/{}/cancel", ids[date]), json!({})).by(&seller), 202).await;
+        assert_eq!(
+            shop.ask(ApiRequest::get(format!("/api/orders/{order}")).by(&buyer), 200).await["refunds"][0]["amount"],
+            refund
+        );
+    }
+    has_email("show-cancelled").await;
+    until("the credit note", async || receipts().await[1].is_object()).await;
+    let documents = receipts().await;
+    assert_eq!(json!([documents[0], documents[1]["tax"]]), json!([receipt, 5.87]));
+
+    let mut taps = page(1).await;
+    taps.press("Copy as a new event", "Each date gets the categories").await;
+    taps.pick("#name", "Hamlet").await;
+    taps.pick("#startsAt", "2031-04-07T19:30").await;
+    taps.press("Continue", "The draft is saved").await;
+    taps.press("Move seats to another category", "New category").await;
+    taps.pick("#section", "Circle").await;
+    taps.fill("Rows", "A").await;
+    assert_eq!(browser.violations().await, Vec::<String>::new());
+    taps.press("Move the seats", "Seats moved: 10.").await;
+    taps.press("Hamlet", "20 % tax").await;
+    taps.press("Publish", "The event is published").await;
+    let next = on_sale(&shop).await.pop().expect("the next play");
+    let stalls = &next["categories"][0];
+    assert_eq!(json!([next["productionId"], stalls["price"], stalls["free"]]), json!([next["id"], 35.2, 30]));
     browser.close().await;
 }

@@ -11,7 +11,7 @@ use crate::ui::views::{Seat, SeatExt};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub const REASONS: [(&str, &str, &str); 15] = [
+pub const REASONS: [(&str, &str, &str); 16] = [
     ("admitted", "Already in", "A ticket counts once."),
     ("refunded", "Refunded", "The money for this ticket went back."),
     (
@@ -20,6 +20,7 @@ pub const REASONS: [(&str, &str, &str); 15] = [
         "This code was replaced, by a transfer or a corrected email address. The holder has a newer one.",
     ),
     ("listed", "Listed for resale", "The code is valid again if its holder withdraws the listing."),
+    ("exchanged", "Exchanged", "The buyer has got another ticket for it."),
     ("resold", "Resold", "Its buyer has the valid code."),
     ("cancelled", "Event cancelled", "No ticket of this event is valid."),
     ("other_show", "For another event", "It was not used up."),

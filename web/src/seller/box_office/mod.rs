@@ -2,6 +2,7 @@
 
 mod choice;
 mod counter;
+mod exchange;
 mod order;
 mod orders;
 mod seats;
@@ -21,6 +22,8 @@ pub fn routes() -> PageRoutes {
         .page("/sell/shows/{id}/orders", Load::Exempt, orders::show)
         .page("/sell/shows/{id}/orders/{order}", Load::Exempt, order::show)
         .page("/sell/shows/{id}/orders/{order}/tickets.pdf", Load::Exempt, order::pdf)
+        .page("/sell/shows/{id}/orders/{order}/exchange", Load::Exempt, exchange::show)
+        .form("/sell/shows/{id}/orders/{order}/exchange", "", Load::Exempt, exchange::save)
         .form("/sell/shows/{id}/orders/{order}", "/refund", Load::Exempt, order::refund_tickets)
         .form("/sell/shows/{id}/orders/{order}", "/refund-amount", Load::Exempt, order::refund_amount)
         .form("/sell/shows/{id}/orders/{order}", "/relist", Load::Exempt, order::relist)

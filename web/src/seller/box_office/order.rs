@@ -22,10 +22,10 @@ use crate::ui::when::MomentExt;
 use crate::wallet::my_tickets::pdf_of;
 
 /// The ids of the show and the order.
-type Ids = (String, String);
+pub type Ids = (String, String);
 
 /// Returns the path of an order, below `/api` and `/sell`.
-fn path((show, order): &Ids) -> String {
+pub fn path((show, order): &Ids) -> String {
     format!("/shows/{}/orders/{}", encoded(show), encoded(order))
 }
 
@@ -76,6 +76,10 @@ impl OrderPage {
             "refund" => "The tickets are no longer valid. They can be sold again when the refund has arrived.",
             "amount" if self.order.method.is_some() => "The repayment is recorded.",
             "amount" => "The refund is on its way.",
+            "exchange" if self.order.email.is_some() => {
+                "The tickets are exchanged. The new ones are on their way to the buyer."
+            }
+            "exchange" => "The tickets are exchanged. Print the new ones, because the old codes no longer work.",
             "relist" => "The seat goes on sale again.",
             "repaid" => "The repayment is recorded.",
             "unpaid" => "The invoice is cancelled.",

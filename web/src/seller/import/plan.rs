@@ -34,6 +34,8 @@ const ROWS_SHOWN: usize = 500;
 const SHOW_PAGES_MAX: usize = 10;
 /// The field with the checked plan, in base64. A form with this field or `copy` adds seats.
 const CHECKED: &str = "checked";
+/// The columns whose headers the organiser can name.
+const COLUMNS: [&str; 5] = ["section", "row", "seat", "category", "price"];
 /// The values of the field `numbering`, with their labels.
 const NUMBERINGS: [(&str, &str); 5] = [
     ("", "As their labels suggest"),
@@ -148,6 +150,7 @@ async fn preview(pages: &Pages, visit: &Visit, mut shown: PlanPage) -> Result<Re
     for name in ["numbering", "encoding", "front"] {
         body[name] = given(name).into();
     }
+    body["columns"] = COLUMNS.into_iter().filter_map(|name| Some((name, given(&format!("column-{name}"))?))).collect();
     body["seatCounts"] = given("seatCounts").map(|counts| counts == "true").into();
     let response = match visit.api.post(format!("{}?check=true", shown.path()), body).send().await {
         Ok(response) => response,

@@ -22,6 +22,9 @@ use crate::ui::visit::Visit;
 
 /// Empty rows for additional named prices.
 const SPARE_PRICES: usize = 3;
+/// The meanings of the end of a period, with their labels.
+const ENDS: [(&str, &str); 3] =
+    [("", "Moves if within two days of the start"), ("true", "Moves with the start"), ("false", "Is a fixed time")];
 
 #[derive(Template)]
 #[template(path = "sell_category.html")]
@@ -140,7 +143,7 @@ fn body_of(form: &Form, show: &Show, category: Option<&Category>) -> Result<Valu
     let mut body =
         json!({ "name": form.get("name"), "price": amount("price")?, "prices": prices, "byNameOnly": by_name_only });
     body["codeOnly"] = json!(!form.get("codeOnly").is_empty());
-    body["taxRate"] = json!(Some(form.get("taxRate")).filter(|rate| !rate.is_empty()));
+    body["taxRate"] = json!(Some(form.get("taxRate")).filter(|rate| !rate.is_empty()).unwrap_or("0"));
     if form.get("kind") != "seated" {
         body["capacity"] = json!(quantity_in(form, "capacity")?);
     }
@@ -159,7 +162,7 @@ async fn put(visit: &Visit, show: Show, category: Option<Category>, form: &Form)
         (Err(error), _) => Err(error),
     };
     let mut error = match saved {
-        Ok(_) => return Ok(saved_for(&show.id, form)),
+        Ok(response) => return Ok(saved_for(&show.id, form, &[response])),
         Err(error) if error.is_correctable() => error,
         Err(error) => return Err(error),
     };
@@ -182,7 +185,11 @@ async fn own_category(visit: &Visit, show: &str, id: &str) -> Result<(Show, Cate
 
 /// `GET /sell/shows/{id}/categories/new`
 pub async fn new(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    ok(&CategoryPage::new(&visit, own(&visit, &id).await?, None, FormState::of(&[("kind", "standing")]), None).await?)
+    let show = own(&visit, &id).await?;
+    let like = show.categories.first().filter(|_| show.tax_rate.is_empty());
+    let form_state =
+        FormState::of(&[("kind", "standing"), ("taxRate", like.map_or(&show.tax_rate, |it| &it.tax_rate))]);
+    ok(&CategoryPage::new(&visit, show, None, form_state, None).await?)
 }
 
 /// `POST /sell/shows/{id}/categories/new`

@@ -15,6 +15,9 @@ const SALE_STARTS: &str = "saleStartsAt";
 /// The times that keep their distance to the start on every date.
 const FOLLOWING: [&str; 3] = ["doorsAt", "endsAt", "saleEndsAt"];
 const TIMES: [&str; 5] = [STARTS, SALE_STARTS, FOLLOWING[0], FOLLOWING[1], FOLLOWING[2]];
+pub const TAX_RATE: &str = "taxRate";
+pub const CORRECTION: &str = "isCorrection";
+const DAY_MS: u64 = 24 * 3_600_000;
 const ASKS_NAME: &str = "asksName";
 /// The hidden field with the zone of a city that is not known.
 pub const USUAL_ZONE: &str = "usualZone";
@@ -24,7 +27,7 @@ const NO_RESALE: &str = "noResale";
 const DEADLINES: [&Deadline; 2] = [&deadline::REFUNDS, &deadline::TRANSFERS];
 
 pub fn fields() -> Vec<&'static str> {
-    let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME];
+    let others = ["currency", "timeZone", USUAL_ZONE, LIMIT, VERIFIED, NO_RESALE, ASKS_NAME, TAX_RATE];
     [&TEXTS[..], &TIMES, &DEADLINES.map(|deadline| deadline.field), &others].concat()
 }
 
@@ -58,6 +61,7 @@ impl Details {
         let mut values = vec![
             ("timeZone", zone.name().to_string()),
             (LIMIT, self.0[LIMIT].as_u64().map(|limit| limit.to_string()).unwrap_or_default()),
+            (TAX_RATE, self.text(TAX_RATE).to_string()),
             (VERIFIED, ticked(self.0[VERIFIED] == true)),
             (ASKS_NAME, ticked(self.0[ASKS_NAME] == true)),
             (NO_RESALE, ticked(self.0["resaleAllowed"] == false)),
@@ -78,6 +82,12 @@ impl Details {
         for name in FOLLOWING.into_iter().filter(|name| form.get(name).is_empty()) {
             new.0[name] = copied.0[name].clone();
         }
+        // An event of several days is sold and passed on until its end, unless the form says otherwise.
+        if new.ms("endsAt") > new.ms(STARTS).map(|ms| ms + DAY_MS) {
+            for name in ["saleEndsAt", deadline::TRANSFERS.member] {
+                new.0[name] = new.0[if new.0[name].is_null() { "endsAt" } else { name }].clone();
+            }
+        }
         new.0["productionId"] = like.0["productionId"].clone();
         Ok(new)
     }
@@ -97,7 +107,10 @@ impl Details {
         for name in TEXTS {
             body[name] = json!(form.get(name));
         }
-        if has_left(form, saved.text("city")) && form.get("address") == saved.text("address") {
+        if has_left(form, saved.text("city"))
+            && form.get(CORRECTION).is_empty()
+            && form.get("address") == saved.text("address")
+        {
             body["address"] = Value::Null;
         }
         body[LIMIT] = match form.get(LIMIT) {
@@ -128,7 +141,34 @@ impl Details {
                 later.0[name] = json!(moment::rfc3339((ms + starts_ms).saturating_sub(first_ms)));
             }
         }
+        if let Some(ends_ms) = self.end_by_clock(starts_ms).filter(|ends_ms| *ends_ms > starts_ms) {
+            later.0["endsAt"] = json!(moment::rfc3339(ends_ms));
+        }
         later
+    }
+
+    /// Returns the end of a date with another start, by the venue's clocks, which may change in that night.
+    fn end_by_clock(&self, starts_ms: u64) -> Option<u64> {
+        let (zone, utc) = (Zone::read(self.text("timeZone")).ok()?, Zone::utc());
+        let first_ms = self.ms(STARTS).filter(|first_ms| *first_ms != starts_ms)?;
+        let [first, end, start] = [first_ms, self.ms("endsAt")?, starts_ms].map(|ms| zone.same_clock_in(&utc, ms));
+        utc.same_clock_in(&zone, (end? + start?).checked_sub(first?)?)
+    }
+
+    /// Returns the details with which the form of the next event in the same hall starts.
+    pub fn for_next_event(mut self) -> Details {
+        for name in ["name", "description", SALE_STARTS] {
+            self.0[name] = Value::Null;
+        }
+        self
+    }
+
+    /// Adds the form's tax rate.
+    pub fn with_tax_rate(mut self, form: &Form) -> Details {
+        if form.fields().iter().any(|(name, _)| name == TAX_RATE) {
+            self.0[TAX_RATE] = json!(Some(form.get(TAX_RATE)).filter(|rate| !rate.is_empty()));
+        }
+        self
     }
 }
 

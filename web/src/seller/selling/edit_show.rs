@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::Uri;
 
 use super::all_dates::{self, AllDates};
-use super::details::{Details, fields};
+use super::details::{CORRECTION, Details, fields};
 use super::show::{own, saved_for};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -33,9 +33,11 @@ const OTHER_EVENT: &str = "isOtherEvent";
 
 impl EditPage {
     async fn new(visit: &Visit, show: Show, form_state: FormState, sent: Option<&Form>) -> Result<EditPage, PageError> {
-        let (all_dates, has_productions) = (AllDates::read(visit, &show, sent).await?, visit.version.has_productions());
+        let (mut all_dates, has_productions) =
+            (AllDates::read(visit, &show, sent).await?, visit.version.has_productions());
         // The other dates of a draft may be on sale.
         let asks_about_name = has_productions && (!show.is_draft() || (all_dates.others > 0 && !all_dates.is_ticked));
+        all_dates.is_ticked |= sent.is_none() && visit.version.has_date_changes();
         let (chrome, alert) = (Chrome::new(visit, "sell"), String::new());
         Ok(EditPage { chrome, show, form_state, alert, all_dates, has_productions, asks_about_name })
     }
@@ -61,15 +63,16 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &fields()))));
     }
     let (show, details) = saved(&visit, &id).await?;
-    let result = match Details::read(&form, &details) {
+    let result = match Details::read(&form, &details).map(|details| details.with_tax_rate(&form)) {
         Ok(Details(mut body)) => {
             body[OTHER_EVENT] = (!form.get(OTHER_EVENT).is_empty()).into();
+            body[CORRECTION] = (!form.get(CORRECTION).is_empty()).into();
             visit.api.patch(format!("/api{}{}", show.path(), all_dates::query(&form)), body).send().await
         }
         Err(error) => Err(error),
     };
     match result {
-        Ok(_) => Ok(saved_for(&id, &form)),
+        Ok(response) => Ok(saved_for(&id, &form, &[response])),
         Err(error) if error.is_correctable() => {
             let form_state = form.refused(&error);
             let alert =

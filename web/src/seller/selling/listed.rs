@@ -17,8 +17,10 @@ use crate::ui::when::MomentExt;
 
 /// Shows on one page.
 const ROWS: &str = "50";
-/// A show counts as current for this long after its start, in milliseconds.
+/// A show counts as current for this long after its end, or else its start, in milliseconds.
 const CURRENT_MS: u64 = 24 * 3_600_000;
+/// Shows that started longer ago than this are not searched for one that still runs.
+const LONGEST_MS: u64 = 400 * CURRENT_MS;
 /// Pages of 100 tickets from which a cluster without shows derives the list.
 const DERIVED_PAGES_MAX: usize = 20;
 
@@ -76,12 +78,14 @@ pub struct Listed {
 impl Listed {
     pub async fn read(visit: &Visit, uri: &Uri) -> Result<Listed, PageError> {
         let Query(at) = Query::<Position>::try_from_uri(uri).unwrap_or_default();
-        let current = moment::rfc3339(visit.now_ms().saturating_sub(CURRENT_MS)).unwrap_or_default();
-        let from = if at.past { "" } else { &current };
-        let asked = [("seller", "me"), ("from", from), ("limit", ROWS), ("cursor", &at.shows)];
+        let ago = |ms| moment::rfc3339(visit.now_ms().saturating_sub(ms)).filter(|_| !at.past).unwrap_or_default();
+        let (from, ends_from) = (ago(LONGEST_MS), ago(CURRENT_MS));
+        let asked =
+            [("seller", "me"), ("from", &from), ("endsFrom", &ends_from), ("limit", ROWS), ("cursor", &at.shows)];
         let Some(list) = ShowList::read(&visit.api, &asked).await? else { return Listed::derived(visit).await };
         let first = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await?;
-        let first_ms = first.and_then(|first| first.shows.first()?.starts_at.ms());
+        let first_ms =
+            first.and_then(|first| first.shows.first().and_then(|it| it.ends_at.unwrap_or(it.starts_at).ms()));
         let past = if at.past { "true" } else { "" };
         Ok(Listed {
             shows: join_all(list.shows.iter().map(|show| ListedShow::read(visit, show))).await,

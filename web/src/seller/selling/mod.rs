@@ -11,6 +11,7 @@ mod event;
 mod kept;
 mod known_events;
 mod listed;
+mod moved_seats;
 mod new_show;
 mod price_rows;
 mod prices;
@@ -65,6 +66,8 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/{id}/categories/{category}/edit", "", Load::Exempt, category::save)
         .page("/sell/shows/{id}/prices", Load::Exempt, prices::show)
         .form("/sell/shows/{id}/prices", "/save", Load::Exempt, prices::save)
+        .page("/sell/shows/{id}/move-seats", Load::Exempt, moved_seats::show)
+        .form("/sell/shows/{id}/move-seats", "", Load::Exempt, moved_seats::save)
         .page("/sell/shows/{id}/kept", Load::Exempt, kept::show)
         .form("/sell/shows/{id}/kept", "/change", Load::Exempt, kept::change)
         .merge(venue_map::routes())

@@ -17,6 +17,9 @@ pub struct PriceRow {
     pub price: String,
     pub from: String,
     pub until: String,
+    /// `true`, `false`, or empty for the default.
+    pub follows: String,
+    pub concession: String,
     pub limit: String,
     pub code: String,
     /// Hidden: the name under which the row's price is saved.
@@ -34,6 +37,8 @@ impl PriceRow {
             price: format!("price{number}"),
             from: format!("priceFrom{number}"),
             until: format!("priceUntil{number}"),
+            follows: format!("priceFollows{number}"),
+            concession: format!("priceByNameOnly{number}"),
             limit: format!("priceLimit{number}"),
             code: format!("priceCode{number}"),
             previous: format!("pricePrevious{number}"),
@@ -62,7 +67,7 @@ impl PriceRow {
     }
 
     /// Returns the values of the fields for a saved price.
-    pub fn values(self, show: &Show, named: &NamedPrice) -> [(String, String); 7] {
+    pub fn values(self, show: &Show, named: &NamedPrice) -> [(String, String); 9] {
         let zone = zone_of(show);
         let time = |moment: Option<Moment>| moment.and_then(|moment| zone.field(moment.ms()?)).unwrap_or_default();
         [
@@ -72,6 +77,8 @@ impl PriceRow {
             (self.until, time(named.until)),
             (self.limit, named.limit.map(|limit| limit.to_string()).unwrap_or_default()),
             (self.code, named.code.clone().unwrap_or_default()),
+            (self.follows, named.follows_start.map(|follows| follows.to_string()).unwrap_or_default()),
+            (self.concession, if named.is_concession() { "yes" } else { "" }.into()),
             (self.previous, named.name.clone()),
         ]
     }
@@ -99,6 +106,8 @@ impl PriceRow {
         Ok(json!({
             "name": form.get(&self.name), "price": amount, "from": from, "until": until, "limit": limit,
             "code": form.raw(&self.code), "previousName": saved.map(|named| &named.name),
+            "followsStart": form.get(&self.follows).parse::<bool>().ok(),
+            "byNameOnly": !form.get(&self.concession).is_empty() && self.has_rules(&form.form_state()),
         }))
     }
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::all_dates::{self, AllDates};
 use super::category::price_in;
 use super::change::Change;
-use super::show::{back, own, with_alert};
+use super::show::{back, own, saved_for, with_alert};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
@@ -104,39 +104,29 @@ fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageE
     };
     let mut prices = Vec::new();
     for named in &category.prices {
-        prices.push(named.body(&price(Some(&named.name), &named.price)?));
+        prices.push(json!({ "name": named.name, "price": price(Some(&named.name), &named.price)? }));
     }
-    let mut body = json!({
-        "name": category.name, "price": price(None, &category.price)?, "prices": prices, "byNameOnly": category.by_name_only,
-    });
-    body["codeOnly"] = json!(category.code_only);
-    if !category.tax_rate.is_empty() {
-        body["taxRate"] = json!(category.tax_rate);
-    }
-    if !category.seated {
-        body["capacity"] = json!(category.capacity.0);
-    }
-    Ok(body)
+    Ok(json!({ "name": category.name, "price": price(None, &category.price)?, "prices": prices }))
 }
 
 /// `POST /sell/shows/{id}/prices/save`: the form has amounts, so sending it twice changes nothing twice.
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
-    let mut alert = String::new();
+    let (mut alert, mut responses) = (String::new(), Vec::new());
     let saved = async {
         let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it)).collect();
         for (category, body) in show.categories.iter().zip(bodies?) {
             let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(&form));
-            if let Err(error) = visit.api.put(path, body).uncounted().send().await {
+            responses.push(visit.api.put(path, body).uncounted().send().await.inspect_err(|error| {
                 alert =
-                    format!("“{}” and the prices below it are not saved. {}", category.name, refusal_message(&error));
-                return Err(error);
-            }
+                    format!("“{}” and the prices below it are not saved. {}", category.name, refusal_message(error));
+            })?);
         }
         Ok::<_, PageError>(())
     };
     match saved.await {
-        Ok(()) => Ok(back(&id, if all_dates::is_chosen(&form) { "saved-all" } else { "prices" })),
+        Ok(()) if all_dates::is_chosen(&form) => Ok(saved_for(&id, &form, &responses)),
+        Ok(()) => Ok(back(&id, "prices")),
         Err(error) if error.is_correctable() => {
             let (chrome, show) = (Chrome::new(&visit, "sell"), own(&visit, &id).await?);
             let (fields, form_state) = (price_fields(&show), form.refused(&error));

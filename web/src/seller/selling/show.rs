@@ -1,11 +1,13 @@
 //! The organiser's page of one show: its figures, tickets and picture, and the ways to all that can be done with it.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::organisers::ProfileView;
 use http::{StatusCode, Uri};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates, other_dates};
 use super::stats::SalesStats;
@@ -13,6 +15,7 @@ use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::Form;
+use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::upload::{PictureForm, picked};
 use crate::ui::views::takings::TakingsExt;
@@ -22,6 +25,8 @@ use crate::ui::when::MomentExt;
 
 /// Pages of 100 kept seats that are counted.
 const KEPT_PAGES_MAX: usize = 10;
+/// The most dates that are named as having kept their own values. The URL has their ids.
+const KEPT_DATES_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "sell_show.html")]
@@ -36,6 +41,10 @@ struct ShowPage {
     stats: SalesStats,
     /// The number of seats kept back, in words. Empty if there are none.
     kept: String,
+    /// The ids of the dates that have kept their own values in a change of all.
+    kept_dates: String,
+    /// Whether buyers pay, and get no receipts.
+    lacks_profile: bool,
     /// What the receipts need and the profile lacks.
     receipts_lack: Option<&'static str>,
     notice: &'static str,
@@ -77,7 +86,11 @@ impl ShowPage {
         let stats = SalesStats::read(&visit.api, &show).await;
         let kept = count_kept(visit, &show).await;
         let receipts_lack = receipts_lack(visit, &show).await;
+        let has_price = show.categories.iter().any(|it| it.price.minor_in(&show.currency) > Some(0));
+        let lacks_profile = visit.version.has_receipts() && has_price && show.seller.is_none() && !show.is_cancelled();
         Ok(ShowPage {
+            kept_dates: String::new(),
+            lacks_profile,
             chrome: Chrome::new(visit, "sell"),
             show,
             dates,
@@ -119,6 +132,10 @@ impl ShowPage {
         [&self.show].into_iter().chain(&self.dates).filter(|date| date.is_draft() && self.is_double(date)).collect()
     }
 
+    fn kept_dates(&self) -> Vec<&Show> {
+        self.dates.iter().filter(|date| self.kept_dates.contains(&date.id)).collect()
+    }
+
     fn other_drafts(&self) -> Vec<&Show> {
         self.dates.iter().filter(|date| date.is_draft()).collect()
     }
@@ -137,9 +154,14 @@ pub fn back(id: &str, done: &str) -> Response {
     go(&format!("/sell/shows/{}?done={done}", encoded(id)))
 }
 
-/// Leads to the organiser's page of a show, which reports for how many dates a form was saved.
-pub fn saved_for<const MAX: usize>(id: &str, form: &Form<MAX>) -> Response {
-    back(id, done_by(form))
+/// Leads to the organiser's page of a show, which reports for which dates a form was saved.
+pub fn saved_for(id: &str, form: &Form, responses: &[ApiResponse]) -> Response {
+    let bodies: Vec<Value> = responses.iter().filter_map(|response| response.json().ok()).collect();
+    let kept = bodies.iter().filter_map(|body| body["keptDates"].as_array()).flatten().filter_map(Value::as_str);
+    match BTreeSet::from_iter(kept).into_iter().take(KEPT_DATES_MAX).collect::<Vec<_>>().join(".").as_str() {
+        "" => back(id, done_by(form)),
+        dates => back(id, &format!("kept-{dates}")),
+    }
 }
 
 fn done_by<const MAX: usize>(form: &Form<MAX>) -> &'static str {
@@ -157,9 +179,10 @@ pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<
         Some("done=published") => "The event is published.",
         _ => "",
     };
+    let kept_dates = uri.query().and_then(|query| query.strip_prefix("done=kept-")).unwrap_or_default().into();
     match ShowPage::read(&visit, &id, notice, String::new()).await {
         Err(error) if error.code() == "forbidden" => super::staff_show::show(&visit, &id).await,
-        shown => ok(&shown?),
+        shown => ok(&ShowPage { kept_dates, ..shown? }),
     }
 }
 

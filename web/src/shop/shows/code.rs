@@ -1,7 +1,7 @@
 //! A show as a buyer sees it, with the prices that their code opens.
 //!
 //! A code comes from a link, or from the field on the show's page. A cookie for the show's pages keeps a valid one, so it
-//! outlives the seat map, a sign-in and the waiting room.
+//! outlives the seat map, a sign-in and the waiting room. The links to other dates carry it.
 
 use axum::extract::Query;
 use holdfast_api::model::prices::PriceClosed;
@@ -80,7 +80,7 @@ impl BuyersShow {
             let lowest = category.open_prices().min_by_key(|named| named.price.minor_in(&show.currency));
             category.price = lowest.map_or(category.price, |named| named.price);
         }
-        let is_valid = show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code);
+        let is_valid = has_coded_price(&show);
         let code = match (is_limited, is_valid) {
             (true, _) => {
                 return Ok(BuyersShow { show, paused, code: Code { valid: String::new(), problem: TOO_MANY } });
@@ -91,6 +91,23 @@ impl BuyersShow {
         remember(visit, &show, &code.valid);
         Ok(BuyersShow { show, paused, code })
     }
+}
+
+fn has_coded_price(show: &Show) -> bool {
+    show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
+}
+
+/// Returns another date as a code opens it, or `None` if it opens nothing there. The code is valid for one date of the
+/// production, so this is no guess.
+pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
+    if code.is_empty() {
+        return None;
+    }
+    let path = format!("/api{}?{CODE}={}&consistency=stale", date.path(), encoded(code));
+    let mut date: Show = visit.api.get(path).uncounted().json().await.ok()?;
+    hide_closed(&mut date);
+    open_presale(&mut date);
+    has_coded_price(&date).then_some(date)
 }
 
 /// Removes what needs another code. The API sends that to the organiser's staff, who are to see the buyers' page.

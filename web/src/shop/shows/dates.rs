@@ -7,6 +7,7 @@ use holdfast_intake::moment;
 use http::Uri;
 use serde::Deserialize;
 
+use super::code::{BuyersShow, CODE, opened_by};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
@@ -42,6 +43,18 @@ pub async fn coming(
     Ok((dates, response.next_cursor()))
 }
 
+/// Returns the cards of dates. Where the buyer's valid `code` opens a price too, the link carries it.
+pub async fn cards(visit: &Visit, dates: &[Show], code: &str) -> Vec<Card> {
+    let mut cards = Vec::new();
+    for date in dates {
+        cards.push(match opened_by(visit, date, code).await {
+            Some(date) => Card { path: format!("{}{}", date.path(), query(&[(CODE, code)])), ..Card::of(&date) },
+            None => Card::of(date),
+        });
+    }
+    cards
+}
+
 #[derive(Template)]
 #[template(path = "show_all_dates.html")]
 struct AllDatesPage {
@@ -60,9 +73,9 @@ struct Position {
 /// `GET /shows/{id}/dates`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Query(position) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
-    let (show, paused) = Show::read(&visit.api, &id).await?;
+    let BuyersShow { show, paused, code } = BuyersShow::read(&visit, &id).await?;
     let (dates, next) = coming(&visit, &show, ROWS, &position.cursor).await?;
     let next = next.map(|cursor| format!("{}/dates{}", show.path(), query(&[("cursor", cursor.as_str())])));
-    let card = Card { dates: dates.iter().map(Card::of).collect(), ..Card::of(&show) };
+    let card = Card { dates: cards(&visit, &dates, &code.valid).await, ..Card::of(&show) };
     ok(&AllDatesPage { chrome: Chrome::new(&visit, "home").paused(paused), card, next })
 }

@@ -32,7 +32,8 @@ pub struct Heading {
 }
 
 impl Heading {
-    pub async fn of(visit: &Visit, show: &Show) -> Heading {
+    /// `code` is the buyer's valid code, or empty.
+    pub async fn of(visit: &Visit, show: &Show, code: &str) -> Heading {
         let mut heading = Heading {
             doors: show.doors_at.as_ref().map(|doors| show.at_venue(doors)),
             address: show.full_address(),
@@ -47,8 +48,9 @@ impl Heading {
             ..Heading::of_card(Card::of(show))
         };
         // The page works without the other dates.
-        if let Ok((dates, next)) = dates::coming(visit, show, DATES, "").await {
-            heading.card.dates = dates.iter().filter(|date| date.id != show.id).map(Card::of).collect();
+        if let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await {
+            dates.retain(|date| date.id != show.id);
+            heading.card.dates = dates::cards(visit, &dates, code).await;
             heading.has_more_dates = next.is_some();
         }
         heading

@@ -1,4 +1,6 @@
 //! Orders by quantity. A kind of ticket is one price of one category, and one order can have a number of each kind.
+//!
+//! Prices that follow one another, such as early bird, advance and the standard one, are *steps*. They are one kind.
 
 use holdfast_api::model::prices::PriceClosed;
 use serde_json::{Value, json};
@@ -38,6 +40,8 @@ pub struct Kind {
     /// Whether anybody who sees it may take it, unlike a concession.
     is_for_all: bool,
     pub needs_code: bool,
+    /// The amounts of a party's first, second … ticket, separated by spaces. Empty if they are all `minor`.
+    pub steps: String,
 }
 
 fn note(show: &Show, named: &NamedPrice) -> String {
@@ -55,6 +59,53 @@ fn note(show: &Show, named: &NamedPrice) -> String {
     }
 }
 
+fn minor(show: &Show, price: &Amount) -> u64 {
+    price.minor_in(&show.currency).unwrap_or_default()
+}
+
+/// Returns the named prices that every buyer gets before the standard one, the lowest first.
+fn steps<'a>(show: &Show, category: &'a Category) -> Vec<&'a NamedPrice> {
+    let is_lower = |named: &NamedPrice| (1..minor(show, &category.price)).contains(&minor(show, &named.price));
+    let is_step =
+        |named: &&NamedPrice| category.sells_standard && !named.is_concession() && !named.needs_code && is_lower(named);
+    let mut steps: Vec<_> = category.prices.iter().filter(is_step).collect();
+    steps.sort_by_key(|named| minor(show, &named.price));
+    steps
+}
+
+/// Returns the step of each ticket of a party, as far as the steps reach. The other tickets have the standard price.
+fn current_steps<'a>(show: &Show, category: &'a Category, tickets: usize) -> Vec<&'a NamedPrice> {
+    let open = steps(show, category).into_iter().filter(|named| named.closed.is_none());
+    open.flat_map(|named| std::iter::repeat_n(named, named.left.map_or(tickets, |left| left as usize)))
+        .take(tickets)
+        .collect()
+}
+
+/// Returns the amount of each ticket of a party that chooses no concession.
+pub fn current_amounts(show: &Show, category: &Category, tickets: usize) -> Vec<u64> {
+    let named = current_steps(show, category, tickets).into_iter().map(|named| &named.price);
+    named.chain(std::iter::repeat(&category.price)).take(tickets).map(|price| minor(show, price)).collect()
+}
+
+/// Names the current step, and the later ones: `Early bird. Only 3 left at this price. Later: Advance €15.00, then €20.00`.
+fn steps_note(show: &Show, category: &Category) -> String {
+    let all = steps(show, category);
+    let current = all.iter().find(|named| named.closed.is_none());
+    let later = all.iter().filter(|named| current.is_none_or(|current| current.name != named.name));
+    let later = later.filter_map(|named| {
+        let price = format!("{} {}", named.name, show.price(&named.price));
+        match named.closed {
+            None => Some(price),
+            Some(PriceClosed::NotStarted) => Some(format!("{price} ({})", note(show, named))),
+            Some(_) => None,
+        }
+    });
+    let later: Vec<String> = later.chain(current.map(|_| show.price(&category.price))).collect();
+    let now =
+        current.into_iter().flat_map(|named| [named.name.clone(), note(show, named)]).filter(|part| !part.is_empty());
+    now.chain((!later.is_empty()).then(|| format!("Later: {}", later.join(", then ")))).collect::<Vec<_>>().join(". ")
+}
+
 impl Kind {
     fn new(show: &Show, field: String, price: &Amount) -> Kind {
         Kind {
@@ -62,17 +113,18 @@ impl Kind {
             name: String::new(),
             price: show.price(price),
             plain: price.plain(&show.currency),
-            minor: price.minor_in(&show.currency).unwrap_or_default(),
+            minor: minor(show, price),
             note: String::new(),
             most: PARTY_MAX,
             is_for_all: true,
             needs_code: false,
+            steps: String::new(),
         }
     }
 
     /// Returns the kinds of a category: the standard price, if it is on sale, and the named ones. A price that has ended
     /// is left out, unless a code has opened it: its buyer is to learn why the code is of no use.
-    pub fn all(show: &Show, category: &Category) -> Vec<Kind> {
+    fn all(show: &Show, category: &Category) -> Vec<Kind> {
         let standard = Kind::new(show, standard_field(category), &category.price);
         let named = category.prices.iter().enumerate();
         let named = named.filter(|(_, named)| named.closed != Some(PriceClosed::Ended) || named.needs_code);
@@ -80,11 +132,39 @@ impl Kind {
             name: named.name.clone(),
             note: note(show, named),
             most: if named.closed.is_some() { 0 } else { named.left.map_or(PARTY_MAX, |left| left as usize) },
-            is_for_all: named.has_rules(),
+            is_for_all: !named.is_concession() && (named.needs_code || minor(show, &named.price) > 0),
             needs_code: named.needs_code,
             ..Kind::new(show, named_field(category, number), &named.price)
         });
         category.sells_standard.then_some(standard).into_iter().chain(named).collect()
+    }
+
+    /// Returns the kinds for an order by quantity. The first has the current price, in place of all steps.
+    pub fn by_quantity(show: &Show, category: &Category) -> Vec<Kind> {
+        let (mut kinds, steps) = (Kind::all(show, category), steps(show, category));
+        if !steps.is_empty() {
+            kinds.retain(|kind| steps.iter().all(|step| step.name != kind.name));
+            let price = current_steps(show, category, 1).pop().map_or(&category.price, |step| &step.price);
+            let amounts: Vec<String> = current_amounts(show, category, PARTY_MAX).iter().map(u64::to_string).collect();
+            kinds[0] = Kind {
+                note: steps_note(show, category),
+                steps: amounts.join(" "),
+                ..Kind::new(show, standard_field(category), price)
+            };
+        }
+        kinds
+    }
+
+    /// Returns the kinds for one seat, without the later steps that no party can reach.
+    pub fn of_seat(show: &Show, category: &Category) -> Vec<Kind> {
+        let (steps, reached) = (steps(show, category), current_steps(show, category, party_max(show)));
+        let has = |steps: &[&NamedPrice], kind: &Kind| steps.iter().any(|step| step.name == kind.name);
+        let mut kinds = Kind::all(show, category);
+        kinds.retain(|kind| match kind.name.as_str() {
+            "" => reached.len() < party_max(show),
+            _ => has(&reached, kind) || !has(&steps, kind),
+        });
+        kinds
     }
 
     pub fn is_open(&self) -> bool {
@@ -109,7 +189,8 @@ fn named_field(category: &Category, number: usize) -> String {
 pub fn fingerprint(show: &Show, category: &Category) -> String {
     let named = category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(&show.currency)));
     let standard = if category.sells_standard { category.price.plain(&show.currency) } else { String::new() };
-    std::iter::once(format!("{}={standard}", category.id)).chain(named).collect::<Vec<_>>().join(",")
+    let current = current_steps(show, category, 1).pop().map(|step| step.name.clone());
+    std::iter::once(format!("{}={standard}", category.id)).chain(named).chain(current).collect::<Vec<_>>().join(",")
 }
 
 pub fn party_max(show: &Show) -> usize {
@@ -134,8 +215,9 @@ pub fn category_id(form: &Form) -> &str {
     form.get("category").split('=').next().unwrap_or_default()
 }
 
-/// Returns the element of `parties` for a category, or `None` if the form has no tickets in it.
-fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<Value>, PageError> {
+/// Returns the element of `parties` for a category, or `None` if the form has no tickets in it. The second value
+/// tells whether the party passes the limit of the current step.
+fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value, bool)>, PageError> {
     let count = |field: &str| form.get(field).parse::<usize>().unwrap_or_default().min(PARTY_MAX + 1);
     let mut named: Vec<&NamedPrice> = Vec::new();
     for (number, price) in category.prices.iter().enumerate() {
@@ -155,14 +237,17 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<Value>,
     if named.len() > tickets {
         return Err(PageError::bad("invalid", &format!("You chose {} prices for {tickets} tickets", named.len())));
     }
+    let amounts = current_amounts(show, category, tickets - named.len());
+    named.extend(current_steps(show, category, amounts.len()));
     let prices = named.iter().map(|named| &named.price).chain((named.len() < tickets).then_some(&category.price));
     let highest = prices.max_by_key(|price| price.minor_in(&show.currency)).map(|price| price.plain(&show.currency));
     let names: Vec<&str> = named.iter().map(|named| named.name.as_str()).collect();
-    Ok(Some(json!({ "quantity": tickets, "categoryId": category.id, "maxPrice": highest, "priceNames": names })))
+    let party = json!({ "quantity": tickets, "categoryId": category.id, "maxPrice": highest, "priceNames": names });
+    Ok(Some((party, amounts.first() != amounts.last())))
 }
 
-/// Locks the tickets of a form, at the prices that it has shown.
-pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageError> {
+/// Locks the tickets of a form, at the prices that it has shown. The second value tells whether some have a later step.
+pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Order, bool), PageError> {
     let BuyersShow { show, code, .. } = BuyersShow::read(visit, id).await?;
     if !code.problem.is_empty() {
         return Err(PageError::bad("wrong_code", code.problem));
@@ -174,12 +259,13 @@ pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<Order, PageEr
         return Err(PageError::bad("invalid", &format!("Choose 1 to {} tickets", party_max(&show))));
     }
     let parties = show.categories.iter().filter_map(|category| party(&show, category, form).transpose());
-    let parties: Vec<Value> = parties.collect::<Result<_, _>>()?;
+    let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
     // A number for a price or a category that is gone must not become a smaller order.
     if parties.iter().filter_map(|party| party["quantity"].as_u64()).sum::<u64>() != quantity(form) as u64 {
         return Err(PageError::bad("price_changed", PRICE_CHANGED));
     }
     let body = json!({ "parties": parties, CODE: code.valid });
     let key = form.key_for(&["category", STANDARD, NAMED, SEEN, CODE]);
-    visit.api.post(format!("/api{}/orders", show.path()), body).once(&key).json().await
+    let order = visit.api.post(format!("/api{}/orders", show.path()), body).once(&key).json().await?;
+    Ok((order, passes_limit.contains(&true)))
 }

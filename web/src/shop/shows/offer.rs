@@ -3,10 +3,9 @@
 use serde::Deserialize;
 
 use super::groups::hold_label;
-use super::kinds::{Kind, fingerprint, standard_field};
+use super::kinds::{Kind, current_amounts, fingerprint, standard_field};
 use crate::client::api::query;
 use crate::ui::money;
-use crate::ui::money::AmountExt;
 use crate::ui::views::{Category, Show, seats_label};
 use crate::ui::visit::Visit;
 
@@ -40,7 +39,10 @@ pub struct Offer {
     /// The value of its radio button.
     pub value: String,
     pub name: String,
+    /// The current price, with its [`Kind::note`] and [`Kind::steps`].
     pub price: String,
+    pub note: String,
+    pub steps: String,
     pub minor: u64,
     pub is_seated: bool,
     /// `Stalls, row C, seats 11–12`; empty without seats.
@@ -84,10 +86,11 @@ impl Offer {
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
-        let minor = category.price.minor_in(&show.currency).unwrap_or_default();
-        let mut button = hold_label(wanted, category.seated);
-        if category.open_prices().next().is_none() && minor > 0 {
-            button = format!("{button} for {}", money::of_minor(minor.saturating_mul(wanted as u64), &show.currency));
+        let (kinds, amounts) = (Kind::by_quantity(show, category), current_amounts(show, category, wanted));
+        let standard = kinds.iter().find(|kind| kind.name.is_empty());
+        let (minor, mut button) = (amounts.first().copied().unwrap_or_default(), hold_label(wanted, category.seated));
+        if kinds.iter().all(|kind| kind.name.is_empty() || !kind.is_open()) && minor > 0 {
+            button = format!("{button} for {}", money::of_minor(amounts.iter().sum(), &show.currency));
         }
         let shortage = shortage(category, wanted);
         let best = best.iter().find(|best| best.category_id == category.id);
@@ -99,12 +102,14 @@ impl Offer {
             id: category.id.clone(),
             value: fingerprint(show, category),
             name: category.name.clone(),
-            price: show.price(&category.price),
+            price: standard.map_or_else(|| show.price(&category.price), |kind| kind.price.clone()),
+            note: standard.map(|kind| kind.note.clone()).unwrap_or_default(),
+            steps: standard.map(|kind| kind.steps.clone()).unwrap_or_default(),
             minor,
             is_seated: category.seated,
             place: place.unwrap_or_default(),
             ticket_ids: best.map(|best| best.ticket_ids.join(" ")).unwrap_or_default(),
-            kinds: Kind::all(show, category),
+            kinds,
             standard_field: standard_field(category),
             sells_standard: category.sells_standard,
             largest: category.largest_group,

@@ -51,7 +51,7 @@ pub struct OpenShow {
 impl OpenShow {
     pub async fn of_show(visit: &Visit, show: &Show, paused: bool) -> Result<OpenShow, PageError> {
         let mut listing = OpenShow {
-            heading: Heading::of(visit, show).await,
+            heading: Heading::of(visit, show, "").await,
             seat: show.as_seat(),
             currency: show.currency.clone(),
             stock: visit.pages.cache::<StockCache>().get(visit.public_api(), show).await?,

@@ -114,7 +114,7 @@ impl OrganisedPage {
     fn state(&self) -> u64 {
         let offers = self.offers.iter().map(|offer| {
             let open: Vec<bool> = offer.kinds.iter().map(Kind::is_open).collect();
-            format!("{} {} {:?} {open:?}", offer.value, offer.ticket_ids, offer.shortage)
+            format!("{} {} {} {:?} {open:?}", offer.value, offer.steps, offer.ticket_ids, offer.shortage)
         });
         xxh3_64(format!("{} {}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
@@ -185,7 +185,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     waiting.retain(|place| Ok(place.show_id) == show.id.parse());
     let mut shown = OrganisedPage {
         chrome: Chrome::new(visit, "home").paused(paused),
-        heading: Heading::of(visit, &show).await,
+        heading: Heading::of(visit, &show, &code.valid).await,
         wanted,
         chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),
         offers,
@@ -237,8 +237,11 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
             return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
         }
         match order(&visit, &id, &form).await {
-            Ok(order) if has_other_seats(&order, &form) => Ok(go(&format!("/orders/{}?done=other-seats", order.id))),
-            Ok(order) => Ok(go(&format!("/orders/{}", order.id))),
+            Ok((order, true)) => Ok(go(&format!("/orders/{}?done=next-price", order.id))),
+            Ok((order, _)) if has_other_seats(&order, &form) => {
+                Ok(go(&format!("/orders/{}?done=other-seats", order.id)))
+            }
+            Ok((order, _)) => Ok(go(&format!("/orders/{}", order.id))),
             Err(error) => rejected(&visit, &id, &form, error).await,
         }
     })

@@ -44,7 +44,7 @@ impl SeatPrices {
     pub fn of(show: &Show) -> SeatPrices {
         let mut categories = Vec::new();
         for category in show.categories.iter().filter(|category| category.seated) {
-            let kinds = Kind::all(show, category);
+            let kinds = Kind::of_seat(show, category);
             let suggested = Kind::suggested(&kinds).map(|kind| &kind.field);
             let price = |kind: &Kind| SeatPrice {
                 value: format!("{}={}", kind.plain, kind.name),

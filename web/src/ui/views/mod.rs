@@ -98,6 +98,7 @@ impl ChangeExt for Change {
             OrderCancelled => "Cancelled: the tickets are not yours any more",
             OrderCompleted => "Paid: the tickets are yours",
             OrderReinstated => "Paid just after time ran out: the tickets were still free and are yours",
+            OrderExchanged => "Tickets exchanged at the box office",
             OrderRefunded => "Refunded, all or in part",
             ExpirationComplete => "Time ran out",
             // These are in no history of a ticket or an order.
@@ -117,6 +118,7 @@ impl ChangeExt for Change {
             | UserTestEmailRequested
             | UserApiKeyCreated
             | UserTicketsMoved
+            | UserResaleOffered
             | UserTicketsRequested
             | UserSalesSummarised
             | LineJoined

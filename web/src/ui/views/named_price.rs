@@ -1,7 +1,6 @@
 //! A price other than a category's standard one, with its rules.
 
 use holdfast_api::model::prices::{NamedPriceView, PriceClosed};
-use serde_json::{Value, json};
 
 use crate::ui::money::Amount;
 use crate::ui::when::Moment;
@@ -12,6 +11,9 @@ pub struct NamedPrice {
     pub price: Amount,
     pub from: Option<Moment>,
     pub until: Option<Moment>,
+    /// Whether `until` moves with the show's start.
+    pub follows_start: Option<bool>,
+    pub by_name_only: bool,
     pub limit: Option<u32>,
     /// The number of tickets that the limit still allows.
     pub left: Option<u32>,
@@ -29,6 +31,8 @@ impl From<NamedPriceView<'_>> for NamedPrice {
             price: view.price,
             from: view.from,
             until: view.until,
+            follows_start: view.follows_start,
+            by_name_only: view.by_name_only == Some(true),
             limit: view.limit,
             left: view.left,
             needs_code: view.needs_code == Some(true),
@@ -39,16 +43,13 @@ impl From<NamedPriceView<'_>> for NamedPrice {
 }
 
 impl NamedPrice {
-    /// Returns whether it has a period, a limit or a code. A price without any is a concession, such as Reduced.
+    /// Returns whether it has a period, a limit or a code.
     pub fn has_rules(&self) -> bool {
         self.from.is_some() || self.until.is_some() || self.limit.is_some() || self.needs_code
     }
 
-    /// Returns the element of a category's `prices` that saves it again with another amount.
-    pub fn body(&self, amount: &str) -> Value {
-        json!({
-            "name": self.name, "price": amount, "from": self.from, "until": self.until, "limit": self.limit,
-            "code": self.code,
-        })
+    /// Returns whether only a buyer who chooses it gets it. A price without a rule that could end it is always one.
+    pub fn is_concession(&self) -> bool {
+        self.by_name_only || !self.has_rules()
     }
 }

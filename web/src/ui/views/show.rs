@@ -113,6 +113,8 @@ pub struct Show {
     pub production_id: Option<String>,
     pub ends_at: Option<Moment>,
     pub asks_name: bool,
+    /// That of new categories. Empty for none.
+    pub tax_rate: String,
     /// The show before its last move.
     pub was: Option<FormerDate>,
     pub organiser_name: String,
@@ -204,6 +206,7 @@ impl From<ShowView<'_>> for Show {
             own: view.own.map(own),
             organiser_id: view.organiser_id.map(|id| id.to_string()),
             description: text(view.description),
+            tax_rate: view.tax_rate.unwrap_or_default(),
             refund_rule: text(view.refund_rule),
             refunds_end_at: view.refunds_end_at,
             tickets_per_buyer_max: view.tickets_per_buyer_max.map(|max| max as usize),
@@ -311,6 +314,7 @@ impl Show {
         let doors = self.doors_at.as_ref().map(|doors| self.at_venue(doors).clock);
         ShowNotes::new(doors.as_deref(), self.seller_name(), &self.refund_deadline(now_ms), &self.refund_rule)
             .ending(&self.end_label())
+            .lasting(self.starts_at.ms(), self.ends_at.and_then(|end| end.ms()))
     }
 
     /// Returns whether a ticket can be bought now.
@@ -362,7 +366,9 @@ impl Show {
         };
         let limit = named.limit.zip(named.left).map(|(limit, left)| format!("{left} of {limit} left"));
         let code = named.code.as_ref().map(|code| format!("code {code}"));
-        [at("from", named.from), at("until", named.until), limit, code]
+        let end = named.follows_start.map(|follows| if follows { "moves with the start" } else { "a fixed time" });
+        let until = at("until", named.until).zip(end).map(|(until, end)| format!("{until} ({end})"));
+        [named.by_name_only.then(|| "concession".into()), at("from", named.from), until, limit, code]
             .into_iter()
             .flatten()
             .collect::<Vec<_>>()

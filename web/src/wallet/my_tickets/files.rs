@@ -86,7 +86,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
 }
 
 fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
-    let ShowNotes { doors, seller, refund_rule } = shows.notes(&ticket);
+    let ShowNotes { doors, seller, refund_rule, is_daily } = shows.notes(&ticket);
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind().into(),
@@ -100,6 +100,7 @@ fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: ho
         price,
         seller,
         refund_rule,
+        is_daily,
         code,
     }
 }

@@ -108,7 +108,8 @@ async fn a_second_account_finds_no_way_to_sell_by_any_page_route_or_key() {
 async fn the_checklist_shows_the_state_of_each_line() {
     let world = World::fresh().await;
     let operator = Browser::signed_in_at(&world.url, &Person::operator(&world).await.email).await;
-    let mut first = operator.get("/operator").await.is(200).has_not(">Ready<");
+    Show::standing(&world.url, 5, 9).await;
+    let mut first = operator.get("/operator").await.is(200).has_not(">Ready<").has("get no receipts: 1.");
     for state in
         ["Anybody with an account.", "The sandbox.", "No test email", "Missing: ", "None are scheduled", "One. "]
     {

@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::time::rfc3339;
 use holdfast_testkit::client::Client;
+use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::{Show, each};
 use holdfast_testkit::world::World;
 use holdfast_testkit::{clock, network};
@@ -119,7 +120,7 @@ async fn buyers_reach_every_date_of_a_long_run() {
 async fn the_first_form_suggests_a_currency_and_a_zone() {
     let (organiser, _) = Browser::signed_up().await;
     let form = network::HTTP.get(format!("{}{NEW}", organiser.url)).header("accept-language", "en-GB,en;q=0.9");
-    let form = organiser.send(form).await.is(200).has("value=\"GBP\" selected").has("or else London time");
+    let form = organiser.send(form).await.is(200).has_not("value=\"GBP\" selected").has("or else London time");
     let typed = [("name", "Salome"), ("venue", "Corn Exchange"), ("city", "Newbury"), ("startsAt", "2031-02-07T19:30")];
     organiser.submit(NEW, NEW, &typed).await.is(400).has("id=\"timeZone-error\"");
     let manage = organiser.answer(form, NEW, &typed).await.is(303).location.replace("?done=created", "");
@@ -209,4 +210,42 @@ async fn the_ticket_of_a_festival_is_current_on_its_second_day() {
     for page in ["/my/tickets", "/orders"] {
         buyer.get(page).await.is(200).has("Concert").has_not("Past");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn dates_with_another_name_start_a_production_unless_they_are_the_same_event() {
+    let (organiser, _) = Browser::signed_up().await;
+    let manage = create(&organiser, &play("Lear")).await;
+    organiser.get(&manage).await.has("20 % tax").has("Buyers get no receipts");
+    let like = format!("{NEW}?like={}", manage.rsplit('/').next().unwrap());
+    for (same, count) in [("", 1), ("yes", 4)] {
+        let typed = [
+            ("name", "Hamlet"),
+            ("venue", "Barn"),
+            ("timeZone", "UK"),
+            ("startsAt", "2031-03-29T23:30"),
+            ("sameEvent", same),
+        ];
+        let new = organiser.submit(&like, NEW, &typed).await.is(303).location.replace("?done=created", "");
+        let dates = dates(&organiser, &new).await;
+        // The clocks go forward in that night, and it ends at 02:00 like on any other.
+        assert_eq!(
+            json!([each(&dates, "id").len(), dates[count - 1]["endsAt"]]),
+            json!([count, "2031-03-30T01:00:00.000Z"])
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_festival_is_current_on_each_of_its_days() {
+    let world = World::fresh().await;
+    let ann = Person::at(&world.url).await;
+    let at = |hours: i64| rfc3339(clock::now_ms().saturating_add_signed(hours * 3_600_000)).as_str().to_string();
+    let times = json!({"name": "Folk", "timeZone": "UTC", "startsAt": at(-26), "endsAt": at(46), "saleEndsAt": at(40)});
+    let mut show = Show::draft(&ann.client, times).await;
+    show.category(json!({"name": "Field", "price": 9, "capacity": 9})).await;
+    show.publish().await;
+    let browser = Browser::signed_in_at(&world.url, &ann.email).await;
+    browser.get("/sell").await.has("Folk");
+    browser.get(&format!("/?from={0}&until={0}", &at(0)[..10])).await.has("Folk");
 }

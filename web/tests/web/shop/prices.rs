@@ -36,14 +36,14 @@ async fn one_order_has_a_number_for_each_kind_of_each_category() {
     let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
     let open = browser.get(&here).await.is(200).has("Only 1 left at this price").has("From Mon 2 Jun, 10:00");
     let open = open.has_not("Gone</strong>").has_not("type=\"radio\"").has_not(&format!("named-{advance}-2"));
-    let fields = [format!("standard-{early}"), format!("standard-{advance}"), format!("named-{advance}-0")];
-    let chosen: Vec<(&str, &str)> = fields.iter().map(|field| (field.as_str(), "1")).collect();
+    let fields = [format!("standard-{early}"), format!("standard-{advance}")];
+    let open = open.has("Later: $12.00").has_not(&format!("named-{advance}-0"));
+    let chosen = [(fields[0].as_str(), "1"), (fields[1].as_str(), "2")];
     let slower = Browser::new();
     let stale = slower.get(&here).await;
     let order = browser.answer(open, &best, &chosen).await.is(303).location;
-    browser.get(&order).await.is(200).has("Pay $30.00");
-    let late = slower.answer(stale, &best, &chosen).await.is(409).has("No tickets are left at this price.");
-    late.has("Sold out").has_not(&format!("name=\"named-{advance}-0\""));
+    browser.get(&order).await.is(200).has("Pay $30.00").has("the rest have the next one");
+    slower.answer(stale, &best, &chosen).await.is(400).has("The price has changed").has_not("Only 1 left");
     assert_eq!(show.stock().await, [15, 3, 0]);
 }
 
@@ -142,4 +142,24 @@ async fn the_form_saves_the_rules_and_a_change_of_all_prices_keeps_them() {
     let edit = format!("{manage}/categories/0{}", listed.after("/categories/0"));
     let saved = organiser.get(&edit).await.is(200).has("name=\"taxRate\" value=\"7.7\"").has("?code=Owl");
     saved.has("name=\"priceUntil0\" value=\"2091-02-01T10:00\"").has("name=\"pricePrevious0\" value=\"Fans\"");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_concession_is_never_suggested() {
+    let prices = json!([{"name": "Carer", "price": 0, "limit": 9}, {"name": "Young", "price": 5, "limit": 9, "byNameOnly": true}]);
+    let (show, _) = theatre(json!({}), prices).await;
+    let open = Browser::new().get(&page(&show)).await.is(200);
+    open.has("data-minor=\"0\"><option selected>0").has("data-minor=\"500\"><option selected>0");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_links_to_other_dates_carry_a_code_that_opens_them() {
+    let (sale, presale) =
+        ("2098-01-01T10:00", json!([{"name": "Friends", "price": 32, "from": PAST, "code": "AM1C1"}]));
+    let (first, _) = theatre(json!({"saleStartsAt": sale}), presale.clone()).await;
+    let mut second = Show::draft(&first.organiser, json!({"saleStartsAt": sale, "productionId": first.id})).await;
+    second.category(json!({"name": "Floor", "price": 32, "capacity": 9, "prices": presale})).await;
+    second.publish().await;
+    let open = Browser::new().get(&format!("{}?code=AM1C1", page(&first))).await.is(200);
+    open.has(&format!("href=\"{}?code=AM1C1\"", page(&second))).has_not("On sale from");
 }

@@ -85,7 +85,7 @@ pub async fn import(
                 theirs.mark_kept(&app, other).await?;
                 source = Some(other);
             }
-            target.adopt(theirs)?
+            target.adopt(theirs, request.is_other_event)?
         }
     };
     if !has_maps && plan.segments.iter().any(|segment| segment.has_points()) {
@@ -114,9 +114,8 @@ pub async fn import(
         capacity: None,
         by_name_only: holdfast_intake::display::names_wheelchair_spaces(&category.name),
     });
-    let (ids, created_at) =
-        add_categories(&app, &caller, id, ids, copied.unwrap_or_else(|| priced.map(PricedCategory::plain).collect()))
-            .await?;
+    let priced = priced.map(|new| PricedCategory { tax_rate: show.tax_rate(), ..PricedCategory::plain(new) });
+    let (ids, created_at) = add_categories(&app, &caller, id, ids, copied.unwrap_or_else(|| priced.collect())).await?;
     let placed_at = place_seats(&app, &caller, limited, id, moved).await?;
     let pictured_at = copy_venue_picture(&app, &caller, source, id).await?;
     let added = add_seats(&app, &caller, id, first_step(changes, &ids)).await?;
@@ -196,7 +195,7 @@ async fn add_categories(
 ) -> Result<(Vec<CategoryId>, u64), ApiError> {
     let mut index = 0;
     for new in categories {
-        let done = app.propose(caller.actor(), None, new.command(show, None, app.cluster_version())).await??;
+        let done = app.propose(caller.actor(), None, new.command(show, None, false, app.cluster_version())).await??;
         let Reply::Category { category, .. } = done.reply else {
             unreachable!("a command on a category replies with its id")
         };

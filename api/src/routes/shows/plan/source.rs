@@ -1,8 +1,11 @@
 //! The request body of a plan import: a file, or the show to copy.
 
+use std::collections::BTreeMap;
+
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_intake::file::Limits;
+use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::{self, Options, Plan};
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
@@ -34,6 +37,10 @@ pub struct PlanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     from_show_id: Raw<'a>,
+    /// With `fromShowId`. `true`: that show is another event, so all periods of its prices move to this one.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    is_other_event: Raw<'a>,
     /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
@@ -58,6 +65,10 @@ pub struct PlanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     encoding: Raw<'a>,
+    /// The headers of columns that do not have their usual names, such as `{"seat": "Chair"}`.
+    #[serde(borrow)]
+    #[schema(value_type = Option<BTreeMap<String, String>>)]
+    columns: Raw<'a>,
 }
 
 impl Members for PlanBody<'_> {
@@ -65,12 +76,14 @@ impl Members for PlanBody<'_> {
         "text",
         "base64",
         "fromShowId",
+        "isOtherEvent",
         "numbering",
         "front",
         "seatCounts",
         "confirmNumbering",
         "createCategories",
         "encoding",
+        "columns",
     ];
 }
 
@@ -78,6 +91,7 @@ pub struct PlanRequest {
     pub source: Source,
     pub confirm_numbering: bool,
     pub create_categories: bool,
+    pub is_other_event: bool,
 }
 
 pub enum Source {
@@ -102,13 +116,20 @@ impl PlanBody<'_> {
         let front = errors.optional(self.front, front, "front", "Must be top, bottom, left, right or middle");
         let seat_counts = self.seat_counts.map(|_| errors.flag(self.seat_counts, "seatCounts"));
         let encoding = errors.optional(self.encoding, fields::text, "encoding", "Must be a string").map(String::from);
+        let columns = errors.optional(
+            self.columns,
+            columns,
+            "columns",
+            "Must map columns such as section, row and seat to their headers",
+        );
+        let columns = columns.unwrap_or_default();
         let file = |field, bytes| {
             // A JSON string is Unicode already.
             let encoding = encoding.filter(|_| field != "text");
             Source::File(PlanFile {
                 field,
                 bytes,
-                options: Options { numbering, encoding, front, seat_counts, ..Options::default() },
+                options: Options { columns, numbering, encoding, front, seat_counts, ..Options::default() },
             })
         };
         let source = match (self.text, self.base64, self.from_show_id) {
@@ -127,8 +148,14 @@ impl PlanBody<'_> {
         };
         let confirm_numbering = errors.flag(self.confirm_numbering, "confirmNumbering");
         let create_categories = errors.flag(self.create_categories, "createCategories");
-        errors.settle(source.map(|source| PlanRequest { source, confirm_numbering, create_categories }))
+        let is_other_event = errors.flag(self.is_other_event, "isOtherEvent");
+        errors.settle(source.map(|source| PlanRequest { source, confirm_numbering, create_categories, is_other_event }))
     }
+}
+
+fn columns(raw: Raw<'_>) -> Option<Vec<(Column, String)>> {
+    let headers: BTreeMap<String, String> = serde_json::from_str(raw?.get()).ok()?;
+    headers.into_iter().map(|(name, header)| Some((Column::of_name(&name)?, header))).collect()
 }
 
 /// Decodes base64 in either alphabet, with or without padding and line breaks.

@@ -2,7 +2,7 @@
 
 use holdfast_intake::plan::{Offer, Plan, Segment, ShowCategory, Stock};
 use holdfast_ledger::command::PricedCategory;
-use holdfast_ledger::entities::{Category, Show, StockClass};
+use holdfast_ledger::entities::{Category, Shift, Show, StockClass};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, PAGE_ROWS_MAX};
@@ -18,7 +18,7 @@ pub struct ShowStock {
     pub existing: Vec<(CategoryId, Category)>,
     /// The remaining categories of the stock, if it has adopted those of another show.
     pub copied: Option<Vec<PricedCategory>>,
-    pub starts_ms: u64,
+    pub show: Show,
     /// The log index of the read.
     pub index: u64,
 }
@@ -42,7 +42,7 @@ impl ShowStock {
         }
         let categories = existing.iter().map(|(_, category)| summary(category)).collect();
         let stock = Stock { currency: show.currency, categories, segments };
-        Ok(ShowStock { stock, existing, copied: None, starts_ms: show.details.starts_ms, index: seen.index })
+        Ok(ShowStock { stock, existing, copied: None, show: show.clone(), index: seen.index })
     }
 
     /// Marks the seats that the organiser keeps back. A seat that is off sale after a refund is not one of them.
@@ -73,7 +73,7 @@ impl ShowStock {
 
     /// Copies the categories of another show that this one lacks, and returns that show's plan. A category of the same
     /// name keeps its own prices.
-    pub fn adopt(&mut self, other: ShowStock) -> Result<Plan, ApiError> {
+    pub fn adopt(&mut self, other: ShowStock, is_other_event: bool) -> Result<Plan, ApiError> {
         let own: Vec<String> = self.stock.categories.iter().map(|category| normalised(&category.name)).collect();
         let lacking = other.existing.iter().map(|(_, category)| category);
         let lacking: Vec<&Category> = lacking.filter(|category| !own.contains(&normalised(&category.name))).collect();
@@ -89,10 +89,25 @@ impl ShowStock {
             return Err(invalid(format!("A show has at most {CATEGORIES_PER_SHOW_MAX} categories")));
         }
         self.stock.categories.extend(lacking.iter().map(|category| summary(category)));
-        let copy = |category| PricedCategory::copy_of(category, currency).moved(other.starts_ms, self.starts_ms);
-        self.copied = Some(lacking.into_iter().map(copy).collect());
+        self.copied = Some(
+            lacking.into_iter().map(|category| copied(category, &other.show, &self.show, is_other_event)).collect(),
+        );
         Ok(Plan { segments: other.stock.segments, ..Plan::default() })
     }
+}
+
+/// Returns a category of one show for another. Fixed periods move as far as the start of the sale does. For another
+/// event without a sale of its own, they move with the start.
+fn copied(category: &Category, from: &Show, to: &Show, is_other_event: bool) -> PricedCategory {
+    let (start, sale) = from.shifts_to(to);
+    let fixed = match (from.details.sale_starts_ms, to.details.sale_starts_ms) {
+        _ if is_other_event && sale.from_ms == sale.to_ms => start,
+        (None, Some(to_ms)) => Shift { from_ms: from.created_ms.min(to_ms), to_ms },
+        _ => sale,
+    };
+    let inherited = to.tagged.tax_rate.filter(|_| category.tax_rate == from.tax_rate());
+    let priced = PricedCategory::copy_of(category, to.currency).moved(start, fixed);
+    PricedCategory { tax_rate: inherited.unwrap_or(category.tax_rate), ..priced }
 }
 
 fn summary(category: &Category) -> ShowCategory {

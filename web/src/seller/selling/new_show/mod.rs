@@ -16,6 +16,7 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_api::for_pages::transcode;
 use holdfast_intake::moment::Zone;
+use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{NAMED_PRICES_MAX, PICTURE_LARGE_BYTES_MAX};
 use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
@@ -39,6 +40,10 @@ use crate::ui::visit::{Visit, go, sign_in_to};
 
 /// The field with the id of the show whose tickets and picture are copied.
 const LIKE: &str = "like";
+/// The hidden field of "Copy as a new event".
+const NEW_EVENT: &str = "newEvent";
+/// The checkbox by which dates with another name stay in that show's production.
+const SAME_EVENT: &str = "sameEvent";
 /// The checkbox by which additional dates get the waiting room of that show.
 const ROOM: &str = "waitingRoom";
 /// The field with the picture of an earlier submission, in base64.
@@ -53,6 +58,8 @@ struct NewPage {
     form_state: FormState,
     /// The show that gets an additional date.
     like: Option<Show>,
+    /// Whether that show is copied as a new event instead.
+    is_copy: bool,
     /// The picked picture, in base64.
     picture: String,
     preview: Option<Preview>,
@@ -73,6 +80,7 @@ impl NewPage {
         let (chrome, (picture, previewed, alert, wrong_field)) = (Chrome::new(visit, "sell"), Default::default());
         let (has_productions, asks_about_name, key) = (visit.version.has_productions(), false, fresh_key());
         NewPage {
+            is_copy: !form_state.is(NEW_EVENT, ""),
             chrome,
             form_state,
             like,
@@ -104,7 +112,7 @@ impl NewPage {
 }
 
 fn fields() -> Vec<String> {
-    let single = details::fields().into_iter().chain([LIKE, ROOM, terms::TAX_RATE]).map(String::from);
+    let single = details::fields().into_iter().chain([LIKE, ROOM, NEW_EVENT, SAME_EVENT]).map(String::from);
     let mut fields: Vec<String> = single.chain((0..NAMED_PRICES_MAX).map(terms::name_field)).collect();
     fields.extend(DATES.field_names().chain(KINDS.field_names()).chain(BLOCKS.field_names()));
     for price in KINDS.all().map(|[_, price, _]| price).chain(BLOCKS.all().map(|[.., price]| price)) {
@@ -113,9 +121,17 @@ fn fields() -> Vec<String> {
     fields
 }
 
-/// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show.
+/// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show, and with `copy=ID` for
+/// another event in its hall.
 pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response, PageError> {
     visit.signed_in()?;
+    if let Some(id) = uri.query().and_then(|query| query.strip_prefix("copy=")) {
+        let (show, details) = edit_show::saved(&visit, id).await?;
+        return ok(&NewPage {
+            is_copy: true,
+            ..NewPage::new(&visit, details.for_next_event().form_state(false), Some(show))
+        });
+    }
     let carried = FormState::carried(&uri);
     let like = carried.as_ref().map(|form_state| form_state.value(LIKE)).or_else(|| uri.query()?.strip_prefix("like="));
     let (like, form_state) = match like.filter(|id| !id.is_empty()) {
@@ -174,15 +190,21 @@ async fn read(
     let zone = saved.zone_in(form)?;
     let (currency, mut first) = (presets::currency(form, &zone)?, Details::read_new(form, saved)?);
     first.0["currency"] = json!(currency.code());
-    if !shown.has_productions {
+    if visit.version.has_price_meanings() {
+        first = first.with_tax_rate(form);
+    }
+    let is_renamed = shown.like.as_ref().is_some_and(|like| normalised(&like.name) != normalised(form.get("name")));
+    let is_new_event = shown.is_copy || is_renamed && form.get(SAME_EVENT).is_empty();
+    if !shown.has_productions || is_new_event {
         first.0["productionId"] = Value::Null;
     }
     let dates = dates(form, &first, &zone)?;
     if let Some(like) = &shown.like {
-        let plan = (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id }));
+        let plan =
+            (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));
         check_seats(like.seats() as usize, &dates)?;
         let picture = match (picture, &like.picture) {
-            (None, Some(theirs)) => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),
+            (None, Some(theirs)) if !is_new_event => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),
             (own, _) => own,
         };
         let room =

@@ -22,7 +22,8 @@ pub async fn empty_form(visit: &Visit, headers: &HeaderMap) -> FormState {
     let last = shows.iter().filter(|show| show.is_organised()).max_by_key(|show| &show.id);
     let (currency, zone) = match (last, country_of(headers)) {
         (Some(last), _) => (last.currency.as_str(), last.time_zone.as_deref()),
-        (None, Some(country)) => (country.currency, country.zone()),
+        // The currency then follows the zone, which is that of the city if the city is known.
+        (None, Some(country)) => (if country.zone().is_some() { "" } else { country.currency }, country.zone()),
         (None, None) => ("", None),
     };
     FormState::of(&[("currency", currency), (USUAL_ZONE, zone.unwrap_or_default())])

@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use crate::client::error::PageError;
 use crate::seller::selling::category::price_in;
+use crate::seller::selling::details::TAX_RATE;
 use crate::ui::form::{Form, FormState};
 
-pub const TAX_RATE: &str = "taxRate";
 /// The name of the first named price, if the form gives none.
 const FIRST_NAME: &str = "Reduced";
 

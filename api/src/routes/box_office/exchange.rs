@@ -1,0 +1,129 @@
+//! Exchanges paid tickets for other seats, or for another date.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::command::{Command, Exchange, ExchangeStock};
+use holdfast_ledger::id::ShowId;
+use holdfast_ledger::outcome::Refusal;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use super::actions::ids;
+use super::view::{Reader, respond_to_command};
+use crate::app::{App, RefusedCommand};
+use crate::extract::body::JsonBody;
+use crate::extract::session::Caller;
+use crate::extract::{Limited, PathTexts, address_quota, idempotency};
+use crate::model::orders::OrderView;
+use crate::routes::refund_requests::ticket_ids;
+use crate::wire::error::ApiError;
+use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
+
+/// Tickets of an order, and what the buyer gets for them.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = Exchange)]
+#[serde(rename_all = "camelCase")]
+pub struct ExchangeBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = Vec<EntityId>)]
+    ticket_ids: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = TargetBody)]
+    to: Raw<'a>,
+}
+
+impl Members for ExchangeBody<'_> {
+    const KNOWN: &'static [&'static str] = &["ticketIds", "to"];
+}
+
+/// The new tickets: either `ticketIds` or `categoryId`.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ExchangeTarget)]
+#[serde(rename_all = "camelCase")]
+struct TargetBody<'a> {
+    /// The same show, or another date of its production.
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    show_id: Raw<'a>,
+    /// One seat for each old ticket, in the same order.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    ticket_ids: Raw<'a>,
+    /// The best adjacent seats of this category, or standing tickets.
+    #[serde(borrow)]
+    #[schema(value_type = Option<EntityId>)]
+    category_id: Raw<'a>,
+}
+
+impl Members for TargetBody<'_> {
+    const KNOWN: &'static [&'static str] = &["showId", "ticketIds", "categoryId"];
+}
+
+impl TargetBody<'_> {
+    fn read(&self, quantity: usize, errors: &mut FieldErrors) -> Option<(ShowId, ExchangeStock)> {
+        let show = errors.require(fields::id(self.show_id), "showId", "Must be the id of a show");
+        let stock = match (self.ticket_ids, self.category_id) {
+            (Some(_), None) => {
+                let seats = ticket_ids(self.ticket_ids).ok().flatten().filter(|seats| seats.len() == quantity);
+                errors.require(seats, "ticketIds", "Choose one new seat for each ticket").map(ExchangeStock::Seats)
+            }
+            (None, Some(_)) => errors
+                .require(fields::id(self.category_id), "categoryId", "Must be the id of a category")
+                .map(ExchangeStock::Best),
+            _ => errors.require(None, "ticketIds", "Choose either seats or a category"),
+        };
+        show.zip(stock)
+    }
+}
+
+impl ExchangeBody<'_> {
+    fn read(&self) -> Result<Exchange, ApiError> {
+        let (tickets, mut errors) = (ticket_ids(self.ticket_ids)?, FieldErrors::default());
+        let tickets =
+            tickets.ok_or_else(|| ApiError::bad_field("ticketIds", "required", "Name the tickets to exchange"))?;
+        let to = errors.require(self.to, "to", "Name the new tickets");
+        let to = to.and_then(|raw| errors.object("to", raw, |to: TargetBody, errors| to.read(tickets.len(), errors)));
+        let (to, stock) = errors.settle(to)?;
+        Ok(Exchange { tickets, to, stock })
+    }
+}
+
+/// Older routes return 400 or 404 for a ticket that is taken or unknown. Here, only what the path names can be missing.
+fn as_conflict(refused: RefusedCommand) -> ApiError {
+    let is_of_path = matches!(refused.refusal, Refusal::ShowNotFound | Refusal::OrderNotFound);
+    let error = ApiError::from(refused);
+    match error.status() {
+        StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND if !is_of_path => error.with_status(StatusCode::CONFLICT),
+        _ => error,
+    }
+}
+
+/// `POST /api/shows/:id/orders/:orderId/exchange`: replaces paid tickets with other seats, or with tickets for another
+/// date of the production. Each keeps the price that was paid. The old codes are void, and the buyer is emailed the
+/// new ones. For the show's staff. Requires cluster version 8.
+#[utoipa::path(
+    post, path = "/api/shows/{id}/orders/{orderId}/exchange", tag = "box office", security(("session" = [])),
+    params(IdempotencyParam), request_body = ExchangeBody,
+    responses(
+        (status = 200, description = "The order, with its tickets for the new date", body = OrderView),
+        (status = 409, description = "An old or a new ticket does not allow it; nothing changes", body = Problem),
+    )
+)]
+pub async fn exchange_tickets(
+    State(app): State<App>,
+    caller: Caller,
+    limited: Limited,
+    path: PathTexts,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let (show, order) = ids(&path)?;
+    let exchange = body.parse_known::<ExchangeBody>()?.read()?;
+    let reader = Reader::new(exchange.to, &caller);
+    let command = Command::ExchangeTickets { show, order, exchange, tagged: Default::default() };
+    address_quota::take_email(&app, limited).await?;
+    let done = idempotency::once(&app, &caller, &headers, command).await?.map_err(as_conflict)?;
+    respond_to_command(&app, StatusCode::OK, (reader, order), &done).await
+}

@@ -1,0 +1,115 @@
+//! `ExchangeTickets`: gives a paid order other tickets, all or none. By staff who may issue. Since version 8 of the
+//! cluster.
+//!
+//! - The new tickets are for the same show, or for another date of its production that is not over. Staff can take what
+//!   they could issue.
+//! - Each line keeps its price and its tax rate, so no money moves. The old tickets go on sale.
+//! - A ticket that was admitted, passed on, listed, disputed or refunded is rejected.
+//!
+//! Stories: "tickets are exchanged", "an exchange is rejected with its reason".
+
+use super::issue_tickets::{check_open, check_seat, has_room};
+use crate::best_available::shortage;
+use crate::command::{Exchange, ExchangeStock};
+use crate::commands::refunds::refund_lines::check_tickets;
+use crate::entities::{Holding, Order, Permission, RefundCause};
+use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::id::{OrderId, ShowId, TicketId};
+use crate::limits::EXCHANGES_PER_ORDER_MAX;
+use crate::outcome::{Bound, Closed, Field, Obstacle, Refusal, Reply, TransferRefusal};
+use crate::query;
+use crate::storage::store::Write;
+
+/// A show without an end counts as over this long after its start.
+const USUAL_LENGTH_MS: u64 = 6 * 3_600_000;
+
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    (show, id): (ShowId, OrderId),
+    exchange: &Exchange,
+) -> Decided {
+    let order = entry.order_of_show(caller, (show, id), Permission::Issue)?;
+    check_tickets(&exchange.tickets)?;
+    if order.exchanged().len() + exchange.tickets.len() > EXCHANGES_PER_ORDER_MAX {
+        return Err(Refusal::TooMany { what: Bound::Exchanges, max: EXCHANGES_PER_ORDER_MAX as u32 }.into());
+    }
+    check_old(entry, show, (id, &order), &exchange.tickets)?;
+    check_date(entry, show, exchange.to)?;
+    let new = new_tickets(entry, &order, exchange)?;
+    let pairs: Vec<_> = exchange.tickets.iter().copied().zip(new).collect();
+    Ok(Reply::Order { order: id, version: entry.exchange(id, &pairs, exchange.to)? })
+}
+
+fn check_old<S: Write>(
+    entry: &mut Entry<S>,
+    show: ShowId,
+    (id, order): (OrderId, &Order),
+    tickets: &[TicketId],
+) -> Result<(), Stop> {
+    let (own, bookings) = (entry.tickets_in_show(order, show)?, entry.state.bookings_of(id)?);
+    let resales = bookings.iter().filter(|it| it.kind.cause() == Some(RefundCause::Resale));
+    let resold: Vec<TicketId> = resales.flat_map(|booking| &booking.lines).map(|line| line.ticket).collect();
+    for ticket in tickets.iter().copied() {
+        let row = entry.ticket_seen(ticket)?.filter(|_| own.contains(&ticket));
+        let checked = match row {
+            None if order.exchanged().iter().any(|old| old.ticket == ticket) => Err(Obstacle::Exchanged),
+            None => return Err(Refusal::TicketNotFound { ticket }.into()),
+            _ if resold.contains(&ticket) => Err(Obstacle::Resold),
+            _ if !query::bookings_are_complete(entry.state) => Err(Obstacle::Migrating),
+            Some(row) if row.holding != (Holding::Sold { order: id }) => Err(Obstacle::Refunded),
+            Some(row) if row.closing => return Err(Refusal::LineClosed { ticket }.into()),
+            Some(_) => entry.purchase(ticket)?.check_exchange(entry.state)?,
+        };
+        checked.map_err(|obstacle| Refusal::of_ticket(ticket, obstacle))?;
+    }
+    Ok(())
+}
+
+fn check_date<S: Write>(entry: &mut Entry<S>, from: ShowId, to: ShowId) -> Result<(), Stop> {
+    let source = entry.show_required(from)?.clone();
+    let target = entry.show(to)?.filter(|it| (it.production(), it.currency) == (source.production(), source.currency));
+    let target = target.ok_or(Refusal::Transfer(TransferRefusal::OtherProduction))?.clone();
+    check_open(entry, to, &target)?;
+    if entry.now_ms() >= target.extras.ends_ms.unwrap_or(target.lasts_until_ms() + USUAL_LENGTH_MS) {
+        return Err(Refusal::NotOnSale { show: to, reason: Closed::Ended }.into());
+    }
+    Ok(())
+}
+
+/// Returns the new tickets. An order has each ticket in one line only, also after its refund.
+fn new_tickets<S: Write>(entry: &mut Entry<S>, order: &Order, exchange: &Exchange) -> Result<Vec<TicketId>, Stop> {
+    let is_in_order = |ticket: &TicketId| order.lines.iter().any(|line| line.ticket == *ticket);
+    let tickets = match &exchange.stock {
+        ExchangeStock::Seats(seats) if seats.len() != exchange.tickets.len() => {
+            return Err(Refusal::Invalid { field: Field::Tickets }.into());
+        }
+        ExchangeStock::Seats(seats) => {
+            check_tickets(seats)?;
+            seats.iter().try_for_each(|seat| check_seat(entry, exchange.to, *seat).map(drop))?;
+            seats.clone()
+        }
+        ExchangeStock::Best(id) => {
+            if !entry.show_required(exchange.to)?.categories.contains(id) {
+                return Err(Refusal::CategoryNotFound.into());
+            }
+            let (category, quantity) = (entry.category_required(*id)?, exchange.tickets.len() as u32);
+            if !has_room(category, quantity) {
+                return Err(shortage(quantity, std::iter::once(category)).into());
+            }
+            let mut tickets = Vec::new();
+            for (ticket, row) in entry.tickets_for(*id, quantity)? {
+                tickets.push(if row.is_standing() && is_in_order(&ticket) {
+                    entry.mint_standing(*id)?
+                } else {
+                    ticket
+                });
+            }
+            tickets
+        }
+    };
+    match tickets.iter().copied().find(is_in_order) {
+        Some(seat) => Err(Refusal::of_ticket(seat, Obstacle::RefundedInOrder).into()),
+        None => Ok(tickets),
+    }
+}
