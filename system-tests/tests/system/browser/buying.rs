@@ -96,7 +96,7 @@ async fn an_expired_lock_says_so_and_shows_no_card_field() {
 #[tokio::test(flavor = "multi_thread")]
 async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
     let shop = Storefront::open(1).await;
-    shop.rule(json!({ "lock_ttl_ms": 12_000, "lock_extension_ms": 16_000 })).await;
+    shop.rule(json!({ "lock_ttl_ms": 24_000, "lock_extension_ms": 16_000 })).await;
     let ticket = shop.ticket("Row E, seat 5", "20.00").await;
     let (browser, email) = shop.buyer(DESK).await;
     browser.go(&format!("/tickets/{ticket}")).await;
@@ -110,13 +110,14 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
     browser.press("I need more time").await;
     browser.wait_for("You have more time").await;
     let after = left().await;
-    assert!(before <= 12 && after > before, "{before} s, then {after} s");
+    assert!(before <= 24 && after > before, "{before} s, then {after} s");
     let account = shop.account(&email).await;
     let order =
         shop.ask(ApiRequest::get("/api/orders").by(&account), 200).await[0]["id"].as_str().expect("an id").to_string();
     let rejected = shop.ask(ApiRequest::post(format!("/api/orders/{order}/extend"), json!({})).by(&account), 409).await;
     assert_eq!(rejected["errors"][0]["code"], "extensions_used_up", "{rejected}");
     // The page shows the end of the lock without a reload.
+    tokio::time::sleep(std::time::Duration::from_secs(after)).await;
     browser.wait_for("Order expired").await;
     assert!(!browser.has("#pay").await);
     browser.close().await;

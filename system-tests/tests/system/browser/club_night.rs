@@ -24,12 +24,10 @@ fn entry(advance_until: &str) -> Value {
     json!({ "name": "Entry", "price": 15, "capacity": 200, "prices": prices })
 }
 
-/// Buys tickets at the price of so many pounds, as a new guest, on the page that is at `link`.
+/// Buys what the page at `link` suggests, as a new guest. These must be so many tickets at so many pounds.
 async fn buy(browser: &Browser, link: &str, (tickets, pounds): (u32, u32), name: &str) {
     browser.forget_visitor().await;
     let mut taps = Taps::from_page(browser, link).await;
-    browser.run("for (const list of document.querySelectorAll('#order select')) list.value = '0'").await;
-    taps.pick(&format!("#order select[data-minor='{pounds}00']"), &tickets.to_string()).await;
     taps.tap("#hold", &format!("Pay £{}.00", tickets * pounds)).await;
     browser.fill("Your name", name).await;
     browser.fill("Email", &format!("guest-{pounds}@shop.example")).await;
@@ -80,16 +78,12 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     buyer.go(&page).await;
     buyer.wait_for("On sale from").await;
     assert!(!buyer.has("#hold").await && !buyer.says("£8.00").await, "{}", buyer.words().await);
-    buy(&buyer, &format!("{page}?code=owl"), (1, 8), "Fay Fan").await;
+    buy(&buyer, &format!("{page}?code=owl&tickets=1"), (1, 8), "Fay Fan").await;
     send(ApiRequest::patch(format!("/api{page}"), json!({ "saleStartsAt": PAST })).by(&shop.seller)).await;
     buy(&buyer, &page, (2, 10), "Eve Early").await;
     buyer.go(&page).await;
-    assert!(
-        !buyer.has("select[data-minor='1000']").await && !buyer.says("Guest list").await,
-        "{}",
-        buyer.words().await
-    );
-    buy(&buyer, &page, (1, 12), "Chidi Okafor").await;
+    assert!(!buyer.says("£10.00").await && !buyer.says("Guest list").await, "{}", buyer.words().await);
+    buy(&buyer, &format!("{page}?tickets=1"), (1, 12), "Chidi Okafor").await;
     buyer.close().await;
 
     // The organiser puts a critic on the guest list, and refunds a buyer who telephones.
