@@ -247,7 +247,7 @@ async fn a_removed_member_reads_nothing_by_a_key_a_header_or_a_replay() {
     for client in [&mut key, &mut named] {
         rejected(&client.get("/api/sales").await, 403, "not_on_staff", None);
     }
-    named.post(&resend, json!({})).await.is(404);
+    assert_eq!(named.post(&resend, json!({})).await.is(200).body["email"], Value::Null);
 }
 
 #[tokio::test(start_paused = true)]

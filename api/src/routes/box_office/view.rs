@@ -63,6 +63,8 @@ pub struct ShowOrder {
     issued_by: Option<String>,
     may_refund: bool,
     awaits_capture: bool,
+    /// Whether the reader has left the staff.
+    hides_people: bool,
 }
 
 impl ShowOrder {
@@ -84,7 +86,7 @@ impl ShowOrder {
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::Refunds))?;
         let payment = order.payments.last().map_or(Ok(None), |id| query::payment(state, *id))?;
         let awaits_capture = payment.is_some_and(|payment| !payment.is_captured());
-        Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture })
+        Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture, hides_people: false })
     }
 
     /// Returns `None` unless the order is sold, and has tickets of the show.
@@ -99,6 +101,9 @@ impl ShowOrder {
         view.issued_by = self.issued_by.as_deref().map(Cow::from);
         view.may_refund = self.may_refund;
         view.awaits_capture = self.awaits_capture;
+        if self.hides_people {
+            (view.name, view.email, view.issued_by, view.refund_request) = (None, None, None, None);
+        }
         if self.own.len() < self.order.lines.len() {
             self.leave_out_others(&mut view);
         }
@@ -137,12 +142,13 @@ pub async fn respond_to_command(
     (reader, id): (Reader, OrderId),
     done: &Done,
 ) -> Result<Response, ApiError> {
-    // The ledger replays a command for its key, also to a member who has been removed since.
+    // The ledger replays a command for its key, also to a member who has been removed since. They learn that it
+    // was done, but not who has the order now.
     let read = |state: &Ledger| {
         let organiser = query::show(state, reader.show)?.and_then(|show| show.organiser);
         let is_staff =
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::FindOrders))?;
-        if is_staff || !done.replayed { ShowOrder::find(state, reader, id) } else { Ok(None) }
+        Ok(ShowOrder::find(state, reader, id)?.map(|order| ShowOrder { hides_people: !is_staff, ..order }))
     };
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(respond(status, &seen)?, done.replayed))
