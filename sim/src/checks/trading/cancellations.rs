@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::entities::RefundChannel;
 
 use super::codes::admitted;
@@ -79,10 +80,14 @@ fn money(evidence: &Evidence, model: &Model) -> Vec<String> {
     }
     for (order, (prices_minor, others_minor)) in due.into_iter().filter(|_| evidence.events.at_rest) {
         // Money of a lost dispute is back too, and that of a failed refund waits for an operator. Cash is
-        // owed at the box office.
+        // owed at the box office. While a dispute is open the provider rejects refunds, so they must be owed.
+        let is_disputed =
+            evidence.charges.values().any(|line| line.order == order && line.dispute == Some(DisputeStatus::Opened));
         let own = model.refunds.values().map(|(_, refund)| *refund).filter(|refund| refund.order == order);
         let elsewhere = own.filter(|refund| {
-            refund.has_failed || matches!(refund.channel, Some(RefundChannel::Dispute | RefundChannel::BoxOffice))
+            refund.has_failed
+                || (is_disputed && !refund.is_done)
+                || matches!(refund.channel, Some(RefundChannel::Dispute | RefundChannel::BoxOffice))
         });
         let elsewhere_minor: u64 = elsewhere.map(|refund| refund.amount_minor()).sum();
         let paid_minor = (refunded_at_bank(evidence, order) + elsewhere_minor).saturating_sub(others_minor);
