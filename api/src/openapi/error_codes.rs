@@ -283,7 +283,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/tickets/{id}/admit",
         &[
             "admission_not_found already_admitted order_not_found",
-            "show_cancelled ticket_listed ticket_resold ticket_transferred",
+            "show_cancelled ticket_exchanged ticket_listed ticket_resold ticket_transferred",
             ENDED_ORDERS,
         ],
     ),
@@ -422,6 +422,18 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/shows/{id}/orders/{orderId}/relist",
         &["seller_not_approved show_cancelled ticket_not_found ticket_not_withdrawn"],
     ),
+    (
+        "post /api/shows/{id}/orders/{orderId}/exchange",
+        &[
+            "charge_disputed charge_not_captured resale_not_ready ticket_admitted ticket_exchanged ticket_listed",
+            "ticket_offered ticket_refunded ticket_transferred too_many_exchanges",
+            "other_production outbox_full sale_ended sale_suspended seller_banned show_cancelled show_not_published",
+            "all_held category_not_found line_closed managed_by_show no_adjacent_seats refunded_in_order sold_out",
+            "ticket_not_found ticket_reserved ticket_sold",
+            OUT_OF_STOCK,
+        ],
+    ),
+    ("post /api/shows/{id}/seats/move", &["category_not_found show_cancelled"]),
     ("put /api/shows/{id}/orders/{orderId}/email", &["address_not_correctable user_not_found"]),
     ("post /api/shows/{id}/orders/{orderId}/resend", &["email_required user_not_found"]),
     (
