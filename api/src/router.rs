@@ -41,6 +41,7 @@ fn routes() -> ApiRoutes {
         .merge(crate::routes::unsubscribe::routes())
         .merge(waitlist::routes())
         .merge(sales::routes())
+        .merge(crate::routes::payouts::routes())
         .merge(crate::routes::receipts::routes())
         .merge(crate::routes::bookings::routes())
         .merge(crate::routes::takings::routes())

@@ -94,3 +94,7 @@ pub fn has_order_addresses(version: Version) -> bool {
 pub fn has_price_meanings(version: Version) -> bool {
     Feature::PriceMeanings.enabled(version)
 }
+
+pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
+    Feature::TaggedFields.enabled(command.properties().needs)
+}

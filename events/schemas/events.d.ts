@@ -384,6 +384,14 @@ export interface UserCreated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -402,6 +410,14 @@ export interface UserUpdated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -420,6 +436,14 @@ export interface UserBanned {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -593,6 +617,14 @@ export interface UserApiKeyCreated {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -945,6 +977,14 @@ export interface UserSalesSummarised {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -1014,6 +1054,14 @@ export interface UserTicketsRequested {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -1139,6 +1187,14 @@ export interface UserTicketsMoved {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -1157,6 +1213,14 @@ export interface UserResaleOffered {
   /** The account's personal data was erased. */
   erased: boolean;
   id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
   /** In `user:tickets_moved`: the order, if only one has moved. */
   orderId?: string;
   /** In `user:resale_offered`: the show for which the user waits. */
@@ -1206,6 +1270,32 @@ export interface OrderExchanged {
   }>;
   /** The buyer. */
   userId: string;
+  /** Rises by one with every change. 0 when created. */
+  version: number;
+}
+
+/** There is news about the user's payouts, or about tickets that a seller sends. */
+export interface UserNotified {
+  banned: boolean;
+  /** Tokens with a lower epoch are no longer valid. */
+  epoch: number;
+  /** The account's personal data was erased. */
+  erased: boolean;
+  id: string;
+  /** In `user:notified`. */
+  news?: {
+    amount?: number;
+    currency?: string;
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    orderId?: string;
+    payoutId?: string;
+  };
+  /** In `user:tickets_moved`: the order, if only one has moved. */
+  orderId?: string;
+  /** In `user:resale_offered`: the show for which the user waits. */
+  showId?: string;
+  /** The address was verified. */
+  verified: boolean;
   /** Rises by one with every change. 0 when created. */
   version: number;
 }
@@ -1262,6 +1352,7 @@ export interface Events {
   'user:tickets_moved': UserTicketsMoved;
   'user:resale_offered': UserResaleOffered;
   'order:exchanged': OrderExchanged;
+  'user:notified': UserNotified;
 }
 
 export type EventType = keyof Events;

@@ -150,3 +150,23 @@ pub fn calendar_id_of_show(show: impl Display) -> String {
 pub fn calendar_id_of_ticket(order: impl Display, ticket: impl Display) -> String {
     format!("{order} {ticket}")
 }
+
+/// What the buyer of a loose ticket reads next to its code.
+pub const SELLERS_CODE: &str =
+    "This code is from the seller, not from the event's organiser. It admits only where the seller scans it.";
+
+/// Tells a seller how the shop pays them, or that it does not.
+pub fn payout_terms(is_enabled: bool, fee_percent: &str, delay_days: u32) -> String {
+    if !is_enabled {
+        return "This shop does not pay out: the buyers' money goes to its operator. \
+                Unless that is you, agree with them how you are paid."
+            .into();
+    }
+    let fee = if fee_percent == "0" { "without a fee".into() } else { format!("less a fee of {fee_percent} %") };
+    let when = match delay_days {
+        0 => "once the event is over".into(),
+        1 => "one day after the event".into(),
+        days => format!("{days} days after the event"),
+    };
+    format!("The shop pays you the price {fee}. It becomes due {when}.")
+}

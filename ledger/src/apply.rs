@@ -23,9 +23,9 @@ impl<S: Write> State<S> {
     pub fn apply(&mut self, index: u64, batch: &Batch) -> Result<Applied, StoreError> {
         assert!(index > self.meta.index, "entries come in order: {index} after {}", self.meta.index);
         self.meta.index = index;
-        let back_ms = if at_work(Bug::TimeGoesBack) { self.meta.now_ms } else { 0 };
-        self.meta.now_ms = (self.meta.now_ms - back_ms).max(batch.time_ms.min(TIME_MS_MAX));
         let mut entry = Entry::new(self);
+        let earliest_ms = if at_work(Bug::TimeGoesBack) { 0 } else { entry.previous_ms };
+        entry.meta().now_ms = earliest_ms.max(batch.time_ms.min(TIME_MS_MAX));
         let fits = batch.commands.len() <= ENTRY_COMMANDS_MAX;
         let mut outcomes = Vec::with_capacity(batch.commands.len());
         for submitted in &batch.commands {
@@ -59,6 +59,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(outcome);
         }
         let settled = settle(commands::run(self, &caller, &submitted.command))?;
+        self.review_touched()?;
         let settled = self.hide_draft(&caller, &submitted.command, settled)?;
         self.audit(&caller, &submitted.command, &settled)?;
         if let Some((user, key)) = key {

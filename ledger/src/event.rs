@@ -9,6 +9,7 @@ use crate::entities::{
     CancelReason, Dispute, Fence, Holding, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, Refund,
     RefundAnswer, ShowStatus, Timing,
 };
+use crate::id::PayoutId;
 use crate::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 
@@ -102,6 +103,31 @@ pub enum More {
     AwaitedShow {
         show: ShowId,
     },
+    /// The subject of `user:notified`. Since version 8 of the cluster.
+    News(News),
+}
+
+/// What has happened to a user's payouts, or to a ticket that its seller sends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum News {
+    PayoutAccountCreated,
+    /// The provider takes no transfer until the seller has completed their account.
+    PayoutAccountRestricted,
+    PayoutRequested {
+        payout: PayoutId,
+        amount_minor: u64,
+        currency: Currency,
+    },
+    PaidOut {
+        payout: PayoutId,
+        amount_minor: u64,
+        currency: Currency,
+    },
+    DeliveryAwaited(OrderId),
+    DeliveryReminder(OrderId),
+    DeliverySent(OrderId),
+    /// For the buyer and for the seller.
+    DeliveryMissed(OrderId),
 }
 
 /// The refund that has changed an order, as it was then.

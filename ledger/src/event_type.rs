@@ -89,6 +89,7 @@ event_types! {
     UserTicketsMoved = "user:tickets_moved" since OrderAddresses,
     UserResaleOffered = "user:resale_offered" since WaitingNews,
     OrderExchanged = "order:exchanged" since Exchanges,
+    UserNotified = "user:notified" since Payouts,
 }
 
 impl EventType {

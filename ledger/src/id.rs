@@ -188,6 +188,8 @@ typed_id! {
     CategoryId,
     /// The id of a gate of a show's door.
     GateId,
+    /// The id of a payout to a seller.
+    PayoutId,
 }
 
 #[cfg(test)]

@@ -41,6 +41,7 @@ mod listing;
 mod lottery;
 mod meta;
 mod organiser_refusal;
+mod payout_refusal;
 mod price_refusal;
 mod refund_book;
 mod room_refusal;

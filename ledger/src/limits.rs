@@ -269,3 +269,12 @@ pub const TICKET_REQUEST_TTL_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How much later a start must become for the move to clear admissions, in milliseconds. After a shorter delay, the
 /// holders are still inside.
 pub const POSTPONEMENT_MS_MIN: u64 = 6 * 60 * 60 * 1_000;
+
+/// The maximum number of accounts whose sales are the operator's own. Each sale reads the list.
+pub const OWN_SELLERS_MAX: usize = 100;
+/// The longest delay of a payout, in days.
+pub const PAYOUT_DELAY_DAYS_MAX: u32 = 730;
+/// The largest payout or adjustment, in minor units.
+pub const PAYOUT_MINOR_MAX: u64 = 1_000_000_000_000;
+/// The maximum number of accounts that the provider creates for one seller. Each other country needs a new one.
+pub const PAYOUT_ACCOUNTS_MAX: u32 = 5;

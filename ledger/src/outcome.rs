@@ -8,6 +8,7 @@ use crate::id::{
 use crate::listing::TicketChange;
 use crate::money::Currency;
 pub use crate::organiser_refusal::{OrganiserRefusal, ProfileField};
+pub use crate::payout_refusal::PayoutRefusal;
 pub use crate::price_refusal::{PriceRefusal, Unavailable};
 pub use crate::room_refusal::RoomRefusal;
 pub use crate::transfer_refusal::{Obstacle, TransferRefusal};
@@ -119,6 +120,10 @@ pub enum Reply {
     KeptDates {
         reply: Box<Reply>,
         dates: Vec<ShowId>,
+    },
+    Payout {
+        payout: crate::id::PayoutId,
+        amount_minor: u64,
     },
 }
 
@@ -595,6 +600,7 @@ pub enum Refusal {
     NotOnInvoice,
     /// The seller's buyers still wait for money.
     RefundsOwed,
+    Payout(PayoutRefusal),
 }
 
 impl From<Unavailable> for Refusal {

@@ -193,6 +193,12 @@ bugs! {
     DiscardedIsNotDone = "discarded-is-not-done",
     /// Freed stock goes to the smallest waiting party that it fits, not to the oldest.
     PassOverParty = "pass-over-party",
+    /// The payments service repeats a transfer without looking for it, and relies on a key that may have expired.
+    PayoutRetryPaysAgain = "payout-retry-pays-again",
+    /// A sale becomes due although its seller has not sent the ticket.
+    PayForUnsentTicket = "pay-for-unsent-ticket",
+    /// The deadline of a delivery passes without a refund.
+    KeepMoneyOfUnsentTicket = "keep-money-of-unsent-ticket",
 }
 
 impl fmt::Display for Bug {

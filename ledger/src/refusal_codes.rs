@@ -2,7 +2,8 @@
 
 use crate::id::TicketId;
 use crate::outcome::{
-    Bound, Closed, Obstacle, OrganiserRefusal, PriceRefusal, Refusal, RoomRefusal, SegmentFault, TransferRefusal,
+    Bound, Closed, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal, RoomRefusal, SegmentFault,
+    TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -16,6 +17,14 @@ macro_rules! refusal_codes {
                 use Refusal::*;
                 match self {
                     $($refusals => $code,)+
+                }
+            }
+
+            /// Returns the meaning of its code.
+            pub fn meaning(&self) -> &'static str {
+                use Refusal::*;
+                match self {
+                    $($refusals => $meaning,)+
                 }
             }
         }
@@ -208,6 +217,8 @@ refusal_codes! {
         "The ticket was exchanged for another";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::RefundedInOrder, .. }) => "refunded_in_order",
         "The seat was refunded in this order, so an exchange cannot add it again";
+    Transfer(TransferRefusal::Ticket { obstacle: Obstacle::SentBySeller, .. }) => "sent_by_seller",
+        "The seller sends this ticket, so it has no code here";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::IsListing, .. }) => "ticket_is_listing",
         "The ticket is a resale listing, which its seller cannot change";
     Transfer(TransferRefusal::Ticket { obstacle: Obstacle::Migrating, .. }) => "resale_not_ready",
@@ -248,6 +259,30 @@ refusal_codes! {
         "The organiser has had `max` invitations and confirmations sent within a day";
     Organiser(OrganiserRefusal::HasSoldShow { .. }) => "organiser_has_sales",
         "The account organises the coming show `showId`, which has sold tickets";
+    Payout(PayoutRefusal::ExceedsDue) => "payout_exceeds_due",
+        "The amount is more than what is due to the seller, or nothing is due";
+    Payout(PayoutRefusal::InProgress) => "payout_in_progress",
+        "A transfer to this seller is in progress";
+    Payout(PayoutRefusal::Paused) => "payouts_paused",
+        "Payouts are paused, or transfers are being compared after a restore";
+    Payout(PayoutRefusal::AccountNotReady) => "payout_account_not_ready",
+        "The seller has no account that can receive a transfer";
+    Payout(PayoutRefusal::Exists) => "payout_exists",
+        "The seller has a payout with this reference";
+    Payout(PayoutRefusal::Off) => "payouts_off",
+        "This shop does not pay sellers out";
+    Payout(PayoutRefusal::Updating) => "balances_updating",
+        "Balances are following the change of a show; retry in a moment";
+    Payout(PayoutRefusal::TooManyAccounts) => "too_many_payout_accounts",
+        "The country was changed too often; the shop's operator can pay by hand";
+    Payout(PayoutRefusal::BalanceOpen) => "balance_open",
+        "The account still has a balance, or a ticket to send";
+    Payout(PayoutRefusal::DeliveryMissed) => "delivery_missed",
+        "It is too late to send these tickets, because the buyer is refunded";
+    Payout(PayoutRefusal::OperatorDecides) => "operator_decides",
+        "Only the shop's operator can refuse a refund of a ticket that its seller sends";
+    Payout(PayoutRefusal::SellsAfterStart) => "delivery_after_start",
+        "A ticket that its seller sends cannot stay on sale after the start";
     Price(PriceRefusal::NotAvailable(_)) => "price_not_available",
         "The price needs another code, is outside its period, or has reached its limit; see `reason`";
     Price(PriceRefusal::LimitTooLow { .. }) => "limit_too_low",

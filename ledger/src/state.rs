@@ -58,6 +58,10 @@ pub(crate) struct Fronts {
     pub refunds_upto: Option<crate::id::OrderId>,
     /// The last show that has its production, while those from before version 7 are migrated. Always exact.
     pub productions_upto: Option<crate::id::ShowId>,
+    /// Whether the shop has used payouts or deliveries. Always exact.
+    pub has_payouts: bool,
+    /// The first time at which the sweep has work on them.
+    pub payout_ms: Option<u64>,
 }
 
 impl<S: Read> State<S> {
@@ -116,7 +120,13 @@ impl<S: Read> State<S> {
     /// Returns the time before which no lock or offer expires, as ledger time in milliseconds. The leader then proposes
     /// a `Tick`. The time is never late. It may be early if the next lock has ended in another way.
     pub fn next_deadline_ms(&self) -> Option<u64> {
-        self.fronts.deadline_ms.into_iter().chain(self.fronts.offer_ms).chain(self.fronts.resale_ms).min()
+        let Fronts { deadline_ms, offer_ms, resale_ms, .. } = self.fronts;
+        [deadline_ms, offer_ms, resale_ms].into_iter().flatten().min()
+    }
+
+    /// Like [`State::next_deadline_ms`], and includes the times of payouts and deliveries.
+    pub fn next_tick_ms(&self) -> Option<u64> {
+        self.next_deadline_ms().into_iter().chain(self.fronts.payout_ms).min()
     }
 
     /// Returns whether a `Tick` at the current ledger time would reclaim or drop something.
@@ -139,6 +149,7 @@ impl<S: Read> State<S> {
             || self.fronts.productions_upto.is_some()
             || self.meta.shows.jobs_due > 0
             || self.reminder_is_due()
+            || self.payouts_are_due()
             || self.meta.shows.waiting_due > 0
     }
 }

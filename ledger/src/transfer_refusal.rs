@@ -67,6 +67,8 @@ pub enum Obstacle {
     Exchanged,
     /// The order that is to get it in an exchange has a refunded line with it.
     RefundedInOrder,
+    /// Somebody else has issued it, so it has no code here.
+    SentBySeller,
 }
 
 impl TransferRefusal {

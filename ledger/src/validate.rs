@@ -1,5 +1,6 @@
 //! Checks texts and numbers from people and providers: titles, descriptions, prices, codes.
 
+use crate::entities::TicketFields;
 use crate::entities::{ShowDetails, Ticket, TicketDetails, Timing};
 use crate::id::TicketId;
 use crate::limits::{
@@ -8,6 +9,7 @@ use crate::limits::{
     TITLE_CHARS_MAX, ZONE_BYTES_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
+use crate::outcome::PayoutRefusal;
 use crate::outcome::{Field, Refusal};
 use crate::version::{Feature, Version};
 
@@ -152,6 +154,18 @@ pub(crate) fn check_password_hash(hash: &str) -> Result<(), Refusal> {
 pub(crate) fn check_provider_text(text: &str, field: Field) -> Result<(), Refusal> {
     let ok = !text.is_empty() && text.len() <= PROVIDER_TEXT_BYTES_MAX;
     ok.then_some(()).ok_or(Refusal::Invalid { field })
+}
+
+/// Checks that a ticket which its seller sends can arrive before its event.
+pub(crate) fn check_delivery(tagged: &TicketFields, timing: &Timing) -> Result<(), Refusal> {
+    let is_late = tagged.sent_by_seller.is_some() && timing.sells_after_start;
+    if is_late { Err(Refusal::Payout(PayoutRefusal::SellsAfterStart)) } else { Ok(()) }
+}
+
+/// Returns an operator's words in one line. They must not be empty.
+pub(crate) fn required_line(text: &str) -> Result<String, Refusal> {
+    let line = in_one_line(text, crate::limits::REASON_CHARS_MAX)?;
+    if line.is_empty() { Err(Refusal::Invalid { field: Field::Details }) } else { Ok(line) }
 }
 
 #[cfg(test)]

@@ -177,6 +177,9 @@ impl Purchase {
         if let Err(void) = self.validity(state, self.ticket.custody.issue)? {
             return Ok(Err(void.obstacle()));
         }
+        if self.ticket.is_sent_by_seller() {
+            return Ok(Err(Obstacle::SentBySeller));
+        }
         if state.admission(self.id)?.is_some() {
             return Ok(Err(Obstacle::Admitted));
         }

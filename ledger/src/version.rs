@@ -172,6 +172,8 @@ features! {
     Exchanges = 8,
     /// Waiting parties are told of a resale and of a cancellation.
     WaitingNews = 8,
+    /// Sellers have balances and are paid out. They send tickets that others have issued, and refund their loose ones.
+    Payouts = 8,
 }
 
 impl Feature {

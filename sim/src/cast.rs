@@ -42,6 +42,7 @@ pub enum Role {
     RuleBreaker,
     /// Sends the rare commands.
     Roamer,
+    PrivateSeller,
 }
 
 /// Returns the roles of the clients from number 1 on.
@@ -69,6 +70,7 @@ pub fn roles(work: &Workload) -> Vec<Role> {
         (Role::Racer, pressing.racers),
         (Role::RuleBreaker, pressing.rule_breakers),
         (Role::Roamer, pressing.roamers),
+        (Role::PrivateSeller, pressing.private_sellers),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
 }
@@ -109,6 +111,7 @@ pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Sche
         Role::Patron => venue::attend(client, work, email).await,
         Role::Racer => racers::race(client, pressing.pause_ms, email).await,
         Role::RuleBreaker => errands::break_rules(client, pressing).await,
+        Role::PrivateSeller => errands::sell_privately(client, pressing).await,
         Role::Roamer => errands::roam(client, pressing).await,
     }
 }
@@ -119,7 +122,7 @@ async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) ->
         Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller => {
             become_operator(number, email, clients).await
         }
-        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker | Role::Roamer => {
+        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker | Role::Roamer | Role::PrivateSeller => {
             Some(Client::new(number, clients).await)
         }
         Role::Buyer

@@ -227,6 +227,8 @@ pub async fn collect(world: &World) -> Evidence {
     let (archived, lost, clusters) = world.env.archive.all();
     evidence.shows.migrated_index = world.env.archive.migrated_index();
     evidence.journals = world.env.archive.journals();
+    evidence.payouts = world.env.archive.payouts();
+    evidence.payouts.transfers = world.env.bank.transferred();
     evidence.probes = world.env.archive.probes();
     // If ledger time jumps ahead, events may be dropped before all consumers have received them.
     let may_be_dropped = clocks_misled && world.drops_events();

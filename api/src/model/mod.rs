@@ -13,6 +13,7 @@ pub mod operator;
 pub mod orders;
 pub mod organisers;
 pub mod payments;
+pub mod payouts;
 pub mod plans;
 pub mod prices;
 pub mod refunds;

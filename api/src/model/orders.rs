@@ -75,6 +75,14 @@ pub struct LineView<'a> {
     #[serde(rename = "offSale", default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub off_sale: bool,
+    /// For a sold ticket that its seller sends: the time at which it is refunded, unless it was sent.
+    #[serde(rename = "sendBy", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub send_by: Option<Rfc3339>,
+    /// The time at which the seller has marked it as sent.
+    #[serde(rename = "sentAt", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub sent_at: Option<Rfc3339>,
 }
 
 /// An order.

@@ -7,6 +7,7 @@ use holdfast_ledger::id::ShowId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::model::payouts::DeliveryName;
 use crate::wire::shapes::{EntityId, Time};
 
 /// The seat that a ticket is for, and the event.
@@ -36,4 +37,13 @@ pub struct SeatView<'a> {
     /// The IANA name of the venue's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Cow<'a, str>>,
+    /// Absent for a ticket of an organised show.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivery: Option<DeliveryName>,
+}
+
+impl SeatView<'_> {
+    pub fn is_sent_by_seller(&self) -> bool {
+        self.delivery == Some(DeliveryName::Seller)
+    }
 }

@@ -10,6 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::model::payouts::DeliveryName;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
 
@@ -101,6 +102,9 @@ pub struct TicketView<'a> {
     pub refunded: Option<bool>,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
+    /// Absent for a ticket of an organised show.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivery: Option<DeliveryName>,
 }
 
 /// One change of an entity.

@@ -103,6 +103,8 @@ const API_CODES: &[(&str, &str)] = &[
     ("payment_declined", "The provider declined the card; see `declineCode`"),
     ("price_not_charged", "Cards cannot be charged this fraction of the currency"),
     ("price_too_small", "The price is below the minimum that cards can be charged"),
+    ("payout_account_pending", "The payments service has not got the link yet; retry"),
+    ("payout_account_refused", "The provider has not created the account or its link"),
     ("qr_too_long", "The public URL is too long for a QR code"),
     ("rate_limited", "The rate limit in `limit` is exceeded"),
     ("raw_card_number", "The value of `field` is a card number, which is never accepted"),
@@ -147,7 +149,7 @@ const LOCKS: &str = "buyer_limit cooling_down guest_has_order outbox_full own_ti
     sale_suspended seller_banned show_cancelled show_not_published too_many_guest_orders too_many_locks too_many_locks_from_address \
     too_many_tickets verified_account_required";
 const UNTRANSFERABLE: &str = "not_holder show_cancelled ticket_admitted ticket_listed ticket_offered ticket_refunded \
-    ticket_resold ticket_transferred too_many_offers transfer_closed";
+    ticket_resold ticket_transferred too_many_offers transfer_closed sent_by_seller";
 const OUT_OF_STOCK: &str = "ticket_is_listing ticket_resold";
 const PASSES: &str = "pass_has_order pass_required";
 const JOINING: &str = "account_too_new room_not_found sale_ended show_cancelled sold_out verified_account_required";
@@ -185,7 +187,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/users/guest/claim",
         &["email_in_use email_not_proven not_a_guest verified_account_required", ENDED_ORDERS],
     ),
-    ("delete /api/users/me", &["email_not_proven organiser_has_sales refunds_owed wrong_password"]),
+    ("delete /api/users/me", &["balance_open email_not_proven organiser_has_sales refunds_owed wrong_password"]),
     ("post /api/users/me/guest-orders", &["verified_account_required"]),
     ("put /api/users/me/email", &["email_in_use too_many_requests wrong_password"]),
     ("put /api/users/me/password", &["wrong_password"]),
@@ -247,7 +249,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         &["buyer_limit cooling_down own_ticket sale_ended sale_not_started seller_banned show_not_published \
            stock_available too_many_places verified_account_required"],
     ),
-    ("post /api/tickets", &["seat_taken show_is_organised too_many_listings", PRICES]),
+    ("post /api/tickets", &["delivery_after_start seat_taken show_is_organised too_many_listings", PRICES]),
     (
         "post /api/tickets/bulk",
         &[
@@ -283,7 +285,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
         "post /api/tickets/{id}/admit",
         &[
             "admission_not_found already_admitted order_not_found",
-            "show_cancelled ticket_exchanged ticket_listed ticket_resold ticket_transferred",
+            "sent_by_seller show_cancelled ticket_exchanged ticket_listed ticket_resold ticket_transferred",
             ENDED_ORDERS,
         ],
     ),
@@ -317,7 +319,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("get /api/orders/{id}/tickets", &["order_not_complete order_refunded"]),
     (
         "get /api/orders/{id}/tickets/{file}",
-        &["order_not_complete order_refunded qr_too_long ticket_listed ticket_not_found"],
+        &["order_not_complete order_refunded qr_too_long sent_by_seller ticket_listed ticket_not_found"],
     ),
     (
         "post /api/payments",
@@ -352,11 +354,11 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/orders", &["resale_forbidden"]),
     ("post /api/shows/{id}/waiting-list", &["too_many_locks_from_address"]),
     ("post /api/tickets/{id}/line", &["too_many_locks_from_address"]),
-    ("put /api/tickets/{id}", &[OUT_OF_STOCK]),
+    ("put /api/tickets/{id}", &["delivery_after_start", OUT_OF_STOCK]),
     ("delete /api/tickets/{id}", &[OUT_OF_STOCK]),
     ("put /api/tickets/{id}/next-price", &[OUT_OF_STOCK]),
     ("post /api/tickets/{id}/relist", &[OUT_OF_STOCK]),
-    ("post /api/tickets/bulk", &["ticket_resold"]),
+    ("post /api/tickets/bulk", &["delivery_after_start ticket_resold"]),
     ("post /api/orders", &[PASSES]),
     ("post /api/shows/{id}/orders", &[PASSES]),
     ("post /api/shows/{id}/waiting-list", &[PASSES]),
@@ -401,7 +403,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/operator/orders/{id}/refunds/{refundId}/withdraw", &["refund_not_found refund_sent"]),
     ("post /api/shows/{id}/orders/{orderId}/unpaid", &["not_on_invoice"]),
     ("post /api/operator/suspended-shows/{id}/resume", &["show_not_found"]),
-    ("post /api/refund-requests/{id}/refuse", &["order_not_found refund_not_asked"]),
+    ("post /api/refund-requests/{id}/refuse", &["operator_decides order_not_found refund_not_asked"]),
     (
         "post /api/shows/{id}/issue",
         &[
@@ -469,6 +471,27 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     ("post /api/services/lost-charges/{key}/report", &["payment_conflict payment_not_found too_many_refunds"]),
     ("post /api/services/lost-charges/{key}/movements", &["payment_not_found too_many_refunds"]),
     ("post /api/services/lost-charges/{key}/refunded", &["payment_conflict payment_not_found"]),
+    ("post /api/orders/{id}/sent", &["delivery_missed"]),
+    (
+        "post /api/sales/orders/{id}/refund",
+        &[
+            "not_refundable order_refunded",
+            "already_refunded refund_failed refund_too_large ticket_not_found too_many_refunds",
+        ],
+    ),
+    (
+        "post /api/sales/payout-account",
+        &["payout_account_pending payout_account_refused payouts_off too_many_payout_accounts"],
+    ),
+    ("put /api/operator/payout-policy", &["user_not_found"]),
+    ("post /api/operator/adjustments", &["payouts_off user_not_found"]),
+    (
+        "post /api/operator/payouts",
+        &[
+            "balances_updating payout_account_not_ready payout_exceeds_due payout_exists payout_in_progress",
+            "payouts_off payouts_paused user_not_found",
+        ],
+    ),
     ("post /api/services/users/{id}/link", &["request_not_found"]),
 ];
 

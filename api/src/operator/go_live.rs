@@ -48,6 +48,7 @@ fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
         organisers_without_profile += u32::from(is_active && query::profile(state, id)?.is_none());
     }
     Ok(GoLiveView {
+        pays_out: state.payout_control()?.policy.enabled,
         organisers_without_profile,
         sellers: state.sellers()?.into(),
         provider: provider.into(),

@@ -17,6 +17,7 @@ pub mod order_email;
 pub mod orders;
 pub mod organisers;
 pub mod payments;
+pub mod payouts;
 pub mod price_codes;
 pub mod receipts;
 pub mod refund_decisions;

@@ -56,6 +56,7 @@ fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {
 
 fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
     SeatView {
+        delivery: None,
         show_id: show,
         event_name: details.event_name.map(Cow::from),
         venue: details.venue.map(Cow::from),
@@ -154,7 +155,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
 }
 
 /// Returns the documents that a user may see: all for the buyer, and for staff those of their organiser.
-fn visible(
+pub fn visible(
     state: &Ledger,
     id: OrderId,
     principal: Principal,

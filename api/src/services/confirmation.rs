@@ -75,6 +75,10 @@ pub async fn confirmation(
     for user in users {
         let contact = directory::contact(state(), caller, text(user.0), fresh()).await;
         all.add(format!("/api/services/users/{user}/contact"), contact).await;
+        if user != order.user {
+            let terms = super::payouts::terms_of_seller(state(), caller, text(user.0)).await;
+            all.add(format!("/api/services/users/{user}/terms"), terms).await;
+        }
     }
     for line in &order.lines {
         let ticket = tickets::show(state(), Identity::Anonymous, text(line.ticket.0), HeaderMap::new(), fresh()).await;

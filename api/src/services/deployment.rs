@@ -74,6 +74,8 @@ struct DeploymentView {
     /// Below cluster version 6, which stores no provider: the provider's id of the last charge.
     #[serde(skip_serializing_if = "Option::is_none")]
     last_intent_id: Option<String>,
+    /// Whether `GET /api/services/payouts` has anything to do.
+    has_payout_work: bool,
 }
 
 impl DeploymentView {
@@ -102,6 +104,7 @@ impl DeploymentView {
             payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
             unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
             last_intent_id,
+            has_payout_work: query::has_payout_work(state)?,
         })
     }
 }

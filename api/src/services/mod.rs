@@ -13,6 +13,7 @@ mod organisers;
 mod payments;
 mod payments_due;
 mod payments_refunds;
+mod payouts;
 mod problems;
 mod restores;
 mod sales_summaries;
@@ -36,6 +37,9 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(payments::of_order), Need::SignIn, Load::Exempt)
         .route(routes!(deployment::show), Need::SignIn, Load::Exempt)
         .route(routes!(deployment::record), Need::SignIn, Load::Exempt)
+        .route(routes!(payouts::payout_work), Need::SignIn, Load::Exempt)
+        .route(routes!(payouts::record_payout_report), Need::SignIn, Load::Exempt)
+        .route(routes!(payouts::terms_of_seller), Need::SignIn, Load::Exempt)
         .route(routes!(instances::attend), Need::SignIn, Load::Exempt)
         .route(routes!(problems::problems_to_email), Need::SignIn, Load::Exempt)
         .route(routes!(problems::report_failures), Need::SignIn, Load::Exempt)

@@ -28,6 +28,16 @@ impl App {
         }
     }
 
+    /// Resolves after the interval, once this node is the leader and there is work on payouts.
+    pub async fn payouts_due(&self) {
+        loop {
+            tokio::time::sleep(SIGNAL_INTERVAL).await;
+            if self.node.read_now(holdfast_ledger::query::has_payout_work) == Ok(true) && self.node.stats().leads {
+                return;
+            }
+        }
+    }
+
     async fn has_open_payments(&self) -> bool {
         let open = self.node.read(Consistency::Stale, |state| Ok(state.meta().payments_open)).await;
         open.is_ok_and(|open| open > 0)

@@ -13,7 +13,20 @@ use serde_json::{Value, json};
 /// Members that say how to make the change, and are not stored.
 const INSTRUCTIONS: &[&str] = &["isCorrection", "isOtherEvent", "newSecret", "password", "previousName"];
 /// Members that always have a value, for which `null` is the same as an omission.
-const PERMANENT: &[&str] = &["currency", "externalId", "productionId", "provider", "relaysEvents", "sellers"];
+const PERMANENT: &[&str] = &[
+    "currency",
+    "externalId",
+    "productionId",
+    "provider",
+    "relaysEvents",
+    "sellers",
+    "delivery",
+    "enabled",
+    "feePercent",
+    "delayDays",
+    "ownSellers",
+    "paused",
+];
 /// Members of responses that change by themselves.
 const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
 
@@ -44,6 +57,9 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let body = match route {
         "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c"}),
         "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
+        "/api/operator/payout-policy" => {
+            json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true})
+        }
         "/api/operator/room-ceiling" => json!({"passesPerSecond": 25}),
         "/api/operator/show-policy" => {
             json!({"approvalRequired": true, "showsPerOrganiserMax": 7, "sellers": "approved"})
@@ -77,7 +93,7 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/tickets/{id}" => json!({
             "title": "Gala", "price": 30, "currency": "USD", "externalId": "7", "eventName": "Gala", "venue": "Barn",
             "section": "Stalls", "row": "A", "seat": "1", "startsAt": time(2), "saleEndsAt": time(1),
-            "timeZone": "Europe/Berlin", "sellsAfterStart": true,
+            "timeZone": "Europe/Berlin", "sellsAfterStart": true, "delivery": "code",
         }),
         "/api/tickets/{id}/next-price" => {
             other.client.order(&id).await;
@@ -124,6 +140,11 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         assert_eq!(stable(send(&read).await.body), stable(first.body), "{route} is sent back as it was read");
     }
     for pointer in optional {
+        let mut full = full.clone();
+        if pointer == "/delivery" {
+            // These two exclude each other.
+            (full["delivery"], full["sellsAfterStart"]) = (json!("seller"), json!(false));
+        }
         let ((parent, name), mut change) = (pointer.rsplit_once('/').unwrap(), full.clone());
         let saved = stable(send(&full).await.is(200).body);
         let members = change.pointer_mut(parent).and_then(Value::as_object_mut);

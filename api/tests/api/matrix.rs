@@ -185,7 +185,14 @@ impl Things {
         if is_about("/tickets/{id}") {
             things.ticket = Some(owner.ticket("20").await);
         }
-        if is_about("/orders") || is_about("/payments") {
+        if path.ends_with("/sent") || path.starts_with("/api/sales/orders") {
+            let (mut buyer, _) = cast.person(Roles::default()).await;
+            let ticket = json!({"title": "concert", "price": 20, "delivery": "seller"});
+            let order = buyer.order(&owner.post("/api/tickets", ticket).await.is(201).id()).await;
+            let payment = format!("/api/payments/{}", buyer.pay(&order, "tok_visa").await.is(201).id());
+            buyer.until(&payment, |seen| seen.body["status"] == "captured").await;
+            things.order = Some(order);
+        } else if is_about("/orders") || is_about("/payments") {
             let (mut seller, _) = cast.person(Roles::default()).await;
             let held = seller.ticket("20").await;
             let order = owner.order(&held).await;
@@ -259,6 +266,17 @@ impl Things {
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/shows/{id}/room") => json!({"mode": "account"}),
             ("POST", "/api/shows/{id}/room/passes") => json!({"token": "x"}),
+            ("PUT", "/api/operator/payout-policy") => json!({"enabled": false}),
+            ("POST", "/api/sales/payout-account") => json!({"country": "DE"}),
+            ("POST", "/api/operator/payouts") => {
+                json!({"sellerId": "f".repeat(24), "currency": "USD", "channel": "provider"})
+            }
+            ("POST", "/api/operator/adjustments") => {
+                json!({"sellerId": "f".repeat(24), "currency": "USD", "amount": 1, "reason": "Postage"})
+            }
+            ("POST", "/api/services/payouts") => {
+                json!({"provider": "sandbox", "report": {"Compared": {"lineage": 0, "paused": false}}})
+            }
             ("PUT", "/api/operator/room-ceiling") => json!({"passesPerSecond": 25}),
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),

@@ -66,7 +66,10 @@ async fn o5_ordering_reserves_the_ticket_for_fifteen_minutes() {
     let order = &response.body;
     let user = buyer.get("/api/users/currentuser").await.body["currentUser"]["id"].clone();
     assert_eq!((&order["status"], &order["userId"], &order["version"]), (&json!("created"), &user, &json!(0)));
-    assert_eq!(order["ticket"], json!({"id": ticket, "title": "concert", "price": 20, "version": 1}));
+    assert_eq!(
+        order["ticket"],
+        json!({"id": ticket, "title": "concert", "price": 20, "version": 1, "delivery": "code"})
+    );
     assert_eq!(order["tickets"], json!([order["ticket"]]));
     assert_eq!(order["total"], json!(20));
     let expires_at = order["expiresAt"].as_str().unwrap();

@@ -73,5 +73,14 @@ pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<
             saga.notify();
         }
     };
-    saga.run(notify).await;
+    let notify_payouts = async {
+        loop {
+            app.payouts_due().await;
+            saga.notify_payouts();
+        }
+    };
+    saga.run(async {
+        tokio::join!(notify, notify_payouts);
+    })
+    .await;
 }

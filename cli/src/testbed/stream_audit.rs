@@ -173,6 +173,9 @@ impl Scan {
             EventType::UserResaleOffered => {
                 self.mails_may.insert(format!("resale-offered.{entity}.{version}"));
             }
+            EventType::UserNotified => {
+                self.mails_may.extend(["payout", "delivery"].map(|name| format!("{name}.{entity}.{version}")));
+            }
             EventType::UserTicketsMoved => {
                 self.mails_may.insert(format!("tickets-moved.{entity}.{version}"));
             }

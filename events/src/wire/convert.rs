@@ -92,6 +92,7 @@ impl Body {
                 verified: *verified,
                 epoch: *epoch,
                 order_id: None,
+                news: None,
                 show_id: None,
             }),
             EventBody::UserRequest { user, request, expires_ms } => Body::UserRequest(UserRequest {
@@ -190,6 +191,7 @@ impl Body {
                 body.dispute = dispute.map(dispute_status);
                 body.fault = fault.clone();
             }
+            (Body::User(body), More::News(news)) => body.news = Some((*news).into()),
             (Body::User(body), More::AwaitedShow { show }) => body.show_id = Some(*show),
             (Body::User(body), More::MovedOrder { order }) => body.order_id = Some(*order),
             (Body::Refund(body), More::Refund { channel }) => body.channel = (*channel).into(),

@@ -126,6 +126,7 @@ impl Message {
             | EventType::UserApiKeyCreated
             | EventType::UserTicketsMoved
             | EventType::UserResaleOffered
+            | EventType::UserNotified
             | EventType::UserTicketsRequested => Body::User(json(&envelope, body)?),
             EventType::UserResetRequested
             | EventType::UserVerificationRequested

@@ -275,6 +275,9 @@ pub struct User {
     #[serde(default, rename = "showId", skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<IdText>")]
     pub show_id: Option<holdfast_ledger::id::ShowId>,
+    /// In `user:notified`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub news: Option<super::news::UserNews>,
 }
 
 /// `user:reset_requested`, `user:verification_requested`: an email with a link was requested. No event contains the

@@ -178,6 +178,7 @@ pub fn samples() -> Vec<Event> {
         | EventType::UserApiKeyCreated
         | EventType::UserTicketsMoved
         | EventType::UserResaleOffered
+        | EventType::UserNotified
         | EventType::UserTicketsRequested => event(*event_type, id(1), user(false)),
         EventType::UserSalesSummarised => event(*event_type, id(1), user(false)),
         EventType::UserBanned => event(*event_type, id(1), user(true)),

@@ -8,6 +8,7 @@ mod actor;
 mod arguments;
 mod box_office;
 mod door;
+mod payouts;
 mod prices;
 mod productions;
 mod properties;
@@ -18,6 +19,7 @@ mod table;
 
 use serde::{Deserialize, Serialize};
 
+use crate::entities::TicketFields;
 use crate::entities::{
     Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Rank, Roles, RoomMode, RoomPace,
     RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, Timing, TokenSpan,
@@ -33,6 +35,7 @@ pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
 pub use box_office::{Exchange, ExchangeStock, Issue, IssueItem, IssueStock};
 pub use door::{OfflineScan, Scanner};
+pub use payouts::{AccountReport, PayoutPolicyChange, PayoutReport};
 pub use prices::{PriceTerms, PricedCategory};
 pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
@@ -1003,6 +1006,76 @@ pub enum Command {
         order: OrderId,
         exchange: Exchange,
         tagged: NoFields,
+    },
+    /// Actor: operator-admin or the system, as for the next three.
+    SetPayoutPolicy {
+        change: PayoutPolicyChange,
+        tagged: NoFields,
+    },
+    /// Records a payout by hand. Replies `Payout`.
+    RecordPayout {
+        seller: UserId,
+        currency: Currency,
+        amount_minor: u64,
+        reference: String,
+        tagged: NoFields,
+    },
+    /// Requests the transfer of what is due. Replies `Payout`.
+    RequestPayout {
+        seller: UserId,
+        currency: Currency,
+        tagged: NoFields,
+    },
+    AdjustBalance {
+        seller: UserId,
+        currency: Currency,
+        amount_minor: i64,
+        reason: String,
+        tagged: NoFields,
+    },
+    /// Requests a link to the provider's onboarding. Actor: a seller's own session.
+    ConnectPayoutAccount {
+        country: String,
+        tagged: NoFields,
+    },
+    /// Requests a read of the account at the provider. Actor: whoever may read the seller's sales.
+    CheckPayoutAccount {
+        tagged: NoFields,
+    },
+    /// Actor: the payments service.
+    RecordPayoutReport {
+        provider: crate::entities::Provider,
+        report: Box<PayoutReport>,
+        tagged: NoFields,
+    },
+    /// Records that a seller has sent their tickets of an order. Replies `Order`. Actor: the seller, or an operator.
+    MarkSent {
+        order: OrderId,
+        tagged: NoFields,
+    },
+    /// Refunds a seller's loose tickets in an order. Actor: the seller.
+    RefundSale {
+        order: OrderId,
+        part: RefundPart,
+        tagged: NoFields,
+    },
+    /// Like `ListTicket`, with tagged fields.
+    ListTaggedTicket {
+        new: Box<NewTicket>,
+        timing: Timing,
+        tagged: TicketFields,
+    },
+    /// Like `ListTickets`, with tagged fields.
+    ListTaggedTickets(Vec<(NewTicket, Timing, TicketFields)>),
+    /// Like `ReviseTicket`, and replaces the tagged fields.
+    ReviseTaggedTicket {
+        ticket: TicketId,
+        title: Option<String>,
+        price: Option<Decimal>,
+        details: Option<Box<TicketDetails>>,
+        timing: Option<Timing>,
+        version: Option<u64>,
+        tagged: TicketFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -270,6 +270,26 @@ impl Command {
             ExchangeTickets { order, .. } => {
                 since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
             }
+            SetPayoutPolicy { .. } => since(Feature::Payouts).audited_as(Action::SetPayoutPolicy, Subject::Cluster),
+            RecordPayout { seller, .. } => {
+                since(Feature::Payouts).audited_as(Action::RecordPayout, Subject::User(*seller))
+            }
+            RequestPayout { seller, .. } => {
+                since(Feature::Payouts).audited_as(Action::RequestPayout, Subject::User(*seller))
+            }
+            AdjustBalance { seller, .. } => {
+                since(Feature::Payouts).audited_as(Action::AdjustBalance, Subject::User(*seller))
+            }
+            ConnectPayoutAccount { .. } => since(Feature::Payouts).begins(),
+            CheckPayoutAccount { .. } => since(Feature::Payouts).begins(),
+            RecordPayoutReport { .. } => since(Feature::Payouts),
+            MarkSent { order, .. } => since(Feature::Payouts).audited_as(Action::MarkSent, Subject::Order(*order)),
+            RefundSale { order, .. } => {
+                since(Feature::Payouts).audited_as(Action::RequestRefund, Subject::Order(*order))
+            }
+            ListTaggedTicket { .. } => since(Feature::Payouts).begins(),
+            ListTaggedTickets(_) => since(Feature::Payouts).begins(),
+            ReviseTaggedTicket { .. } => since(Feature::Payouts).changes(Target::Checked),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -4,6 +4,8 @@
 //! one that clients of the original application see. The caller's rights come first, then the form of the request, the
 //! existence of the entity, and the rules about it.
 
+use self::tickets::create_tickets::{UNTAGGED, UNTIMED};
+
 use crate::command::Command;
 use crate::compat::{OrderItems, OrderRequest};
 use crate::entry::{Caller, Decided, Entry};
@@ -18,6 +20,7 @@ mod door;
 mod orders;
 mod organisers;
 mod payments;
+pub(crate) mod payouts;
 mod refunds;
 mod rooms;
 mod shows;
@@ -52,14 +55,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::UnbanUser { user } => accounts::unban_user::run(entry, caller, *user),
         Command::EraseUser { user } => accounts::erase_user::run(entry, caller, *user),
 
-        Command::CreateTicket(ticket) => {
-            tickets::create_tickets::run_one(entry, caller, ticket, &tickets::create_tickets::UNTIMED)
+        Command::CreateTicket(ticket) => tickets::create_tickets::run_one(entry, caller, ticket, &UNTIMED, &UNTAGGED),
+        Command::CreateTickets(tickets) => {
+            tickets::create_tickets::run(entry, caller, tickets.iter().map(|new| (new, &UNTIMED, &UNTAGGED)))
         }
-        Command::CreateTickets(tickets) => tickets::create_tickets::run(
-            entry,
-            caller,
-            tickets.iter().map(|new| (new, &tickets::create_tickets::UNTIMED)),
-        ),
         Command::EditTicket { ticket, title, price, version, details } => {
             let edit =
                 tickets::edit_ticket::Edit { title, price: *price, version: *version, details: details.as_ref() };
@@ -129,15 +128,15 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::NoteOperation { .. } => cluster::note_operation::run(caller),
         Command::RaiseVersion { to, .. } => cluster::raise_version::run(entry, caller, *to),
 
-        Command::ListTicket { new, timing } => tickets::create_tickets::run_one(entry, caller, new, timing),
+        Command::ListTicket { new, timing } => tickets::create_tickets::run_one(entry, caller, new, timing, &UNTAGGED),
         Command::ListTickets(tickets) => {
-            tickets::create_tickets::run(entry, caller, tickets.iter().map(|(new, timing)| (new, timing)))
+            tickets::create_tickets::run(entry, caller, tickets.iter().map(|(new, timing)| (new, timing, &UNTAGGED)))
         }
         Command::ReviseTicket { ticket, title, price, details, timing, version } => {
             let (title, details, timing) = (title.as_deref(), details.as_ref(), timing.as_ref());
             let revision =
                 tickets::revise_ticket::Revision { title, price: *price, details, timing, version: *version };
-            tickets::revise_ticket::run(entry, caller, *ticket, &revision)
+            tickets::revise_ticket::run(entry, caller, *ticket, &revision, None)
         }
         Command::RelistTicket { ticket, price } => tickets::relist_ticket::run(entry, caller, *ticket, *price),
         Command::RecordRefundPending { payment } => {
@@ -367,6 +366,39 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::ExchangeTickets { show, order, exchange, .. } => {
             box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange)
+        }
+        Command::SetPayoutPolicy { change, .. } => payouts::set_policy::run(entry, caller, change),
+        Command::RecordPayout { seller, currency, amount_minor, reference, .. } => {
+            payouts::pay_out::by_hand(entry, caller, (*seller, *currency), *amount_minor, reference)
+        }
+        Command::RequestPayout { seller, currency, .. } => {
+            payouts::pay_out::by_provider(entry, caller, *seller, *currency)
+        }
+        Command::AdjustBalance { seller, currency, amount_minor, reason, .. } => {
+            payouts::adjust_balance::run(entry, caller, (*seller, *currency), *amount_minor, reason)
+        }
+        Command::ConnectPayoutAccount { country, .. } => payouts::connect_account::run(entry, caller, country),
+        Command::CheckPayoutAccount { .. } => payouts::connect_account::check(entry, caller),
+        Command::RecordPayoutReport { provider, report, .. } => {
+            payouts::record_report::run(entry, caller, *provider, report)
+        }
+        Command::MarkSent { order, .. } => payouts::mark_sent::run(entry, caller, *order),
+        Command::RefundSale { order, part, .. } => {
+            box_office::refund_show_order::loose(entry, caller, (None, *order), part)
+        }
+        Command::ListTaggedTicket { new, timing, tagged } => {
+            tickets::create_tickets::run_one(entry, caller, new, timing, tagged)
+        }
+        Command::ListTaggedTickets(tickets) => tickets::create_tickets::run(
+            entry,
+            caller,
+            tickets.iter().map(|(new, timing, tagged)| (new, timing, tagged)),
+        ),
+        Command::ReviseTaggedTicket { ticket, title, price, details, timing, version, tagged } => {
+            let (title, details, timing) = (title.as_deref(), details.as_deref(), timing.as_ref());
+            let revision =
+                tickets::revise_ticket::Revision { title, price: *price, details, timing, version: *version };
+            tickets::revise_ticket::run(entry, caller, *ticket, &revision, Some(tagged))
         }
         Command::SetOrderEmail { order, email, .. } => accounts::set_order_email::run(entry, caller, *order, email),
         Command::AcceptTransferAt { transfer, email, .. } => {

@@ -97,6 +97,12 @@ pub enum AuditAction {
     SettleOverpayment,
     CorrectPlace,
     ExchangeTickets,
+    SetPayoutPolicy,
+    RecordPayout,
+    RequestPayout,
+    AdjustBalance,
+
+    MarkSent,
 }
 
 impl Operation {
@@ -177,6 +183,11 @@ impl AuditAction {
             AuditAction::SettleOverpayment => "settle_overpayment",
             AuditAction::CorrectPlace => "correct_place",
             AuditAction::ExchangeTickets => "exchange_tickets",
+            AuditAction::SetPayoutPolicy => "set_payout_policy",
+            AuditAction::RecordPayout => "record_payout",
+            AuditAction::RequestPayout => "request_payout",
+            AuditAction::AdjustBalance => "adjust_balance",
+            AuditAction::MarkSent => "mark_sent",
         }
     }
 }

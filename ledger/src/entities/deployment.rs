@@ -16,6 +16,10 @@ pub enum Provider {
     StripeLive,
 }
 
+impl Provider {
+    pub const ALL: [Provider; 3] = [Provider::Sandbox, Provider::StripeTest, Provider::StripeLive];
+}
+
 /// What surrounds the cluster. It is stored in the ledger so that one node with other flags cannot decide for all.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deployment {

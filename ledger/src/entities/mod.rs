@@ -10,11 +10,13 @@ use crate::outcome::Settled;
 mod accounts;
 mod admission;
 mod audit;
+mod balance;
 mod booking;
 mod box_office;
 mod branding;
 mod category;
 mod change;
+mod delivery;
 mod deployment;
 mod door;
 mod journal;
@@ -23,6 +25,7 @@ mod money_back;
 mod order;
 mod organiser;
 mod payment;
+mod payout;
 mod place;
 mod policy;
 mod price;
@@ -50,6 +53,10 @@ pub use accounts::{
 };
 pub use admission::{Admission, Postponement};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
+pub use balance::{
+    Balance, BalanceKey, BalanceTotals, Earning, Earnings, FeeRate, Maturity, PayoutRequest, SaleTerms, StatementKind,
+    StatementRow, StatementSource,
+};
 pub use booking::{
     Booking, BookingKind, BookingLine, BookingMethod, Issuer, LineTerms, ReceiptCounter, ReceiptNumber, ResaleTotals,
 };
@@ -59,6 +66,7 @@ pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
 pub use change::Change;
+pub use delivery::{Delivery, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use journal::{
@@ -76,6 +84,9 @@ pub use organiser::{
     Sellers, StaffMember, StaffRole, StaffStatus, Workplace,
 };
 pub use payment::{Payment, PaymentStatus, PaymentStep};
+pub use payout::{
+    ACCOUNT_RESTRICTED, AccountTask, ConnectedAccount, PayoutAccount, PayoutControl, PayoutPolicy, ProviderTransfer,
+};
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
@@ -97,7 +108,7 @@ pub use show::{ShowExtras, ShowFields, ShowPast};
 pub use show_job::{JobKind, JobStage, Recipient, ShowJob};
 pub use tax_rate::{TaxRate, TaxRateError};
 pub use test_email::{TestEmail, TestEmailResult};
-pub use ticket::{Holding, Ticket, Timing};
+pub use ticket::{Holding, Ticket, TicketFields, Timing};
 pub use transfer::{Custody, Offer, OfferEnd, Transfer, TransferStatus};
 
 /// The result of the first command with an idempotency key.

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::booking::LineTerms;
 use super::box_office::Issued;
 use super::change::Change;
+use super::delivery::Delivery;
 use super::policy::Policy;
 use super::price::PriceId;
 use super::refund::OrderRefunds;
@@ -137,6 +138,8 @@ tagged_fields! {
     pub struct OrderFields {
         /// Oldest first.
         1 => exchanged: Vec<ExchangedTicket>, since Feature::Exchanges.since();
+        /// One for each ticket that its seller sends, from the sale on.
+        2 => deliveries: Vec<Delivery>, since Feature::Payouts.since();
     }
 }
 
@@ -154,6 +157,17 @@ pub struct ExchangedTicket {
 }
 
 impl Order {
+    pub fn deliveries(&self) -> &[Delivery] {
+        self.tagged.deliveries.as_deref().unwrap_or_default()
+    }
+
+    /// Returns the deliveries for which the buyer still waits.
+    pub fn awaited_deliveries(&self) -> impl Iterator<Item = &Delivery> {
+        let is_kept = |ticket| !self.has_returned(ticket) && !self.refunds.refunding.contains(&ticket);
+        let unsent = self.deliveries().iter().filter(|it| it.sent_ms().is_none());
+        unsent.filter(move |it| self.status == OrderStatus::Complete && is_kept(it.ticket))
+    }
+
     pub fn exchanged(&self) -> &[ExchangedTicket] {
         self.tagged.exchanged.as_deref().unwrap_or_default()
     }

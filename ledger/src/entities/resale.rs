@@ -1,6 +1,7 @@
 //! Resales: a payer offers their seat to other buyers. Since version 6 of the cluster.
 //!
-//! The *listing* is a new ticket, which buyers lock and pay like any other. Holdfast pays nobody out, so the reseller
+//! The *listing* is a new ticket, which buyers lock and pay like any other. The reseller
+//!
 //! gets the price as a refund of their own charge.
 
 use serde::{Deserialize, Serialize};

@@ -6,6 +6,7 @@ use super::{Allocation, Change, Custody, Offer, Order, PriceId, ResaleOf, StockC
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::listing::{Listing, TicketDetails};
 use crate::money::Currency;
+use crate::storage::tagged::tagged_fields;
 use crate::version::{Feature, Version};
 
 /// The order or offer that has a ticket.
@@ -99,10 +100,19 @@ pub struct Ticket {
     /// The named price against whose limit the locked or sold ticket counts. Since version 7 of the cluster.
     #[serde(skip)]
     pub price_id: Option<PriceId>,
+    #[serde(skip)]
+    pub tagged: TicketFields,
     /// The number of locks since the cluster reached the tests' next version.
     #[cfg(feature = "next-version")]
     #[serde(skip)]
     pub locks: u32,
+}
+
+tagged_fields! {
+    pub struct TicketFields {
+        /// Present if somebody else has issued the loose ticket. Its seller sends it, and the buyer gets no code.
+        1 => sent_by_seller: (), since Feature::Payouts.since();
+    }
 }
 
 impl Ticket {
@@ -137,9 +147,14 @@ impl Ticket {
             custody: Custody::default(),
             resale_of: None,
             price_id: None,
+            tagged: TicketFields::default(),
             #[cfg(feature = "next-version")]
             locks: 0,
         }
+    }
+
+    pub fn is_sent_by_seller(&self) -> bool {
+        self.tagged.sent_by_seller.is_some()
     }
 
     pub fn listing(&self) -> Listing {
@@ -212,6 +227,9 @@ impl Ticket {
     /// Returns the time from which no new lock is granted, in a cluster at `version`. The seller's own end of the sale
     /// has priority. Since version 2, the sale otherwise ends when the event begins, unless the seller continues it.
     pub fn sale_ends_ms(&self, version: Version) -> Option<u64> {
+        if self.is_sent_by_seller() {
+            return self.details.sale_ends_ms.into_iter().chain(self.details.starts_ms).min();
+        }
         let at_start = Feature::TicketTiming.enabled(version) && !self.timing.sells_after_start;
         self.details.sale_ends_ms.or(self.details.starts_ms.filter(|_| at_start))
     }

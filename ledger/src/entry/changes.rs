@@ -11,6 +11,7 @@ use crate::entities::{
 };
 use crate::entry::Entry;
 use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
+use crate::entry::payouts::deliveries;
 use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::{indexed_section, section_of};
 use crate::entry::shows::stock::Footprint;
@@ -174,6 +175,9 @@ impl<S: Write> Entry<'_, S> {
         if let (true, Holding::Locked { order }) = (is_other, ticket.holding) {
             self.note_edit(order, id, before.listing(), ticket.listing())?;
         }
+        if let Holding::Sold { order } = ticket.holding {
+            self.follow_sold_ticket(order, id, ticket)?;
+        }
         self.correct_listing(ticket)?;
         if ticket.show != before.show {
             self.move_resold(id, ticket)?;
@@ -255,6 +259,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         let (was, was_deadline_ms) = (order.status, order.deadline_ms);
         let payer = order.user;
+        let deliveries = deliveries::index_rows(id, order);
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
         order.version = self.next_version(id.0, order.version);
         change(order);
@@ -266,6 +271,7 @@ impl<S: Write> Entry<'_, S> {
                 self.add_lock(id, order)?;
             }
         }
+        self.reindex_payouts(&deliveries, &deliveries::index_rows(id, order))?;
         let holds = order.status.holds_tickets();
         assert!(was.holds_tickets() || !holds, "a lock that ended does not come back");
         assert!(
@@ -285,6 +291,9 @@ impl<S: Write> Entry<'_, S> {
         let (complete, was_complete) = (order.status == OrderStatus::Complete, was == OrderStatus::Complete);
         let meta = self.meta();
         meta.orders_complete = meta.orders_complete + u64::from(complete) - u64::from(was_complete);
+        if was_complete {
+            self.touch(id);
+        }
         let mut event = order_event(event_type, id, order);
         if let Some(refund) = refund {
             event.more = More::RefundedOrder { refunded_minor: order.refunded_minor, issued: order.issued, refund };
@@ -302,6 +311,7 @@ impl<S: Write> Entry<'_, S> {
     ) -> Result<(), StoreError> {
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
         order.version = self.next_version(id.0, order.version);
+        self.touch(id);
         let (refunded_minor, asked_ms) = (order.refunded_minor, request.asked_ms);
         let more = More::RefundRequest { refunded_minor, asked_ms, answer: request.answer.clone() };
         let updated = Emitted { more, ..order_event(EventType::OrderUpdated, id, order) };
@@ -396,6 +406,9 @@ impl<S: Write> Entry<'_, S> {
             _ => {}
         }
         self.list_trouble(id, payment)?;
+        if payment.is_captured() {
+            self.touch(payment.order);
+        }
         let updated = payment_event(event_type, id, payment);
         self.emit_before_row(updated, Some(payment.order), &mut payment.last_changes)?;
         self.state.put(Table::Payments, id.as_bytes(), payment)

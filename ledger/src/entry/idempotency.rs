@@ -157,6 +157,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         }
         Refusal::LineClosed { .. } => Feature::RetryableLineClosed.enabled(version),
         Refusal::Transfer(refusal) => refusal.is_temporary(),
+        Refusal::Payout(refusal) => *refusal == crate::outcome::PayoutRefusal::Updating,
         Refusal::NotSignedIn
         | Refusal::Banned
         | Refusal::Forbidden

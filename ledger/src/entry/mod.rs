@@ -15,16 +15,18 @@ pub(crate) mod idempotency;
 pub(crate) mod orders;
 pub(crate) mod organisers;
 pub(crate) mod payments;
+pub(crate) mod payouts;
 pub(crate) mod refunds;
 pub(crate) mod rooms;
 pub(crate) mod shows;
 pub(crate) mod tickets;
 pub(crate) mod transfers;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::command::{Actor, Service};
 use crate::entities::{ApiKey, KeyHolder, Principal, Roles, Session, SignedIn, User, Workplace};
+use crate::id::OrderId;
 use crate::id::{Id, SessionId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
@@ -167,11 +169,15 @@ pub(crate) struct Entry<'a, S> {
     pub cached: ShowRows,
     /// Whether the current command's caller was allowed to act as a member of staff. The audit resets it.
     pub acts_as_staff: bool,
+    /// The sold orders that have changed, and whose sellers' balances have not followed yet.
+    pub touched: BTreeSet<OrderId>,
+    /// The ledger time of the entry before this one.
+    pub previous_ms: u64,
 }
 
 impl<'a, S: Write> Entry<'a, S> {
     pub fn new(state: &'a mut State<S>) -> Entry<'a, S> {
-        let event_seq_before = state.meta.event_seq;
+        let (event_seq_before, previous_ms) = (state.meta.event_seq, state.meta.now_ms);
         Entry {
             state,
             event_seq_before,
@@ -180,6 +186,8 @@ impl<'a, S: Write> Entry<'a, S> {
             users: BTreeMap::new(),
             cached: ShowRows::new(),
             acts_as_staff: false,
+            touched: BTreeSet::new(),
+            previous_ms,
         }
     }
 

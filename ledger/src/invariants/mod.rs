@@ -32,6 +32,7 @@ mod bookings;
 mod box_office;
 mod door;
 mod organisers;
+mod payouts;
 mod record;
 mod refunds;
 mod rooms;
@@ -54,6 +55,7 @@ const CHUNK: usize = 1_000;
 pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
     let mut scan = Scan {
         state,
+        balances: Default::default(),
         found: Vec::new(),
         counts: Counts::default(),
         indexed: BTreeMap::new(),
@@ -89,6 +91,7 @@ struct Scan<'a, S> {
     bookings: bookings::BookingRecount,
     doors: door::Recount,
     tills: box_office::TillRecount,
+    balances: payouts::BalanceSums,
 }
 
 /// The counters of the meta row, recounted.
@@ -207,6 +210,18 @@ const INDEXES: &[Table] = &[
     Table::ResaleTotals,
     Table::RoomsActive,
     Table::PassesUnused,
+    Table::EarningsByTime,
+    Table::EarningsByBalance,
+    Table::EarningsByShow,
+    Table::Balances,
+    Table::BalancesDue,
+    Table::PayoutsOpen,
+    Table::PayoutsFailed,
+    Table::BalanceTotals,
+    Table::PayoutReferences,
+    Table::PayoutAccountTasks,
+    Table::DeliveriesByTime,
+    Table::DeliveriesBySeller,
 ];
 
 impl<S: Read> Scan<'_, S> {
@@ -240,6 +255,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::SalesSummaries, Scan::check_sales_summary)?;
         self.each(Table::Admissions, Scan::check_admission)?;
         self.check_doors()?;
+        self.check_payouts()?;
         self.check_staffs()?;
         self.check_box_offices()?;
         self.check_rooms()?;

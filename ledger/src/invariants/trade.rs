@@ -72,6 +72,7 @@ impl<S: Read> Scan<'_, S> {
 
     pub(super) fn check_order(&mut self, key: &[u8], order: &Order) -> Result<(), StoreError> {
         let id = OrderId(self.id(Table::Orders, key, 0)?);
+        self.check_deliveries(id, order)?;
         let holds = order.status.holds_tickets();
         self.counts.orders += 1;
         self.counts.orders_live += u64::from(holds);

@@ -8,6 +8,7 @@
 use super::Next;
 use crate::command::Command;
 use crate::entities::Ticket;
+use crate::entities::TicketFields;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};
@@ -28,7 +29,8 @@ pub const NEXT: Option<Next> = Some(Next {
 });
 
 crate::tagged_fields! {
-    struct TicketFields {
+    struct NextTicketFields {
+        1 => sent_by_seller: (), since crate::version::Feature::Payouts.since();
         65_535 => locks: u32, since VERSION;
     }
 }
@@ -44,13 +46,14 @@ impl Ticket {
 
 impl Versioned for Ticket {
     fn write(&self, version: Version, bytes: &mut Vec<u8>) {
-        let fields = TicketFields { locks: (version >= VERSION).then_some(self.locks) };
+        let TicketFields { sent_by_seller } = self.tagged;
+        let fields = NextTicketFields { sent_by_seller, locks: (version >= VERSION).then_some(self.locks) };
         tagged::write_row(bytes, &fields, |bytes| self.write_shipped(version, bytes));
     }
 
     fn read(bytes: &[u8]) -> Result<Ticket, CodecError> {
-        let (ticket, TicketFields { locks }) = tagged::read_row(bytes, Ticket::read_shipped)?;
-        Ok(Ticket { locks: locks.unwrap_or(0), ..ticket })
+        let (ticket, NextTicketFields { sent_by_seller, locks }) = tagged::read_row(bytes, Ticket::read_shipped)?;
+        Ok(Ticket { locks: locks.unwrap_or(0), tagged: TicketFields { sent_by_seller }, ..ticket })
     }
 }
 

@@ -23,6 +23,7 @@ mod operators;
 mod orders;
 mod organisers;
 mod pages;
+mod payouts;
 mod productions;
 mod record;
 mod refunds;
@@ -70,6 +71,10 @@ pub use organisers::{
     Organisers, door_of_user, may, memberships, organisers, permit, profile, staff, staff_member, test_email, workplace,
 };
 pub use pages::{Cursor, CursorError, Page};
+pub use payouts::{
+    BalanceFilter, SellerBalance, awaited_deliveries, balance_totals, balances, earnings, has_payout_work,
+    payout_account_tasks, statement, unknown_transfers,
+};
 pub use productions::{admission_at, dates_of_production};
 pub use record::{Events, change, events, history};
 pub use refunds::{

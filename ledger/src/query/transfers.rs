@@ -188,3 +188,14 @@ pub fn resale_offers<S: Read>(
         Ok(is_on_sale.then_some((id, ticket)))
     })
 }
+
+impl HeldTicket {
+    /// Returns why the holder gets no code now.
+    pub fn no_code(&self) -> Option<Obstacle> {
+        if self.ticket.is_sent_by_seller() {
+            Some(Obstacle::SentBySeller)
+        } else {
+            self.resale.as_ref().map(|_| Obstacle::Listed)
+        }
+    }
+}

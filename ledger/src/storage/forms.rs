@@ -145,6 +145,9 @@ of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::R
 of_one_form!(Vec<crate::entities::FormerMailbox>);
 of_one_form!(crate::id::ShowId);
 of_one_form!(crate::entities::Postponement);
+of_one_form!(crate::entities::Balance, crate::entities::BalanceTotals, crate::entities::StatementRow);
+of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
+of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
 of_several_forms! {
     Deployment {
         ELSEWHERE: payments_elsewhere, restored_ms;
@@ -202,7 +205,7 @@ with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
-as_shipped!(Ticket);
+with_tagged_fields!(Ticket);
 
 /// A segment without a placement keeps its first form, and only a command of version 7 gives it one.
 impl Versioned for SegmentSeats {

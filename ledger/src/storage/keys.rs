@@ -1,5 +1,6 @@
 //! The keys of the tables: fixed-width big-endian parts, so that byte order is the order of pages and sweeps.
 
+use crate::entities::{BalanceKey, Provider};
 use crate::entities::{Door, PictureSize, Rank, StockClass};
 use crate::id::{CategoryId, ID_BYTES, Id, OrderId, PlaceId, ShowId, TicketId, UserId};
 use crate::identity::Digest;
@@ -220,6 +221,37 @@ impl ShowTicketKey {
     pub fn last_of_lot(&self) -> Vec<u8> {
         ShowTicketKey { ticket: TicketId(Id::from_bytes([u8::MAX; ID_BYTES])), ..*self }.bytes().to_vec()
     }
+}
+
+/// Returns the beginning of the keys of a seller's money at one provider.
+pub(crate) fn payee(provider: Provider, seller: UserId) -> [u8; 1 + ID_BYTES] {
+    joined(&[&[provider as u8], seller.as_bytes()])
+}
+
+impl BalanceKey {
+    pub(crate) fn bytes(&self) -> [u8; ID_BYTES + 4] {
+        joined(&[&payee(self.provider, self.seller), self.currency.code().as_bytes()])
+    }
+
+    pub(crate) fn of_totals(&self) -> [u8; 4] {
+        joined(&[&[self.provider as u8], self.currency.code().as_bytes()])
+    }
+
+    pub(crate) fn parse(key: &[u8]) -> Option<BalanceKey> {
+        Some(BalanceKey {
+            provider: provider_at_start(key)?,
+            seller: UserId(id_at(key, 1)?),
+            currency: currency_at_end(key)?,
+        })
+    }
+}
+
+pub(crate) fn provider_at_start(key: &[u8]) -> Option<Provider> {
+    Provider::ALL.get(usize::from(*key.first()?)).copied()
+}
+
+pub(crate) fn currency_at_end(key: &[u8]) -> Option<Currency> {
+    std::str::from_utf8(key.last_chunk::<3>()?).ok()?.parse().ok()
 }
 
 /// Concatenates parts whose lengths add up to `N`.

@@ -318,6 +318,42 @@ tables! {
     Sellers = 205,
     /// `()` → [`TestEmail`](crate::entities::TestEmail). At most one row.
     TestEmail = 206,
+    /// `()` → [`PayoutControl`](crate::entities::PayoutControl). At most one row.
+    PayoutControl = 220,
+    /// order → [`Earnings`](crate::entities::Earnings).
+    Earnings = 221,
+    /// time, order → `()`, for sales that become due then.
+    EarningsByTime = 222,
+    /// provider, seller, currency, time, order → `()`, for the same sales.
+    EarningsByBalance = 223,
+    /// show, order → `()`.
+    EarningsByShow = 224,
+    /// show → the last order whose sales have followed a change of the show.
+    ShowsToReview = 225,
+    /// provider, seller, currency → [`Balance`](crate::entities::Balance).
+    Balances = 226,
+    /// provider, seller, currency → `()`, for balances with money that is due.
+    BalancesDue = 227,
+    /// provider, seller, currency → `()`, for balances with a request.
+    PayoutsOpen = 228,
+    /// provider, seller, currency → `()`, for balances with a failure that only an operator can correct.
+    PayoutsFailed = 229,
+    /// provider, currency → [`BalanceTotals`](crate::entities::BalanceTotals).
+    BalanceTotals = 230,
+    /// provider, seller, id → [`StatementRow`](crate::entities::StatementRow).
+    Statements = 231,
+    /// provider, seller, reference of a payout → `()`.
+    PayoutReferences = 232,
+    /// provider, seller → [`PayoutAccount`](crate::entities::PayoutAccount).
+    PayoutAccounts = 233,
+    /// provider, whether the task is daily, task, seller → `()`.
+    PayoutAccountTasks = 234,
+    /// provider, its id → [`ProviderTransfer`](crate::entities::ProviderTransfer), to a seller whom a restore has lost.
+    UnknownTransfers = 235,
+    /// time, order → `()`, for the reminders and deadlines of deliveries.
+    DeliveriesByTime = 236,
+    /// seller, order → `()`, for orders that wait for a delivery.
+    DeliveriesBySeller = 237,
 }
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ impl<S: Read> State<S> {
         self.read_offer_front()?;
         self.read_resale_front()?;
         self.read_reminder_front()?;
+        self.read_payout_front()?;
         self.read_production_migration()?;
         self.read_refund_migration()?;
         self.read_outbox_front()
@@ -60,7 +61,7 @@ impl<S: Read> State<S> {
         Ok(())
     }
 
-    fn first_time_ms(&self, table: Table) -> Result<Option<u64>, StoreError> {
+    pub(crate) fn first_time_ms(&self, table: Table) -> Result<Option<u64>, StoreError> {
         Ok(self.keys(table, &[], 1)?.first().and_then(|key| keys::time_ms(key)))
     }
 }
@@ -87,7 +88,9 @@ impl<S: Write> Entry<'_, S> {
         self.sweep_reminders(max)?;
         self.sweep_jobs(max)?;
         self.sweep_waiting_lists(max)?;
+        self.sweep_payouts(max)?;
         self.sweep_refunds()?;
+        self.review_touched()?;
         self.sweep_outbox(max)
     }
 }

@@ -935,7 +935,7 @@ fn command() -> BoxedStrategy<Command> {
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
-        1 => about_settings(),
+        1 => prop_oneof![about_settings(), about_payouts()].boxed(),
         1 => about_organisers(),
         3 => accounts(),
         3 => tickets(),
@@ -978,4 +978,65 @@ pub fn batch() -> BoxedStrategy<Batch> {
     });
     let time_ms = prop_oneof![4 => NOON_MS..NOON_MS + 100_000_000, 1 => number()];
     (time_ms, vec(submitted, 1..4)).prop_map(|(time_ms, commands)| Batch { time_ms, commands }).boxed()
+}
+
+fn about_payouts() -> BoxedStrategy<Command> {
+    use holdfast_ledger::command::{PayoutPolicyChange, PayoutReport, RefundPart};
+    use holdfast_ledger::entities::{ProviderTransfer, TaxRate, TicketFields};
+    let command = |(kind, (seller, currency), amount_minor, text, (order, ticket, new), flag): (
+        u8,
+        _,
+        u64,
+        String,
+        (_, _, NewTicket),
+        bool,
+    )| {
+        let (timing, fields) = (Timing::default(), TicketFields { sent_by_seller: flag.then_some(()) });
+        let tagged = Default::default();
+        match kind {
+            0 => Command::RecordPayout { seller, currency, amount_minor, reference: text, tagged },
+            1 => Command::AdjustBalance { seller, currency, amount_minor: amount_minor as i64, reason: text, tagged },
+            2 => Command::RequestPayout { seller, currency, tagged },
+            3 => Command::ConnectPayoutAccount { country: text, tagged },
+            4 => Command::MarkSent { order, tagged },
+            5 => Command::RefundSale { order, part: RefundPart::All, tagged },
+            6 => Command::ListTaggedTickets(vec![(new, timing, fields)]),
+            7 => Command::ListTaggedTicket { new: new.into(), timing, tagged: fields },
+            8 => Command::ReviseTaggedTicket {
+                ticket,
+                title: Some(text),
+                price: None,
+                details: None,
+                timing: None,
+                version: None,
+                tagged: fields,
+            },
+            9 => Command::CheckPayoutAccount { tagged },
+            10 => {
+                let transfer =
+                    ProviderTransfer { id: text, seller, payout: Default::default(), currency, amount_minor };
+                Command::RecordPayoutReport {
+                    provider: Default::default(),
+                    report: PayoutReport::Transfer(transfer).into(),
+                    tagged,
+                }
+            }
+            _ => {
+                let (fee, delay_days) = (Some(TaxRate(amount_minor as u32)), Some(amount_minor as u32));
+                Command::SetPayoutPolicy {
+                    change: PayoutPolicyChange {
+                        enabled: Some(true),
+                        fee,
+                        delay_days,
+                        own_sellers: None,
+                        paused: Some(flag),
+                    },
+                    tagged,
+                }
+            }
+        }
+    };
+    (0..13u8, (user(), currency()), number(), text(), (order(), ticket(), new_ticket()), any::<bool>())
+        .prop_map(command)
+        .boxed()
 }

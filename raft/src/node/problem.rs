@@ -64,10 +64,12 @@ pub enum ProblemKind {
     LostCharges,
     /// A restore has undone the cancellation of a show.
     ShowsSuspended,
+    /// Payouts are paused, or a transfer to a seller has failed or is uncertain.
+    PayoutsStopped,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 26] = [
+    pub const ALL: [ProblemKind; 27] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -94,6 +96,7 @@ impl ProblemKind {
         ProblemKind::RefundsHeld,
         ProblemKind::LostCharges,
         ProblemKind::ShowsSuspended,
+        ProblemKind::PayoutsStopped,
     ];
 
     /// The last kind that release 0.3.0 can read.
@@ -135,6 +138,7 @@ impl ProblemKind {
             ProblemKind::RefundsHeld => "refunds_held",
             ProblemKind::LostCharges => "lost_charges",
             ProblemKind::ShowsSuspended => "shows_suspended",
+            ProblemKind::PayoutsStopped => "payouts_stopped",
         }
     }
 }

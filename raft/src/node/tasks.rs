@@ -182,7 +182,7 @@ async fn tick(core: Arc<Core>) {
 /// Returns whether a tick now would have an effect.
 fn is_due(core: &Core) -> bool {
     let Ok(state) = core.state() else { return false };
-    let (has_due, deadline_ms) = state.with_state(|state| (state.has_due(), state.next_deadline_ms()));
+    let (has_due, deadline_ms) = state.with_state(|state| (state.has_due(), state.next_tick_ms()));
     has_due
         || deadline_ms.is_some_and(|deadline_ms| core.guard.has_time() && core.guard.stamp(|| 0).time_ms >= deadline_ms)
 }

@@ -65,6 +65,8 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     let details = &pass.details;
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
+    let refund_rule =
+        if details.delivery.is_some() { holdfast_intake::display::SELLERS_CODE.into() } else { refund_rule };
     pdf::Ticket {
         show: details.event().into(),
         starts: text(&details.starts_in_full()),

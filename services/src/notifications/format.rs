@@ -21,9 +21,20 @@ pub(super) struct Details {
     pub(super) starts_at: Option<Time>,
     /// The IANA name of the venue's time zone.
     pub(super) time_zone: Option<String>,
+    /// `code` or `seller` for a loose ticket.
+    pub(super) delivery: Option<String>,
 }
 
 impl Details {
+    pub(super) fn is_sent_by_seller(&self) -> bool {
+        self.delivery.as_deref() == Some("seller")
+    }
+
+    /// Returns another time as it is written at the venue.
+    pub(super) fn time_in_full(&self, time: Time) -> String {
+        Details { starts_at: Some(time), ..self.clone() }.starts_in_full().unwrap_or_default()
+    }
+
     /// Returns the name of the show, or else the title.
     pub(super) fn event(&self) -> &str {
         self.event_name.as_deref().unwrap_or(&self.title)
@@ -132,6 +143,7 @@ mod tests {
     fn tickets_are_named_by_event_day_and_seat() {
         let text = |text: &str| Some(text.to_string());
         let mut details = Details {
+            delivery: None,
             title: "Dodgers @ Giants".into(),
             show_id: None,
             event_name: text("Dodgers @ Giants"),

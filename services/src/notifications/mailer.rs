@@ -126,7 +126,7 @@ impl Mailer {
         content: impl Fn(Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
-        self.tell_sellers_of(&order, content).await
+        self.tell_sellers_of(&order, move |_, purchase| content(purchase)).await
     }
 
     /// Writes to each seller of the order. If one email fails temporarily, the event is redelivered, and those who
@@ -134,12 +134,12 @@ impl Mailer {
     pub(super) async fn tell_sellers_of(
         &self,
         order: &Order,
-        content: impl Fn(Purchase) -> EmailContent + Send,
+        content: impl Fn(UserId, Purchase) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let sales = order.sales();
         let (is_one, mut told) = (sales.len() == 1, Ok(()));
         for (seller, purchase) in sales {
-            let content = content(purchase);
+            let content = content(seller, purchase);
             let content = if is_one { content } else { content.with_reader(seller) };
             told = told.and(self.send(seller, &content).await);
         }

@@ -104,13 +104,19 @@ impl Rendering<'_> {
 
     /// Returns whether the email carries codes, and the recipient has none for this line.
     fn is_void(&self, line: &EmailLine) -> bool {
-        let passes = self.content.passes.as_ref();
+        let passes = self.content.passes.as_ref().filter(|_| line.ticket.is_some());
         passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
     }
 
     /// Returns the URL that unsubscribes the recipient without a sign-in.
     fn one_click(&self) -> Option<&str> {
         if let Some(Unsubscribe::OneClick(url)) = &self.content.unsubscribe { Some(url) } else { None }
+    }
+
+    /// Returns the note about the codes of loose tickets, if the email has one.
+    fn sellers_code(&self) -> Option<&'static str> {
+        let mut passes = self.content.passes.iter().flatten();
+        passes.any(|pass| pass.details.delivery.is_some()).then_some(holdfast_intake::display::SELLERS_CODE)
     }
 
     /// Returns how often a code admits.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::Price;
+use holdfast_events::wire::Time;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
@@ -37,10 +38,13 @@ struct RefundRequestView {
 }
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct LineView {
     id: TicketId,
     title: String,
     price: Price,
+    send_by: Option<Time>,
+    sent_at: Option<Time>,
 }
 
 #[derive(Deserialize)]
@@ -85,6 +89,8 @@ struct Ticket {
     seller: Option<UserId>,
     details: Details,
     price: Price,
+    /// The deadline of a ticket that its seller sends, and whether they have.
+    delivery: Option<(Time, bool)>,
 }
 
 /// Lists tickets with the text of their price. Each show is named once.
@@ -92,7 +98,8 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
-        let line = EmailLine { title: details.short_name(), price, ticket: Some(id) };
+        let line =
+            EmailLine { title: details.short_name(), price, ticket: Some(id).filter(|_| !details.is_sent_by_seller()) };
         let own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.lines.push(line),
@@ -119,6 +126,19 @@ pub(super) async fn unpriced(api: &Signed, ids: &[TicketId]) -> Result<Option<Pu
 }
 
 impl Order {
+    /// Returns the sent or the unsent tickets that concern the buyer or a seller, with their first deadline.
+    pub(super) fn deliveries(&self, reader: UserId, wanted: impl Fn(Time, bool) -> bool) -> Option<(Purchase, String)> {
+        let own = self.tickets.iter().filter(|ticket| reader == self.buyer || ticket.seller == Some(reader));
+        let tickets: Vec<_> = own.filter(|it| it.delivery.is_some_and(|(by, is_sent)| wanted(by, is_sent))).collect();
+        let first = tickets.iter().min_by_key(|ticket| ticket.delivery)?;
+        let ids: Vec<_> = tickets.iter().map(|ticket| ticket.id).collect();
+        Some((self.purchase_of(&ids), first.details.time_in_full(first.delivery?.0)))
+    }
+
+    pub(super) fn has_loose_ticket_of(&self, seller: UserId) -> bool {
+        self.tickets.iter().any(|ticket| ticket.seller == Some(seller) && ticket.details.delivery.is_some())
+    }
+
     /// Returns the whole order, for its buyer.
     pub(super) fn purchase(&self) -> Purchase {
         self.priced(&self.tickets.iter().collect::<Vec<_>>(), self.total)
@@ -190,12 +210,19 @@ impl Order {
         let Some(view) = view.filter(wanted) else { return Ok(None) };
         let OrderView { user_id: buyer, tickets: lines, total, currency, refund_request, .. } = view;
         let mut tickets = Vec::with_capacity(lines.len());
-        for LineView { id, title, price } in lines {
+        for LineView { id, title, price, send_by, sent_at } in lines {
             let (seller, details_version, details) = match TicketView::read(api, id).await? {
                 Some(view) => (Some(view.user_id), view.details_version, view.into_ordered(title)),
                 None => (None, 0, Details { title, ..Details::default() }),
             };
-            tickets.push(Ticket { id, details_version, seller, details, price });
+            tickets.push(Ticket {
+                id,
+                details_version,
+                seller,
+                details,
+                price,
+                delivery: send_by.map(|by| (by, sent_at.is_some())),
+            });
         }
         let refusal = refund_request.and_then(|request| request.answer_reason);
         let (is_from_waiting_list, is_issued) = (view.from_waiting_list, view.method.is_some());

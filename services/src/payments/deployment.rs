@@ -46,6 +46,8 @@ pub struct Deployment {
     /// The ledger may lack charges from this time on, in seconds since the Unix epoch.
     pub unreconciled_since: Option<u64>,
     last_intent_id: Option<String>,
+    #[serde(default)]
+    pub has_payout_work: bool,
 }
 
 impl Deployment {
@@ -101,6 +103,8 @@ pub struct Gate {
     is_excluded: AtomicBool,
     /// Notified when a payment waits for a reconciliation.
     pub reconciliation_wanted: Notify,
+    /// Notified again and again while the ledger has work on payouts.
+    pub payouts_wanted: Notify,
 }
 
 impl Gate {
@@ -115,6 +119,7 @@ impl Gate {
             reconciled: AtomicU16::new(0),
             is_excluded: AtomicBool::new(false),
             reconciliation_wanted: Notify::new(),
+            payouts_wanted: Notify::new(),
         }
     }
 

@@ -17,6 +17,8 @@ mod journal;
 mod lost_charges;
 mod outside_refunds;
 mod partition;
+pub mod payout_provider;
+mod payouts;
 pub mod provider;
 pub mod reconcile;
 mod recovery;

@@ -9,6 +9,8 @@ use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 
+use super::payout_provider::PayoutProvider;
+
 pub use super::refund_tag::RefundTag;
 
 /// The decline code of a token that the provider does not know.
@@ -287,6 +289,11 @@ impl MoneyBack {
 /// as `capture-1`. A repeated key gets the first response again and has no further effect. Callers read the charge with
 /// [`inspect`](PaymentProvider::inspect) before they repeat a step.
 pub trait PaymentProvider: Send + Sync + 'static {
+    /// Returns the side of the provider that pays sellers, if it has one.
+    fn payouts(&self) -> Option<&dyn PayoutProvider> {
+        None
+    }
+
     /// Returns which provider this is.
     fn kind(&self) -> ProviderKind {
         ProviderKind::Sandbox

@@ -56,6 +56,9 @@ impl<'a> RestoreWatch<'a> {
             *recovery = None;
             return Ok(());
         };
+        if deployment.has_payout_work {
+            self.gate.payouts_wanted.notify_waiters();
+        }
         if let Some(since_s) = self.gate.unreconciled_since(&deployment) {
             metrics::gauge!("holdfast_payments_reconciling").set(1);
             let resumed = recovery.take().filter(|recovery| recovery.lineage == deployment.lineage);

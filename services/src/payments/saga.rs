@@ -134,6 +134,11 @@ impl Saga {
         self.0.slots.sweep_wanted.notify_one();
     }
 
+    /// Wakes the work on payouts, in a service that does not poll.
+    pub fn notify_payouts(&self) {
+        self.0.gate.payouts_wanted.notify_waiters();
+    }
+
     /// Returns whether the cluster responded to the last request for open payments.
     pub fn is_cluster_reachable(&self) -> bool {
         self.0.is_connected.load(Ordering::Relaxed)
@@ -208,14 +213,16 @@ impl Saga {
     /// Sweeps and reconciles until `stop` resolves, and then waits for the steps in flight. No step begins after `stop`.
     pub async fn run(&self, stop: impl Future<Output = ()>) {
         begin_counters();
-        let Work { api, provider, gate, reconciled_since, settings, .. } = &*self.0;
+        let Work { api, provider, gate, partition, reconciled_since, settings, .. } = &*self.0;
         let (interval, polls_when_idle) = (settings.recovery_interval, settings.sweep_interval.is_some());
         let restores = RestoreWatch { api, provider: &**provider, gate, reconciled_since, interval, polls_when_idle };
+        let payouts = super::payouts::Payouts { api, provider: &**provider, gate, partition };
         tokio::select! {
             biased;
             () = stop => {}
             never = self.sweep() => match never {},
             never = restores.run() => match never {},
+            never = payouts.run() => match never {},
             never = self.follow_partition(), if !settings.is_within_node => match never {},
         }
         self.0.slots.close();

@@ -84,6 +84,7 @@ pub struct Evidence {
     pub books: BTreeMap<String, ChargeEnd>,
     /// The states through which the journal of each payment has gone in each lineage.
     pub journals: Journals,
+    pub payouts: super::payout_evidence::PayoutEvidence,
     pub shows: ShowEvidence,
     pub rooms: RoomEvidence,
     pub venue: VenueEvidence,

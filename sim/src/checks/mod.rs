@@ -19,6 +19,7 @@ pub mod lineages;
 pub mod linearizability;
 mod listings;
 mod locks;
+pub mod payout_evidence;
 mod policy;
 mod room;
 pub mod room_evidence;
@@ -108,6 +109,8 @@ pub const CHECKS: &[Check] = &[
     Check::safety("movements", journal::movements).in_every_run(),
     Check::safety("journals", journal::journals).in_every_run(),
     Check::safety("debts", journal::debts).in_every_run(),
+    Check::safety("transfers", |evidence| evidence.payouts.overpaid()).in_every_run(),
+    Check::safety("deliveries", |evidence| evidence.payouts.unsent()).in_every_run(),
     Check::safety("resales", trading::refunds::resales),
     Check::safety("cancellations", trading::cancellations::cancellations),
     Check::safety("prices", venue::prices),

@@ -162,7 +162,7 @@ pub struct Workload {
 
 impl Workload {
     pub fn has_roamers(&self) -> bool {
-        self.pressing.as_ref().is_some_and(|pressing| pressing.roamers > 0)
+        self.pressing.as_ref().is_some_and(|pressing| pressing.roamers > 0 || pressing.private_sellers > 0)
     }
 
     /// Returns the longest time of a lock. Its buyer can extend it once.

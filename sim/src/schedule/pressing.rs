@@ -15,6 +15,8 @@ pub struct Pressing {
     /// The number of clients who send all the commands that no other client does. With one of them, the checks that
     /// need every request of a run are left out.
     pub roamers: u32,
+    /// Roamers who only sell tickets that they send, and are paid out.
+    pub private_sellers: u32,
     /// The mean pause between two bursts of a racer, and between two errands of the others, in milliseconds.
     pub pause_ms: u64,
     /// Percentage of an errand's requests that are sent again at another node, under the same key.
@@ -26,20 +28,30 @@ pub struct Pressing {
 
 impl Default for Pressing {
     fn default() -> Pressing {
-        Pressing { racers: 0, rule_breakers: 0, roamers: 0, pause_ms: 500, repeat_percent: 0, stray_percent: 0 }
+        Pressing {
+            racers: 0,
+            rule_breakers: 0,
+            roamers: 0,
+            private_sellers: 0,
+            pause_ms: 500,
+            repeat_percent: 0,
+            stray_percent: 0,
+        }
     }
 }
 
 impl Pressing {
     pub(super) fn draw(rng: &mut SmallRng) -> Pressing {
-        Pressing {
+        let drawn = Pressing {
             racers: rng.random_range(0..=2),
             rule_breakers: rng.random_range(0..=1),
             roamers: if rng.random_ratio(1, 3) { rng.random_range(2..=3) } else { 0 },
+            private_sellers: 0,
             pause_ms: rng.random_range(400..2_000),
             repeat_percent: rng.random_range(0..30),
             stray_percent: if rng.random() { rng.random_range(0..30) } else { 0 },
-        }
+        };
+        Pressing { private_sellers: drawn.roamers.min(1), ..drawn }
     }
 
     /// Describes the values that are out of their range.
@@ -48,6 +60,7 @@ impl Pressing {
             ("racers", u64::from(self.racers), 0..=100),
             ("rule_breakers", self.rule_breakers.into(), 0..=100),
             ("roamers", self.roamers.into(), 0..=100),
+            ("private_sellers", self.private_sellers.into(), 0..=100),
             ("pause_ms", self.pause_ms, 1..=3_600_000),
             ("repeat_percent", self.repeat_percent.into(), 0..=100),
             ("stray_percent", self.stray_percent.into(), 0..=100),

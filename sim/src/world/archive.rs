@@ -15,8 +15,8 @@ use holdfast_raft::state::StateStore;
 
 use super::event_rows::row;
 use super::probe::Prober;
-use crate::checks::evidence::{Journals, Subject};
-use crate::checks::evidence::{Probe, Row};
+use crate::checks::evidence::{Journals, Probe, Row, Subject};
+use crate::checks::payout_evidence::PayoutEvidence;
 
 /// Reads the current state of a machine.
 pub fn peek<T>(node: &Node, query: impl FnOnce(&State<StateStore>) -> Result<T, StoreError>) -> Option<T> {
@@ -40,6 +40,7 @@ struct Archived {
     clusters: BTreeMap<u16, String>,
     prober: Prober,
     journals: Journals,
+    payouts: PayoutEvidence,
 }
 
 impl Archive {
@@ -61,7 +62,7 @@ impl Archive {
             let migrated = peek(node, |state| Ok(query::shows_are_ready(state).then_some(state.meta().index)));
             archived.migrated_index = migrated.flatten();
         }
-        let Archived { clusters, prober, journals, .. } = &mut *archived;
+        let Archived { clusters, prober, journals, payouts, .. } = &mut *archived;
         let read = |state: &State<StateStore>| {
             let rows = rows(state, after, clusters)?;
             for row in rows.iter().filter(|row| matches!(row.subject, Subject::Payment { .. })) {
@@ -69,6 +70,7 @@ impl Archive {
                 let states = journals.entry((row.entity.clone(), state.meta().lineage)).or_default();
                 states.extend(payment.and_then(|payment| payment.journal().cloned()));
             }
+            payouts.follow(state, after)?;
             prober.follow(state, &rows).map(|()| rows)
         };
         if let Some(rows) = peek(node, read) {
@@ -93,6 +95,10 @@ impl Archive {
         self.archived().journals.clone()
     }
 
+    pub fn payouts(&self) -> PayoutEvidence {
+        self.archived().payouts.clone()
+    }
+
     pub fn probes(&self) -> Vec<Probe> {
         self.archived().prober.probes.clone()
     }
@@ -108,6 +114,7 @@ impl Archive {
         archived.rows = left;
         archived.lost.extend::<Vec<Row>>(lost);
         archived.index = index;
+        archived.payouts.recorded.retain(|seq, _| *seq <= event_seq);
         archived.prober.probes.retain(|probe| probe.index <= index);
         archived.migrated_index.take_if(|migrated| *migrated > index);
     }

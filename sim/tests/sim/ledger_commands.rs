@@ -66,7 +66,7 @@ fn all_commands() -> BTreeSet<String> {
 fn runs_with_a_roamer_commit_every_command() {
     let mut schedule = Schedule::plain(0, 26_000);
     (schedule.workload.buyers, schedule.workload.reading_ms, schedule.workload.operator_ms) = (1, 0, 0);
-    schedule.workload.pressing = Some(Pressing { roamers: 1, pause_ms: 50, ..Pressing::default() });
+    schedule.workload.pressing = Some(Pressing { roamers: 1, private_sellers: 1, pause_ms: 50, ..Pressing::default() });
     let mut missing = all_commands();
     for seed in 0..SEEDS {
         let report = run(&Schedule { seed, ..schedule.clone() }, false);

@@ -12,6 +12,7 @@ use holdfast_sim::schedule::Schedule;
 const TELL: &[(&str, &[&str])] = &[
     ("buyers-pay-again-after-a-restore", &["lineage 1", "pays again after a restore"]),
     ("restore-with-a-new-payments-key", &["lineage 1", "gives the payments service a new key"]),
+    ("sellers-are-paid-across-a-restore", &["lineage 1", "bank transfers", "delivery_missed", "mail payout"]),
     ("one-backup-restored-twice", &["lineage 1", "lineage 2"]),
     ("archive-is-restored-while-tickets-are-traded", &["operator has replayed", "lineage 1", "Trade(AcceptTransfer"]),
     ("archive-while-leaders-and-the-store-fail", &[": Late", ": ResponseLost", "lineage 1", "lineage 2"]),

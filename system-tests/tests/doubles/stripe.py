@@ -20,6 +20,7 @@ import urllib.parse
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
+import stripe_connect
 import stripe_money
 from stripe_account import HOUR, Account, Params, Refused, Thing
 
@@ -33,6 +34,7 @@ class Api:
 
     def __init__(self, account: Account, options: argparse.Namespace) -> None:
         self.account, self.options = account, options
+        self.connect = stripe_connect.Connect(account)
         self.lock = threading.Lock()
         self.keys: dict[str, Thing] = {}
         self.faults: list[Params] = []
@@ -71,6 +73,8 @@ class Api:
             if endpoint == self.outage_after:
                 self.is_down = True
             self.limit(endpoint, target, is_live)
+            if path.startswith("/v2/"):
+                stripe_connect.check_headers(method, headers)
             if key is None:
                 status, body, more = self.work(endpoint, target, query, params, is_live)
             else:
@@ -198,6 +202,8 @@ class Api:
                 raise failure
             if endpoint in ("create", "confirm", "capture", "cancel", "refund"):
                 done = getattr(account, endpoint)(target, params, is_live)
+            elif endpoint in ("create_account", "create_link", "transfer"):
+                done = getattr(self.connect, endpoint)(params, is_live)
             else:
                 done = self.read(endpoint, target, query)
             if failure:
@@ -225,6 +231,10 @@ class Api:
         match endpoint:
             case "account":
                 return dict(account.about)
+            case "read_account":
+                return self.connect.read_account(target, query.get("include[0]", []))
+            case "list_transfers":
+                return page(self.connect.listed(query), query)
             case "read":
                 return self.expanded(account.intent(target), query)
             case "list":
@@ -328,6 +338,15 @@ class Api:
                     account.about["charges_enabled"] = False
                 case "balance":
                     account.balance = int(params["amount"])
+                case "onboard":
+                    self.connect.onboard(params["url"])
+                case "restrict":
+                    for connected in self.connect.accounts.values():
+                        connected["status"] = "restricted"
+                case "needs-card-payments":
+                    self.connect.needs_card_payments = True
+                case "transfers":
+                    return self.connect.transfers
                 case "thin":
                     account.sends_thin_events = True
                 case "webhook":
@@ -366,6 +385,14 @@ def route(method: str, words: list[str]) -> tuple[str, str | None]:
             return "read_refund", target
         case ("GET", ["balance_transactions", target]):
             return "read_transaction", target
+        case ("POST", ["core", "accounts"]):
+            return "create_account", None
+        case ("GET", ["core", "accounts", target]):
+            return "read_account", target
+        case ("POST", ["core", "account_links"]):
+            return "create_link", None
+        case (_, ["transfers"]):
+            return "transfer" if method == "POST" else "list_transfers", None
         case ("GET", ["disputes"]):
             return "list_disputes", None
         case ("GET", [("events" | "account") as what]):
@@ -406,7 +433,8 @@ class Door(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("content-length") or 0)).decode()
-        self.serve(dict(urllib.parse.parse_qsl(body, keep_blank_values=True)))
+        form = dict(urllib.parse.parse_qsl(body, keep_blank_values=True))
+        self.serve({"json": body} if self.path.startswith("/v2/") else form)
 
     def serve(self, params: Params) -> None:
         url = urllib.parse.urlparse(self.path)

@@ -28,7 +28,14 @@ const TABS: [(&str, &[Entry]); 4] = [
             ("rooms", "Waiting rooms", "/operator/rooms"),
         ],
     ),
-    ("People", &[("users", "People", "/operator/users"), ("sellers", "Who may sell", "/operator/sellers")]),
+    (
+        "People",
+        &[
+            ("users", "People", "/operator/users"),
+            ("sellers", "Who may sell", "/operator/sellers"),
+            ("payouts", "Payouts", "/operator/payouts"),
+        ],
+    ),
     (
         "System",
         &[
@@ -91,6 +98,8 @@ impl OperatorLayout {
             "unapproved" => "The approval has ended. What is on sale stays on sale.",
             "test" => "The test email is requested. Its result appears in the checklist.",
             "check" => "The check has started.",
+            "payout" => "The payout is recorded. Make the bank transfer now.",
+            "transfer" => "The transfer is requested.",
             "saved" => "Your changes are saved.",
             "removed" => "The webhook is removed.",
             _ => "",

@@ -41,11 +41,12 @@ impl Check {
 fn sellers(facts: &GoLiveView) -> (bool, String) {
     let state = match (facts.sellers, &*facts.provider) {
         (SellersName::Approved, _) => "Only approved accounts.",
+        _ if facts.pays_out => "Anybody with an account, and they are paid out.",
         (_, "sandbox") => "Anybody with an account.",
         // The ledger learns of a live key only with its first charge, which is too late for this warning.
-        _ => "Anybody with an account. Holdfast pays nobody out: all money goes to your Stripe account.",
+        _ => "Anybody with an account. Payouts are off: all money goes to your Stripe account.",
     };
-    (facts.sellers == SellersName::Approved, state.into())
+    (facts.sellers == SellersName::Approved || facts.pays_out, state.into())
 }
 
 fn provider(facts: &GoLiveView) -> (bool, String) {
@@ -156,9 +157,9 @@ mod tests {
 
     #[test]
     fn an_open_shop_with_stripe_is_warned_about_payouts() {
-        assert!(sellers(&facts(json!({"provider": "stripe_live"}))).1.contains("pays nobody out"));
-        assert!(sellers(&facts(json!({"provider": "stripe_test"}))).1.contains("pays nobody out"));
-        assert!(!sellers(&facts(json!({}))).1.contains("pays nobody out"));
+        assert!(sellers(&facts(json!({"provider": "stripe_live"}))).1.contains("Payouts are off"));
+        assert!(sellers(&facts(json!({"provider": "stripe_test"}))).1.contains("Payouts are off"));
+        assert!(!sellers(&facts(json!({}))).1.contains("Payouts are off"));
         assert!(sellers(&facts(json!({"provider": "stripe_live", "sellers": "approved"}))).0);
     }
 

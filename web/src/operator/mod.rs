@@ -14,6 +14,7 @@ mod orders;
 mod overview;
 mod owed;
 mod payments;
+mod payouts;
 mod refunds;
 mod rooms;
 mod search;
@@ -57,6 +58,7 @@ pub fn routes() -> PageRoutes {
         .page("/operator/invariants", Load::Exempt, health::invariants)
         .form("/operator/invariants", "", Load::Exempt, health::check)
         .page("/operator/audit", Load::Exempt, audit::show)
+        .merge(payouts::routes())
         .page("/operator/sellers", Load::Exempt, sellers::show)
         .form("/operator/sellers", "/policy", Load::Exempt, sellers::set_policy)
         .form("/operator/sellers", "/approve", Load::Exempt, sellers::approve)

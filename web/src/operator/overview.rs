@@ -48,6 +48,7 @@ impl OverviewPage {
             "payments_failed" => Some(PAYMENTS),
             "refunds_held" => Some(OWED),
             "lost_charges" => Some("/operator/payments#lost"),
+            "payouts_stopped" => Some("/operator/payouts"),
             "shows_suspended" => Some("/operator/payments#suspended"),
             "broker_fails" => Some("/operator/outbox"),
             "member_down" => Some("/operator/system"),

@@ -83,7 +83,7 @@ pub async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, 
 }
 
 /// Returns the id of the account with exactly this address.
-async fn account_at(visit: &Visit, email: &str) -> Result<String, PageError> {
+pub(super) async fn account_at(visit: &Visit, email: &str) -> Result<String, PageError> {
     let missing = || PageError::field("email", "invalid", "No account has this address. Ask them to sign up first");
     let address = holdfast_intake::email::read(email).map_err(|_| missing())?;
     let asked = query(&[("q", address.as_str()), ("limit", ROWS)]);

@@ -7,6 +7,7 @@ mod csv_file;
 mod email_choices;
 mod import;
 mod organiser;
+mod payouts;
 mod refund_requests;
 mod room;
 pub mod selling;
@@ -19,6 +20,8 @@ pub fn routes() -> PageRoutes {
     PageRoutes::default()
         .page("/sell", Load::Exempt, selling::listings)
         .page("/sell/sales", Load::Exempt, selling::sales)
+        .form("/sell/sales", "/sent", Load::Exempt, selling::sale_actions::mark_sent)
+        .form("/sell/sales", "/refund", Load::Exempt, selling::sale_actions::refund)
         .page("/sell/sales.csv", Load::Exempt, selling::sales_file)
         .merge(selling::show_routes())
         .page("/sell/shows/{id}/tickets", Load::Exempt, selling::event_tickets)
@@ -47,6 +50,7 @@ pub fn routes() -> PageRoutes {
         .merge(box_office::routes())
         .merge(changes::routes())
         .merge(accounts::routes())
+        .merge(payouts::routes())
         .merge(webhooks::routes())
         .merge(refund_requests::routes())
         .merge(email_choices::routes())

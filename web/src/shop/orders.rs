@@ -91,6 +91,10 @@ struct OrderEmail {
 }
 
 impl OrderPage {
+    fn delivery_notes(&self) -> std::collections::BTreeSet<&'static str> {
+        self.order.tickets.iter().filter_map(|line| line.seat.delivery_note()).collect()
+    }
+
     /// Returns the reason for the last decline.
     fn decline(&self) -> &'static str {
         let declined = self.payment.as_ref().filter(|payment| payment.status == PaymentStatus::Declined);

@@ -91,6 +91,10 @@ impl ClusterVersion {
         Feature::DateChanges.enabled(self.0)
     }
 
+    pub fn has_payouts(self) -> bool {
+        Feature::Payouts.enabled(self.0)
+    }
+
     pub fn has_exchanges(self) -> bool {
         Feature::Exchanges.enabled(self.0)
     }

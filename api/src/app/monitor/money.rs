@@ -17,13 +17,17 @@ const LOST: &str =
 const SUSPENDED: &str = "A show is not on sale, because a restore has undone its cancellation. \
     Cancel it again or resume its sale at /operator/payments.";
 
+const PAYOUTS_PAUSED: &str = "A restore has paused the payouts to sellers. Follow the steps at /operator/payouts.";
+const PAYOUTS_FAILED: &str = "A transfer to a seller has failed, or its result is not known. See /operator/payouts.";
+
 type Check = fn(&Ledger) -> Result<Option<String>, StoreError>;
 
 pub(super) fn check(app: &App) {
-    let checks: [(ProblemKind, Check); 4] = [
+    let checks: [(ProblemKind, Check); 5] = [
         (ProblemKind::RefundsHeld, refunds_held),
         (ProblemKind::PaymentsFailed, |state| Ok(query::has_failed_payment(state)?.then(|| FAILED.into()))),
         (ProblemKind::LostCharges, lost_charges),
+        (ProblemKind::PayoutsStopped, payouts_stopped),
         (ProblemKind::ShowsSuspended, |state| {
             Ok(query::shows_suspended(state, None, 1)?.rows.first().map(|_| SUSPENDED.into()))
         }),
@@ -33,6 +37,13 @@ pub(super) fn check(app: &App) {
         // A state that cannot be read stops the node, which is a problem of its own.
         app.observe(kind, Duration::ZERO, if leads { app.node.read_now(check).ok().flatten() } else { None });
     }
+}
+
+fn payouts_stopped(state: &Ledger) -> Result<Option<String>, StoreError> {
+    if state.payout_control()?.lost_since_ms.is_some() {
+        return Ok(Some(PAYOUTS_PAUSED.into()));
+    }
+    Ok(query::balances(state, query::BalanceFilter::Failed, None, 1)?.rows.first().map(|_| PAYOUTS_FAILED.into()))
 }
 
 fn lost_charges(state: &Ledger) -> Result<Option<String>, StoreError> {

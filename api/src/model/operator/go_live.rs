@@ -29,6 +29,9 @@ pub struct GoLiveView {
     /// Absent if the node has no schedule of backups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupsView>,
+    /// Whether sellers are paid out.
+    #[serde(default)]
+    pub pays_out: bool,
 }
 
 /// A test of the mail server.

@@ -75,6 +75,9 @@ impl ShowOrder {
         let (show, mut own, mut organiser) = (reader.show, Vec::new(), None);
         for line in &order.lines {
             let Some(ticket) = query::ticket(state, line.ticket)?.filter(|it| it.show == Some(show)) else { continue };
+            if ticket.allocation.is_none() && ticket.seller != query::workplace(state, reader.principal)? {
+                continue;
+            }
             organiser = Some(ticket.seller);
             let is_leaving = order.refunds.refunding.contains(&line.ticket) && !order.relist.contains(&line.ticket);
             let is_seat = ticket.is_in_stock() && !ticket.is_standing();
@@ -148,7 +151,12 @@ pub async fn respond_to_command(
         let organiser = query::show(state, reader.show)?.and_then(|show| show.organiser);
         let is_staff =
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::FindOrders))?;
-        Ok(ShowOrder::find(state, reader, id)?.map(|order| ShowOrder { hides_people: !is_staff, ..order }))
+        let order = match organiser {
+            Some(_) => ShowOrder::find(state, reader, id)?,
+            // A seller has refunded their loose tickets.
+            None => query::order(state, id)?.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()?,
+        };
+        Ok(order.map(|order| ShowOrder { hides_people: !is_staff, ..order }))
     };
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(respond(status, &seen)?, done.replayed))

@@ -16,6 +16,7 @@ use crate::routes::order_details::OrderDetails;
 
 impl<'a> OrderView<'a> {
     pub fn new(id: OrderId, order: &'a Order, now_ms: u64, extensions_max: u32) -> OrderView<'a> {
+        let delivery = |ticket| order.deliveries().iter().find(|delivery| delivery.ticket == ticket);
         let line = |line: &'a holdfast_ledger::entities::OrderLine| LineView {
             id: line.ticket,
             title: Cow::from(&line.title),
@@ -33,6 +34,8 @@ impl<'a> OrderView<'a> {
             admitted_at: None,
             gate: None,
             off_sale: false,
+            send_by: delivery(line.ticket).map(|it| rfc3339(it.deadline_ms)),
+            sent_at: delivery(line.ticket).and_then(|it| it.sent_ms()).map(rfc3339),
         };
         let tickets: Vec<_> = order.lines.iter().map(line).collect();
         let left_ms = if order.status.holds_tickets() { order.deadline_ms.saturating_sub(now_ms) } else { 0 };

@@ -128,7 +128,7 @@ impl Pass {
     /// Returns a ticket if the user holds it, and its code is neither void nor suspended by a resale.
     fn read(state: &Ledger, user: UserId, ticket: TicketId) -> Result<Option<Pass>, StoreError> {
         let held = query::held_ticket(state, user, ticket, state.meta().now_ms)?;
-        let Some(held) = held.filter(|held| held.resale.is_none()) else { return Ok(None) };
+        let Some(held) = held.filter(|held| held.no_code().is_none()) else { return Ok(None) };
         let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
         let show = held.ticket.show.map(|id| query::show(state, id)).transpose()?.flatten();
         let organised = held.ticket.show.zip(show.filter(|show| show.organiser.is_some()));

@@ -49,7 +49,7 @@ impl SignaturesQuery {
 impl<'a> HeldView<'a> {
     fn new(app: &App, held: &'a HeldTicket, completion: Completion, is_signed: bool) -> HeldView<'a> {
         let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
-        let has_code = held.resale.is_none();
+        let has_code = held.no_code().is_none();
         let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
         let too_early = (!versions::has_transfers(app.cluster_version())).then_some("version_too_low");
         HeldView {

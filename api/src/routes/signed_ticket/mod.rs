@@ -140,8 +140,8 @@ async fn file(
     let (order, index) = held::held_of_order(&app, &caller, id, Consistency::Linearizable).await?;
     let held = order.held.tickets.iter().find(|held| held.code.ticket == ticket);
     let held = held.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
-    if held.resale.is_some() {
-        return Err(refused(&Refusal::of_ticket(ticket, Obstacle::Listed), 0).log_index(index));
+    if let Some(obstacle) = held.no_code() {
+        return Err(refused(&Refusal::of_ticket(ticket, obstacle), 0).log_index(index));
     }
     let token = || order.completion.token(&app, held);
     let attachment = format!("attachment; filename=\"ticket-{ticket}.jws\"");

@@ -10,6 +10,7 @@ use utoipa::ToSchema;
 
 use super::price::{self, BAD_PRICE};
 use super::timing::{RequestedTiming, TimeMembers};
+use crate::model::payouts::DeliveryName;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
@@ -64,6 +65,10 @@ pub struct TicketBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     sells_after_start: Raw<'a>,
+    /// Default: `code`. It is fixed while a buyer has the ticket. `seller` requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<DeliveryName>)]
+    delivery: Raw<'a>,
 }
 
 /// A ticket to be created.
@@ -71,6 +76,7 @@ pub struct TicketBody<'a> {
 pub struct NewListing {
     pub new: NewTicket,
     pub timing: RequestedTiming,
+    pub delivery: Option<DeliveryName>,
 }
 
 impl Members for TicketBody<'_> {
@@ -88,6 +94,7 @@ impl Members for TicketBody<'_> {
         "saleEndsAt",
         "timeZone",
         "sellsAfterStart",
+        "delivery",
         // Read-only members of a ticket that was read, changed and sent back.
         "id",
         "userId",
@@ -169,6 +176,15 @@ impl TicketBody<'_> {
         self.time_members().timing(errors)
     }
 
+    pub fn delivery(&self, errors: &mut FieldErrors) -> Option<DeliveryName> {
+        errors.optional(
+            self.delivery,
+            |raw| serde_json::from_str(raw?.get()).ok(),
+            "delivery",
+            "Must be code or seller",
+        )
+    }
+
     fn time_members(&self) -> TimeMembers<'_> {
         let TicketBody { venue, time_zone, starts_at, sells_after_start, .. } = *self;
         TimeMembers { venue, time_zone, starts_at, sells_after_start }
@@ -181,9 +197,10 @@ impl TicketBody<'_> {
         let price = self.price(currency, BAD_PRICE, &mut errors);
         let external_id = external_id(&mut errors, self.external_id);
         let (details, timing) = (self.details(&mut errors).unwrap_or_default(), self.timing(&mut errors));
+        let delivery = self.delivery(&mut errors);
         match (title, price, currency) {
             (Some(title), Some(price), Some(currency)) if errors.is_empty() => {
-                Ok(NewListing { new: NewTicket { title, price, currency, external_id, details }, timing })
+                Ok(NewListing { new: NewTicket { title, price, currency, external_id, details }, timing, delivery })
             }
             _ => Err(errors),
         }

@@ -31,6 +31,7 @@ use crate::extract::acting;
 use crate::extract::body::{BULK_BODY_BYTES_MAX, JsonBody};
 use crate::extract::session::Caller;
 use crate::extract::{Limited, QueryOf};
+use crate::model::payouts::DeliveryName;
 use crate::wire::error::{ApiError, FieldError, field_error};
 use crate::wire::fields::{FieldErrors, unknown_members};
 use crate::wire::headers::{json, marked};
@@ -203,9 +204,17 @@ fn creation(good: &[NewListing]) -> Versioned {
     let timings: Vec<Timing> = good.iter().map(|listing| listing.timing.applied(&Timing::default(), false)).collect();
     let is_timed = timings.iter().any(|timing| *timing != Timing::default());
     let asked: Vec<&RequestedTiming> = good.iter().map(|listing| &listing.timing).collect();
+    let second = if good.iter().any(|listing| listing.delivery == Some(DeliveryName::Seller)) {
+        let tagged = |(it, timing): (&NewListing, Timing)| {
+            (it.new.clone(), timing, it.delivery.map(DeliveryName::fields).unwrap_or_default())
+        };
+        Some(Command::ListTaggedTickets(good.iter().zip(timings).map(tagged).collect()))
+    } else {
+        is_timed.then(|| Command::ListTickets(new().zip(timings).collect()))
+    };
     Versioned {
         first: Command::CreateTickets(new().collect()),
-        second: is_timed.then(|| Command::ListTickets(new().zip(timings).collect())),
+        second,
         extra_identity: RequestedTiming::identity(&asked),
     }
 }

@@ -8,6 +8,7 @@ use holdfast_ledger::money::{Currency, Decimal};
 use super::body::TicketBody;
 use super::price::BAD_PRICE_EDIT;
 use super::timing::{RequestedTiming, outdated_sale_end};
+use crate::model::payouts::DeliveryName;
 use crate::wire::error::ApiError;
 use crate::wire::fields::FieldErrors;
 
@@ -17,6 +18,7 @@ pub struct Edit {
     pub price: Decimal,
     pub details: Option<TicketDetails>,
     pub timing: RequestedTiming,
+    delivery: Option<DeliveryName>,
     version: Option<u64>,
 }
 
@@ -27,8 +29,9 @@ impl Edit {
         let title = body.title(&mut errors);
         let price = body.price(currency, BAD_PRICE_EDIT, &mut errors);
         let (details, timing) = (body.details(&mut errors), body.timing(&mut errors));
+        let delivery = body.delivery(&mut errors);
         let (title, price) = errors.settle(title.zip(price))?;
-        Ok(Edit { title, price, details, timing, version })
+        Ok(Edit { title, price, details, timing, delivery, version })
     }
 
     /// Returns 400 if the edit moves the event to before the unchanged end of the sale.
@@ -47,20 +50,45 @@ impl Edit {
     /// Returns the command of version 2 that the seller needs for an edit of this ticket; `None` if the first one is
     /// enough.
     pub fn revision(&self, id: TicketId, ticket: &Ticket) -> Option<Command> {
-        let Edit { title, price, details, timing, version } = self;
+        let Edit { title, price, details, timing, delivery, version } = self;
         let is_moved = details.as_ref().is_some_and(|details| details.venue != ticket.details.venue);
         let timing = timing.applied(&ticket.timing, is_moved);
         let is_timed = timing != ticket.timing;
         // A buyer may lock the ticket before the command is applied, so it does not matter whether one has it now.
         let is_correction =
             *title != ticket.title || details.as_ref().is_some_and(|details| *details != ticket.details);
-        (is_timed || is_correction).then(|| Command::ReviseTicket {
+        let revision = Command::ReviseTicket {
             ticket: id,
             title: Some(title.clone()),
             price: Some(*price),
             details: details.clone(),
             timing: is_timed.then_some(timing),
             version: *version,
-        })
+        };
+        let delivery = other_delivery(*delivery, ticket);
+        (is_timed || is_correction || delivery.is_some()).then(|| with_delivery(revision, delivery))
+    }
+}
+
+/// Returns the delivery that a request names, unless the ticket has it already.
+pub(super) fn other_delivery(named: Option<DeliveryName>, ticket: &Ticket) -> Option<DeliveryName> {
+    named.filter(|name| name.fields() != ticket.tagged)
+}
+
+/// Adds a change of the delivery to a revision.
+pub(super) fn with_delivery(revision: Command, delivery: Option<DeliveryName>) -> Command {
+    match (revision, delivery.map(DeliveryName::fields)) {
+        (Command::ReviseTicket { ticket, title, price, details, timing, version }, Some(tagged)) => {
+            Command::ReviseTaggedTicket {
+                ticket,
+                title,
+                price,
+                details: details.map(Box::new),
+                timing,
+                version,
+                tagged,
+            }
+        }
+        (revision, _) => revision,
     }
 }

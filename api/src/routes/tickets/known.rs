@@ -6,6 +6,7 @@ use holdfast_ledger::entities::{Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::TicketId;
 
 use super::body::NewListing;
+use super::edit::{other_delivery, with_delivery};
 
 /// The requested state of an existing ticket.
 pub struct Wanted<'a> {
@@ -44,6 +45,7 @@ impl<'a> Wanted<'a> {
             ("startsAt", wanted.starts_ms != has.starts_ms),
             ("saleEndsAt", wanted.sale_ends_ms != has.sale_ends_ms),
             ("timeZone", has_other_zone),
+            ("delivery", other_delivery(self.listing.delivery, ticket).is_some()),
             ("sellsAfterStart", self.timing.sells_after_start != ticket.timing.sells_after_start),
         ];
         members.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
@@ -56,14 +58,15 @@ impl<'a> Wanted<'a> {
         if !is_second {
             return Command::EditTicket { ticket: id, title, price, version, details: Some(details) };
         }
-        Command::ReviseTicket {
+        let revision = Command::ReviseTicket {
             ticket: id,
             title: Some(title),
             price: Some(price),
             details: Some(details),
             timing: Some(timing),
             version,
-        }
+        };
+        with_delivery(revision, other_delivery(listing.delivery, ticket))
     }
 }
 

@@ -45,6 +45,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};
@@ -93,9 +94,14 @@ pub async fn create(
 ) -> Result<Response, ApiError> {
     let listing = body.parse_known::<TicketBody>()?.new_listing();
     let listing = listing.and_then(|listing| chargeable::new_listing(&app, listing));
-    let NewListing { new, timing: asked } = listing.map_err(FieldErrors::into_error)?;
+    let NewListing { new, timing: asked, delivery } = listing.map_err(FieldErrors::into_error)?;
     let timing = asked.applied(&Timing::default(), false);
-    let second = (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing });
+    let second = match delivery {
+        Some(name @ DeliveryName::Seller) => {
+            Some(Command::ListTaggedTicket { new: new.clone().into(), timing, tagged: name.fields() })
+        }
+        _ => (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing }),
+    };
     let request =
         Versioned { first: Command::CreateTicket(new), second, extra_identity: RequestedTiming::identity(&[&asked]) };
     let done = request.once(&app, &caller, &headers).await??;

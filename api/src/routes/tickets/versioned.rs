@@ -35,6 +35,10 @@ impl Versioned {
         headers: &HeaderMap,
     ) -> Result<Result<Done, RefusedCommand>, ApiError> {
         let Versioned { first, second, extra_identity } = self;
+        // No older command can stand in for one with tagged fields.
+        if let Some(tagged) = second.as_ref().filter(|command| versions::is_tagged(command)) {
+            return idempotency::once(app, caller, headers, tagged.clone()).await;
+        }
         let request = [&codec::encode(&first)[..], &extra_identity].concat();
         let key = idempotency::key(headers, &request)?;
         precondition::check(app, caller, headers, key.as_ref(), &first).await?;

@@ -11,6 +11,7 @@ use holdfast_raft::node::Consistency;
 
 use crate::app::{App, Ledger};
 use crate::extract::session::Caller;
+use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
 
@@ -105,6 +106,7 @@ impl<'a> TicketView<'a> {
             resale_of: ticket.resale_of.map(|of| of.ticket),
             resold_as: ticket.custody.resold_as,
             seller_gone: None,
+            delivery: DeliveryName::of(ticket),
             event_name: details.event_name.as_deref().map(Cow::from),
             venue: details.venue.as_deref().map(Cow::from),
             section: details.section.as_deref().map(Cow::from),

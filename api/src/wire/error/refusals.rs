@@ -3,6 +3,7 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
+use holdfast_ledger::outcome::PayoutRefusal;
 use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal};
 use http::StatusCode;
 
@@ -129,6 +130,8 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
         Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),
         Room(refusal) => super::room_refusals::status_and_message(refusal),
+        Payout(PayoutRefusal::SellsAfterStart) => (StatusCode::BAD_REQUEST, refusal.meaning()),
+        Payout(_) => (StatusCode::CONFLICT, refusal.meaning()),
         Refusal::Price(refusal) => super::price_refusals::status_and_message(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
@@ -232,6 +235,7 @@ pub fn field_error(refusal: &Refusal) -> FieldError {
         Refusal::ProductionNotFound | Refusal::OtherOrganisersProduction => Some("productionId".into()),
         Refusal::StartInPast => Some("startsAt".into()),
         Refusal::SeatTaken { .. } => Some("seat".into()),
+        Refusal::Payout(PayoutRefusal::SellsAfterStart) => Some("sellsAfterStart".into()),
         Refusal::Price(refusal) => super::price_refusals::field(refusal).map(Into::into),
         Refusal::EmailRequired => Some("email".into()),
         Refusal::Organiser(refusal) => super::organiser_refusals::field(refusal).map(Into::into),

@@ -43,6 +43,7 @@ pub fn obstacle_message(obstacle: Obstacle) -> &'static str {
         Obstacle::BoxOffice => "This ticket was paid at the box office, so it cannot be resold",
         Obstacle::TooManyOffers => "A ticket can be offered 100 times, and you can have 50 open transfers and listings",
         Obstacle::Exchanged => "This ticket was exchanged for another",
+        Obstacle::SentBySeller => "The seller sends this ticket, so it cannot be passed on or scanned here",
         Obstacle::RefundedInOrder => "This seat was refunded in the same order; choose other seats",
         Obstacle::IsListing => "This ticket is a resale; only its reseller can withdraw it",
         Obstacle::Migrating => "This is not available during an upgrade; try again in a few minutes",

@@ -28,6 +28,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     }
     entry.check_no_sold_show(id)?;
     entry.check_owes_nothing(id)?;
+    entry.check_balances_settled(id)?;
     erase(entry, id)
 }
 
@@ -62,6 +63,7 @@ pub(crate) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     entry.erase_organiser(id)?;
     entry.erase_buyer_names(id)?;
     entry.erase_issuers(id)?;
+    entry.erase_payout_accounts(id)?;
     crate::commands::cluster::organiser_webhooks::erase(entry, id)?;
     entry.update_user(id, &mut user, EventType::UserUpdated, |user| {
         user.erased = true;

@@ -3,16 +3,20 @@
 //!
 //! - The rules are those of `RefundLines`, within the show's lines. The show's deadline for requests does not apply.
 //! - The refund of an issued order is done at once: it records that the member of staff has repaid the money.
+//! - Since version 8, a seller refunds their own lines of an open show. `RefundSale` does so for all loose tickets.
 //!
 //! Story: "an organiser refunds an order".
 
 use crate::command::RefundPart;
 use crate::commands::refunds::refund_lines::{check_tickets, refund_amount, refund_tickets};
+use crate::entities::Order;
 use crate::entities::{Permission, RefundReason};
 use crate::entry::{Caller, Decided, Entry};
+use crate::id::TicketId;
 use crate::id::{OrderId, ShowId};
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -21,8 +25,46 @@ pub(crate) fn run<S: Write>(
     part: &RefundPart,
 ) -> Decided {
     let staff = caller.user()?;
+    if entry.has(Feature::Payouts) && entry.show(show)?.is_some_and(|show| show.organiser.is_none()) {
+        return loose(entry, caller, (Some(show), id), part);
+    }
     let order = entry.order_of_show(caller, (show, id), Permission::Refunds)?;
     let (own, is_issued) = (entry.tickets_in_show(&order, show)?, order.issued.is_some());
+    let reply = refund_within(entry, (id, order), &own, part)?;
+    if let (true, Reply::Refund { refund, .. }) = (is_issued, &reply) {
+        entry.repay((show, id), Some(*refund), staff)?;
+    }
+    Ok(reply)
+}
+
+/// Refunds a seller's loose tickets: those of an open show, or all in the order.
+pub(crate) fn loose<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    (show, id): (Option<ShowId>, OrderId),
+    part: &RefundPart,
+) -> Decided {
+    let seller = entry.workplace(caller, Permission::Refunds)?;
+    let order = entry.order(id)?.filter(Order::is_sold).ok_or(Refusal::OrderNotFound)?;
+    let mut own = Vec::new();
+    for line in &order.lines {
+        let ticket = entry.ticket_required(line.ticket)?;
+        if ticket.seller == seller && ticket.allocation.is_none() && (show.is_none() || show == ticket.show) {
+            own.push(line.ticket);
+        }
+    }
+    if own.is_empty() {
+        return Err(Refusal::NotOwner.into());
+    }
+    refund_within(entry, (id, order), &own, part)
+}
+
+fn refund_within<S: Write>(
+    entry: &mut Entry<S>,
+    (id, order): (OrderId, Order),
+    own: &[TicketId],
+    part: &RefundPart,
+) -> Decided {
     let refunding = entry.open_refunds(id, order)?;
     if refunding.payment.is_some() && !refunding.is_captured() {
         return Err(Refusal::NotRefundable { order: id }.into());
@@ -32,7 +74,7 @@ pub(crate) fn run<S: Write>(
     }
     let reply = match part {
         RefundPart::All => {
-            let refund = entry.refund_tickets(refunding, &own, RefundReason::Operator)?;
+            let refund = entry.refund_tickets(refunding, own, RefundReason::Operator)?;
             refund.map_or(Reply::Unchanged, |refund| Reply::Refund { refund, order: id })
         }
         RefundPart::Tickets(tickets) => {
@@ -42,10 +84,7 @@ pub(crate) fn run<S: Write>(
             }
             refund_tickets(entry, refunding, tickets)?
         }
-        RefundPart::Amount(amount) => refund_amount(entry, refunding, *amount, Some(&own))?,
+        RefundPart::Amount(amount) => refund_amount(entry, refunding, *amount, Some(own))?,
     };
-    if let (true, Reply::Refund { refund, .. }) = (is_issued, &reply) {
-        entry.repay((show, id), Some(*refund), staff)?;
-    }
     Ok(reply)
 }

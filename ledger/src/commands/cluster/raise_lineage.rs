@@ -1,5 +1,6 @@
 //! `RaiseLineage`: continues a restored or recovered ledger under a higher lineage. So no lost id or event number is
 //! issued again. By the cluster. The ledger then counts as not reconciled with the payment provider.
+//! Payouts are paused, because transfers, cancellations and deliveries may have been lost.
 //!
 //! Story: "restored ledger issues no id twice".
 
@@ -21,6 +22,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, lineage: u16)
         deployment.unreconciled_from.get_or_insert(before);
         deployment.restored_ms = entry.now_ms();
         entry.state.put(Table::Deployment, &[], &deployment)?;
+    }
+    if entry.state.fronts.has_payouts {
+        let restored_ms = entry.previous_ms;
+        entry.change_payout_control(|control| {
+            control.lost_since_ms.get_or_insert(restored_ms);
+            (control.policy.paused, control.is_compared) = (true, false);
+        })?;
     }
     Ok(Reply::Done)
 }

@@ -2,7 +2,7 @@
 //! the cluster for all. Since version 6 of the cluster.
 //!
 //! The request is decided once every ticket in it is. It counts as rejected if one of them was. A request from before
-//! version 6 names no tickets, and is for operators alone.
+//! version 6 names no tickets, and is for operators alone. So is the rejection for a ticket that its seller sends.
 //!
 //! Story: "sellers answer requests for their own tickets".
 
@@ -10,6 +10,7 @@ use crate::entities::{Permission, RefundReason, TicketAnswer};
 use crate::entry::{Caller, Decided, Entry, settle};
 use crate::id::{OrderId, TicketId};
 use crate::limits::REASON_CHARS_MAX;
+use crate::outcome::PayoutRefusal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::in_one_line;
@@ -48,6 +49,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
             .refund_tickets(refunding, &tickets, RefundReason::Request)?
             .ok_or(Refusal::NotRefundable { order: id })?;
     } else {
+        if caller.operator().is_err() && order.deliveries().iter().any(|it| tickets.contains(&it.ticket)) {
+            return Err(PayoutRefusal::OperatorDecides.into());
+        }
         entry.refuse_requested_tickets(id, &mut order, request, &tickets, reason)?;
     }
     Ok(Reply::Order { order: id, version: entry.order_required(id)?.version })

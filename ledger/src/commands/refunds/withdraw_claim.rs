@@ -12,7 +12,7 @@ use crate::id::OrderId;
 use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::in_one_line;
+use crate::validate::required_line;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -28,10 +28,7 @@ pub(crate) fn run<S: Write>(
             entry.order(order)?.ok_or(Refusal::OrderNotFound)?
         }
     };
-    let reason = in_one_line(reason, REASON_CHARS_MAX)?;
-    if reason.is_empty() {
-        return Err(Refusal::Invalid { field: Field::Details }.into());
-    }
+    let reason = required_line(reason)?;
     let mut refunding = entry.open_refunds(order, row)?;
     let book = &mut refunding.book;
     let ids: Vec<_> = match claims {

@@ -1,6 +1,7 @@
 //! `CreateTicket`, `CreateTickets`, `ListTicket` and `ListTickets`: create tickets for sale. By a seller. The latter
 //! two also name the venue's time zone, and whether the sale continues after the event has begun. They exist since
 //! version 2 of the cluster.
+//! - `ListTaggedTicket` and `ListTaggedTickets` of version 8 also say whether the seller sends the ticket.
 //!
 //! - Title, price and currency are required. The price is above 0 and has no more decimals than the currency.
 //! - A second creation with the same id of the seller returns the first ticket, so an import may be repeated.
@@ -10,6 +11,7 @@
 //! Stories: "import twice is import once", "a sale ends when the event begins", "a seat has one ticket".
 
 use crate::command::NewTicket;
+use crate::entities::TicketFields;
 use crate::entities::{Permission, Ticket, Timing};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{TicketId, UserId};
@@ -18,15 +20,23 @@ use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::validate::check_delivery;
 use crate::validate::{check_details, check_external_id, check_timing, check_title, price_minor};
 
 /// The timing of a ticket whose seller has named no time zone.
 pub(crate) static UNTIMED: Timing = Timing { zone: None, sells_after_start: false };
+pub(crate) static UNTAGGED: TicketFields = TicketFields { sent_by_seller: None };
 
 /// Creates one ticket, and returns it with its version.
-pub(crate) fn run_one<S: Write>(entry: &mut Entry<S>, caller: &Caller, new: &NewTicket, timing: &Timing) -> Decided {
+pub(crate) fn run_one<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    new: &NewTicket,
+    timing: &Timing,
+    tagged: &TicketFields,
+) -> Decided {
     let seller = seller_of(entry, caller)?;
-    let (ticket, created) = create(entry, seller, new, timing)?;
+    let (ticket, created) = create(entry, seller, new, timing, tagged)?;
     let version = match created {
         true => 0,
         false => entry.ticket_seen(ticket)?.ok_or(Refusal::TicketNotFound { ticket })?.version,
@@ -38,7 +48,7 @@ pub(crate) fn run_one<S: Write>(entry: &mut Entry<S>, caller: &Caller, new: &New
 pub(crate) fn run<'a, S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
-    new: impl ExactSizeIterator<Item = (&'a NewTicket, &'a Timing)>,
+    new: impl ExactSizeIterator<Item = (&'a NewTicket, &'a Timing, &'a TicketFields)>,
 ) -> Decided {
     let seller = seller_of(entry, caller)?;
     if new.len() == 0 {
@@ -48,8 +58,8 @@ pub(crate) fn run<'a, S: Write>(
         return Err(Refusal::TooManyTickets { max: BULK_TICKETS_MAX as u32 }.into());
     }
     let mut outcomes = Vec::with_capacity(new.len());
-    for (new, timing) in new {
-        outcomes.push(settle(create(entry, seller, new, timing))?);
+    for (new, timing, tagged) in new {
+        outcomes.push(settle(create(entry, seller, new, timing, tagged))?);
     }
     Ok(Reply::Tickets(outcomes))
 }
@@ -68,12 +78,14 @@ fn create<S: Write>(
     seller: UserId,
     new: &NewTicket,
     timing: &Timing,
+    tagged: &TicketFields,
 ) -> Result<(TicketId, bool), Stop> {
     let version = entry.state.meta.version;
     check_title(&new.title, version)?;
     let price_minor = price_minor(new.price, new.currency)?;
     check_details(&new.details, version)?;
     check_timing(timing)?;
+    check_delivery(tagged, timing)?;
     if let Some(external_id) = &new.external_id {
         check_external_id(external_id, version)?;
         if let Some(id) = entry.state.row(Table::TicketsByExternalId, &keys::text(seller.0, external_id))? {
@@ -87,8 +99,10 @@ fn create<S: Write>(
         external_id: new.external_id.clone(),
         details: new.details.clone(),
         timing: timing.clone(),
+        tagged: tagged.clone(),
         ..Ticket::new(seller, new.title.clone(), price_minor, new.currency, entry.now_ms())
     };
+    entry.expect_delivery(&ticket)?;
     entry.create_ticket(id, ticket)?;
     Ok((id, true))
 }

@@ -4,17 +4,20 @@
 //!   and the buyer gets a message.
 //! - Since version 6, the new seat must be free, and nobody pays before they have seen the change: see
 //!   `entry/tickets/ticket_changes.rs`.
-//! - The price changes only while the ticket is free, and the currency never.
+//! - The price changes only while the ticket is free, and the currency never. `ReviseTaggedTicket` of version 8 also
+//!   changes the delivery of a free ticket.
 //! - The command is rejected if `version` is given and the ticket has another one.
 //!
 //! Story: "a sold ticket is corrected and its owner is told".
 
+use crate::entities::TicketFields;
 use crate::entities::{Holding, Permission, TicketDetails, Timing};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
+use crate::validate::check_delivery;
 use crate::validate::{check_details, check_loose, check_timing, check_title, price_minor};
 
 /// The new values. `None` leaves a field unchanged.
@@ -26,7 +29,13 @@ pub(crate) struct Revision<'a> {
     pub version: Option<u64>,
 }
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, revision: &Revision) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    id: TicketId,
+    revision: &Revision,
+    tagged: Option<&TicketFields>,
+) -> Decided {
     caller.user()?;
     let mut ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
     entry.permit(caller, ticket.seller, Permission::Shows)?;
@@ -41,13 +50,19 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     }
     let price = revision.price.map(|price| price_minor(price, ticket.currency)).transpose()?;
     let price = price.unwrap_or(ticket.price_minor);
-    if ticket.holding != Holding::Free && price != ticket.price_minor {
+    let tagged = tagged.unwrap_or(&ticket.tagged).clone();
+    if ticket.holding != Holding::Free && (price != ticket.price_minor || tagged != ticket.tagged) {
         return Err(Refusal::TicketNotEditable { ticket: id }.into());
     }
     check_texts(revision, entry.state.meta.version)?;
+    check_delivery(&tagged, revision.timing.unwrap_or(&ticket.timing))?;
     let details = revision.details.map(|details| entry.checked_details(&ticket, details)).transpose()?;
     entry.update_listing(id, &mut ticket, |ticket| {
         ticket.set_price(price);
+        if tagged != ticket.tagged {
+            // A late payment for an earlier lock must not get this ticket.
+            (ticket.tagged, ticket.identity_version) = (tagged, ticket.version);
+        }
         let before = (ticket.title.clone(), ticket.details.clone(), ticket.timing.clone());
         ticket.title = revision.title.map_or_else(|| before.0.clone(), String::from);
         ticket.details = details.unwrap_or_else(|| before.1.clone());
@@ -57,6 +72,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
             ticket.details_version = ticket.version;
         }
     })?;
+    entry.expect_delivery(&ticket)?;
     Ok(Reply::Ticket { ticket: id, version: ticket.version })
 }
 

@@ -171,6 +171,7 @@ impl<S: Write> Entry<'_, S> {
         self.state.insert(Table::Bookings, &key, &booking)?;
         self.state.mark(Table::BookingsByTime, &keys::booking_by_time(&booking, &key))?;
         booked.bookings.push(booking);
+        self.touch(booked.id);
         self.count_resales(booked)
     }
 

@@ -8,6 +8,7 @@ use crate::entry::door::guest_lists::expected_at;
 use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{GateId, ShowId, TicketId, UserId};
 use crate::limits::GATE_CHARS_MAX;
+use crate::outcome::Obstacle;
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
@@ -184,6 +185,9 @@ impl<S: Write> Entry<'_, S> {
     }
 
     fn check_code(&mut self, code: Code, ticket: &Ticket) -> Result<(), Stop> {
+        if ticket.is_sent_by_seller() {
+            return Err(Refusal::of_ticket(code.ticket, Obstacle::SentBySeller).into());
+        }
         if ticket.holding != (Holding::Sold { order: code.order }) {
             // The rejection names the order's status, so a lock that is due ends first.
             let buyer = self.order(code.order)?.ok_or(Refusal::OrderNotFound)?.user;

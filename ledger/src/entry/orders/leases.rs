@@ -7,6 +7,7 @@
 use crate::entities::{CancelReason, Holding, Order, OrderStatus, Ticket, User};
 use crate::entry::{Caller, Entry, Stop};
 use crate::event::EventType;
+use crate::event::News;
 use crate::id::{ID_BYTES, OrderId, PaymentId, PlaceId, TicketId, UserId};
 use crate::limits::{LEASES_PER_SWEEP_BEFORE_4, LEASES_PER_SWEEP_MAX, LOCKS_PER_USER_MAX};
 use crate::outcome::Refusal;
@@ -72,7 +73,10 @@ impl<S: Write> Entry<'_, S> {
         let live = order.status.holds_tickets();
         let event_type = if live { EventType::OrderCompleted } else { EventType::OrderReinstated };
         let expected = if live { Holding::Locked { order: id } } else { Holding::Free };
-        self.update_order(id, order, event_type, |order| order.status = OrderStatus::Complete)?;
+        let deliveries = self.deliveries_of(order)?;
+        self.update_order(id, order, event_type, |order| {
+            (order.status, order.tagged.deliveries) = (OrderStatus::Complete, deliveries)
+        })?;
         self.list_in_shows(id, order)?;
         self.count_purchase(order)?;
         for (at, line) in order.lines.iter().enumerate() {
@@ -91,6 +95,8 @@ impl<S: Write> Entry<'_, S> {
         }
         self.summarise_sales(order)?;
         self.record_sales(id, order, self.now_ms())?;
+        self.open_earnings(id, order)?;
+        self.tell_senders(order.deliveries(), News::DeliveryAwaited(id))?;
         self.book_sale(id, order)
     }
 

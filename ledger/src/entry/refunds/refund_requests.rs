@@ -125,6 +125,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         self.unlist_refund_request(id, order)?;
+        self.touch(id);
         self.state.remove(Table::RefundRequests, &keys::pair(order.user.0, id.0))
     }
 

@@ -47,6 +47,7 @@ impl<S: Write> Entry<'_, S> {
     /// Writes the changes of the book, and all that follows from them.
     pub fn save_refunds(&mut self, mut refunding: Refunding) -> Result<(), StoreError> {
         self.migrate_order(refunding.id, &refunding.order)?;
+        self.touch(refunding.id);
         refunding.balance(&mut || RefundId(self.mint()));
         refunding.book.complete_empty();
         self.route_to_box_office(refunding.id, &refunding.order, &mut refunding.book)?;

@@ -20,6 +20,7 @@ fn named_by(command: &Command) -> Target {
         | Command::ResendOrder { show, .. } => Target::Show(*show),
         Command::EditTicket { ticket, .. }
         | Command::ReviseTicket { ticket, .. }
+        | Command::ReviseTaggedTicket { ticket, .. }
         | Command::UndoAdmission { ticket, .. } => Target::Ticket(*ticket),
         _ => command.properties().target,
     }

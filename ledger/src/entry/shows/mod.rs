@@ -144,13 +144,19 @@ impl<S: Write> Entry<'_, S> {
         if has_productions {
             productions::migrate(show);
         }
+        let for_payouts = |show: &Show| (show.details.starts_ms, show.extras.ends_ms, show.status, show.suspended);
+        let was = for_payouts(show);
         change(show);
+        let concerns_payouts = was != for_payouts(show);
         let (after, version, starts_ms) = (index_keys(id, show), show.version, show.details.starts_ms);
         let (updated, closes_ms) = (show_event(event_type, id, show), closes_ms(show));
         self.follow_resale_end(id, closed_ms, closes_ms)?;
         self.reindex_show(&before, &after)?;
         self.move_section_words(id, was_ms, starts_ms)?;
         self.reschedule_room(id)?;
+        if concerns_payouts {
+            self.review_show(id)?;
+        }
         let is_organised = updated.is_some();
         updated.map_or(Ok(()), |updated| self.emit(updated))?;
         if is_organised && after.iter().any(|row| row.0 == Table::ShowsByKey && !before.contains(row)) {

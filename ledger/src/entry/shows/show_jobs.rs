@@ -131,6 +131,9 @@ impl<S: Write> Entry<'_, S> {
             job.row.finished_ms = Some(self.now_ms());
             self.state.unmark(Table::ShowJobsDue, &due)?;
             self.meta().shows.jobs_due -= 1;
+            if job.row.kind == JobKind::Cancellation {
+                self.review_show(job.show)?;
+            }
         }
         self.state.put(Table::ShowJobs, &key, &job.row)
     }

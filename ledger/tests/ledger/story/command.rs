@@ -82,6 +82,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         "send" | "accept" | "take_back" | "resell" | "unlist" => {
             super::transfers::parse(&line.name, &mut arguments, story)?
         }
+        name if super::payouts::COMMANDS.contains(&name) => super::payouts::parse(name, &mut arguments, story)?,
         name if super::journal::COMMANDS.contains(&name) => super::journal::parse(name, &mut arguments, story)?,
         name if super::refunds::COMMANDS.contains(&name) => super::refunds::parse(name, &mut arguments, story)?,
         name if super::productions::COMMANDS.contains(&name) => super::productions::parse(name, &mut arguments, story)?,

@@ -100,6 +100,7 @@ impl Names {
 
     fn reply(&self, reply: &Reply) -> String {
         match reply {
+            Reply::Payout { amount_minor, .. } => format!(" payout {amount_minor}"),
             Reply::Done => String::new(),
             Reply::Unchanged => ", unchanged".into(),
             Reply::SignedIn { user, epoch, .. } => format!(" {} epoch {epoch}", self.of(user.0)),
@@ -210,7 +211,12 @@ impl Names {
             EventBody::User { banned, erased, verified, epoch, .. } => {
                 let said = [(*banned, " banned"), (*erased, " erased"), (*verified, " verified")];
                 let said: String = said.into_iter().filter(|(is, _)| *is).map(|(_, said)| said).collect();
-                format!("v{} epoch {epoch}{said}", event.version)
+                match event.more {
+                    More::News(news) => {
+                        words(format_args!("{}", format!("{news:?}").split([' ', '(']).next().unwrap_or_default()))
+                    }
+                    _ => format!("v{} epoch {epoch}{said}", event.version),
+                }
             }
             EventBody::UserRequest { request, expires_ms, .. } => {
                 format!("v{} {} until {}", event.version, self.of(request.0), time(*expires_ms))

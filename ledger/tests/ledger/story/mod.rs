@@ -40,6 +40,7 @@ mod door;
 mod journal;
 mod names;
 mod organisers;
+mod payouts;
 mod prices;
 mod productions;
 mod receipts;
@@ -314,6 +315,8 @@ impl<S: Write> Story<S> {
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
             "owed" => self.printed_owed()?,
+            "balance" => self.printed_balance(arguments)?,
+            "statement" => self.printed_statement(arguments)?,
             "journal" => self.printed_journal(arguments)?,
             "lost" => self.printed_lost(arguments)?,
             "prices" => self.printed_prices(arguments)?,

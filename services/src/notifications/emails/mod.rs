@@ -12,6 +12,7 @@ mod moved;
 pub(super) mod notices;
 mod orders;
 mod organisers;
+mod payouts;
 mod prelude;
 mod refunds;
 mod resent;
@@ -47,6 +48,7 @@ features! {
     moved,
     orders,
     organisers,
+    payouts,
     refunds,
     resent,
     transfers,

@@ -29,7 +29,14 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             if order.is_issued {
                 return confirmed;
             }
-            confirmed.and(mailer.tell_sellers_of(&order, |purchase| sale(about, purchase)).await)
+            let terms = super::payouts::terms(mailer, &order).await?;
+            confirmed.and(
+                mailer
+                    .tell_sellers_of(&order, |seller, purchase| {
+                        terms.get(&seller).into_iter().fold(sale(about, purchase), EmailContent::says)
+                    })
+                    .await,
+            )
         }
         (EventType::OrderCancelled, Some(CancelReason::Expired)) => {
             mailer.tell_buyer(id, |order| expired(about, order.purchase(), is_restored)).await
@@ -47,6 +54,7 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
     let content = EmailContent::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
         .says(thanks)
         .about_money(about, "Show your tickets", purchase);
+    let content = super::payouts::with_deadline(content, order);
     let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
     let show = match order.show() {
         Some(id) => ShowFacts::read(&mailer.api, id).await.map(|show| show.map(|show| (id, show))),

@@ -7,6 +7,7 @@
 //! [`sandbox_server`](super::sandbox_server).
 
 mod charge_line;
+mod payouts;
 
 pub use charge_line::ChargeLine;
 pub(super) use charge_line::INTENT_PREFIX;
@@ -20,6 +21,7 @@ use futures_util::future::BoxFuture;
 use tokio::time::sleep;
 
 use self::charge_line::{declined, refused};
+use super::payout_provider::PayoutProvider;
 use super::provider::{
     Authorization, Charge, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund,
     Refund, Submission,
@@ -39,6 +41,7 @@ pub struct Sandbox {
     book: Mutex<BTreeMap<String, ChargeLine>>,
     /// Where buyers reach the shop, and the sandbox's 3-D Secure page.
     site: Option<String>,
+    pub(super) payouts: payouts::SandboxPayouts,
 }
 
 impl Sandbox {
@@ -161,6 +164,10 @@ fn ready<'a, T: Send + 'a>(value: T) -> BoxFuture<'a, T> {
 }
 
 impl PaymentProvider for Sandbox {
+    fn payouts(&self) -> Option<&dyn PayoutProvider> {
+        Some(&self.payouts)
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         if behaviour(&charge.token).is_none() {
             return ready(declined(MISSING));

@@ -9,6 +9,7 @@
 //! redirects, and logs no requests.
 
 mod bodies;
+mod connect;
 mod pace;
 mod refunds;
 mod response;
@@ -28,6 +29,7 @@ use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, Re
 use self::pace::{Endpoint, Pace};
 use self::response::Response;
 use super::account::MONEY_BACK_EVENTS;
+use super::payout_provider::PayoutProvider;
 use super::provider::{
     Authorization, Charge, ChargeStatus, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError,
     ProviderKind, ProviderRefund, Refund, Submission,
@@ -273,6 +275,10 @@ impl Stripe {
 }
 
 impl PaymentProvider for Stripe {
+    fn payouts(&self) -> Option<&dyn PayoutProvider> {
+        Some(self)
+    }
+
     fn kind(&self) -> ProviderKind {
         if self.is_live() { ProviderKind::StripeLive } else { ProviderKind::StripeTest }
     }

@@ -5,7 +5,8 @@
 //! instance or another client on the same account may have caused, all of them back off, twice as long each time.
 //! Instances that share the account's limits each keep to an equal part of them.
 //!
-//! Only one request about refunds at a time queues for the account's limit, so a buyer waits behind at most one. So it
+//! Only one request about refunds or payouts at a time queues for the account's limit,
+//! so a buyer waits behind at most one. So it
 //! is with captures, for which no buyer waits either: the order is complete with its authorisation. But they yield only
 //! for a moment, so that they cannot pile up under a lasting overload.
 
@@ -43,9 +44,11 @@ pub enum Endpoint {
     /// The list of a charge's refunds.
     Refunds,
     Read,
+    /// Sellers' accounts and transfers.
+    Connect,
 }
 
-const ENDPOINTS: usize = 7;
+const ENDPOINTS: usize = 8;
 /// A payment without a 3-D Secure challenge is created, confirmed and captured, each at its own endpoint.
 const REQUESTS_PER_PAYMENT: usize = 3;
 
@@ -126,7 +129,7 @@ impl Pace {
             let instances = self.instances.as_ref().map_or(1, |known| known.load(Ordering::Relaxed));
             endpoints[endpoint as usize].enter(instances).await;
             let _turn = match endpoint {
-                Endpoint::Refund | Endpoint::Refunds => Some(self.refunds.lock().await),
+                Endpoint::Refund | Endpoint::Refunds | Endpoint::Connect => Some(self.refunds.lock().await),
                 Endpoint::Capture => timeout(CAPTURE_YIELD_MAX, self.captures.lock()).await.ok(),
                 _ => None,
             };

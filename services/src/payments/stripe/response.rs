@@ -62,6 +62,16 @@ impl Response {
             (status, _) => ProviderError::Unreachable(format!("status {status}")),
         }
     }
+
+    /// Reads the response to a transfer. An error about its key is no rejection, because the key's first request may
+    /// have succeeded.
+    pub fn read_transfer<T: DeserializeOwned>(&self) -> Result<T, ProviderError> {
+        if self.error().is_some_and(|error| error.is_about_the_key()) {
+            self.read()
+        } else {
+            self.read_about_one_charge()
+        }
+    }
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! as [exchanges](Exchange).
 
 mod forbidden;
+mod private;
 mod rare;
 mod script;
 
@@ -53,6 +54,11 @@ pub async fn break_rules(client: Client, pressing: Pressing) {
 /// Sends rare commands until closing.
 pub async fn roam(client: Client, pressing: Pressing) {
     run_all(client, script::parse(rare::SCRIPT), pressing, true).await
+}
+
+/// Sells privately until closing.
+pub async fn sell_privately(client: Client, pressing: Pressing) {
+    run_all(client, script::parse(private::SCRIPT), pressing, true).await
 }
 
 /// Runs every errand once before it runs one again. `is_predictable`: the errands use only what they have created.

@@ -8,6 +8,7 @@ mod charge;
 mod mishaps;
 #[cfg(test)]
 mod tests;
+mod transfers;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -15,6 +16,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use holdfast_services::payments::payout_provider::{ListedTransfer, PayoutProvider};
 use holdfast_services::payments::provider::{
     Authorization, Charge, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
     Submission,
@@ -68,6 +70,7 @@ struct Accounts {
     outages: u32,
     authorisation_delay: Duration,
     lines: Lines,
+    transfers: Vec<ListedTransfer>,
     /// Decides which refunds are pending, while mishaps go on.
     mishaps: Option<SmallRng>,
     /// The charge of each mishap, in their order.
@@ -83,6 +86,7 @@ impl SimProvider {
             outages: 0,
             authorisation_delay: Duration::ZERO,
             lines: BTreeMap::new(),
+            transfers: Vec::new(),
             mishaps: None,
             webhooks: Vec::new(),
             answered: BTreeMap::new(),
@@ -226,6 +230,10 @@ fn done(response: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_,
 }
 
 impl PaymentProvider for SimProvider {
+    fn payouts(&self) -> Option<&dyn PayoutProvider> {
+        Some(self)
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         self.step(key, move |lines, asked_ns| {
             let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);

@@ -11,6 +11,7 @@ mod instances;
 mod keys;
 mod mails;
 mod owed;
+mod payouts;
 mod postfix;
 mod printed;
 mod problems;

@@ -15,6 +15,7 @@ mod moved_seats;
 mod new_show;
 mod price_rows;
 mod prices;
+pub mod sale_actions;
 mod sales;
 mod sales_totals;
 mod seller_name;

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::payouts::DeliveriesView;
 use holdfast_api::model::sales::{CauseView, SaleView};
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
@@ -241,6 +242,8 @@ struct SalesPage {
     chrome: Chrome,
     /// Empty on later pages.
     totals: Totals,
+    deliveries: Vec<DeliveriesView>,
+    notice: &'static str,
     sales: Vec<Sale>,
     next: Option<String>,
 }
@@ -261,7 +264,15 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         },
         false => Totals::default(),
     };
-    ok(&SalesPage { chrome: Chrome::new(&visit, "sell"), totals, sales, next })
+    let deliveries = visit.api.get("/api/sales/deliveries?limit=50").uncounted().json().await?;
+    ok(&SalesPage {
+        deliveries,
+        notice: super::sale_actions::notice(&uri),
+        chrome: Chrome::new(&visit, "sell"),
+        totals,
+        sales,
+        next,
+    })
 }
 
 /// Adds up the sales of a cluster that has no counters.

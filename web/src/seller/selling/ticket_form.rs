@@ -30,7 +30,8 @@ const TEXTS: [&str; 5] = ["eventName", "venue", "section", "row", "seat"];
 /// The box that keeps a ticket on sale after its event has begun.
 const SELLS_AFTER_START: &str = "sellsAfterStart";
 /// Fields that the form of a ticket shows.
-const FIELDS: [&str; 12] = [
+const FIELDS: [&str; 13] = [
+    "delivery",
     "title",
     "price",
     "currency",
@@ -65,6 +66,8 @@ struct TicketFormPage {
     known: KnownEvents,
     /// The cheapest tickets of the known event.
     others: Vec<Ticket>,
+    /// How the seller is paid.
+    terms: Option<String>,
 }
 
 impl TicketFormPage {
@@ -87,6 +90,7 @@ impl TicketFormPage {
             price_text,
             known: KnownEvents::default(),
             others: Vec::new(),
+            terms: None,
         }
     }
 
@@ -139,8 +143,10 @@ pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     // The form works without the events.
     let known = if form_state.is("eventName", "") { KnownEvents::read(&visit, q.trim()).await.ok() } else { None };
     let others = known_events::cheapest(&visit, form_state.value("show")).await;
+    let terms = crate::seller::payouts::terms(&visit).await?.sentence();
     ok(&TicketFormPage {
         kept,
+        terms,
         known: known.unwrap_or_default(),
         others,
         ..TicketFormPage::new(&visit, form_state, None)
@@ -229,6 +235,7 @@ fn typed(form: &Form, saved: Option<&Ticket>) -> Result<(Price, Map<String, Valu
         body.insert(name.into(), given(form.get(name)).map_or(Value::Null, |text| json!(text)));
     }
     body.insert(SELLS_AFTER_START.into(), json!(!form.get(SELLS_AFTER_START).is_empty()));
+    body.extend(given(form.get("delivery")).map(|delivery| ("delivery".into(), json!(delivery))));
     body.extend(times);
     Ok((price, body))
 }
@@ -288,6 +295,7 @@ fn form_state_of(ticket: &Ticket) -> FormState {
         ("startsAt", &time(&seat.starts_at)),
         ("saleEndsAt", &time(&ticket.sale_ends_at)),
         ("timeZone", if is_timed { zone.name() } else { "" }),
+        ("delivery", if ticket.seat.is_sent_by_seller() { "seller" } else { "code" }),
         (SELLS_AFTER_START, if ticket.sells_after_start { "yes" } else { "" }),
     ])
 }

@@ -119,6 +119,7 @@ impl ChangeExt for Change {
             | UserApiKeyCreated
             | UserTicketsMoved
             | UserResaleOffered
+            | UserNotified
             | UserTicketsRequested
             | UserSalesSummarised
             | LineJoined

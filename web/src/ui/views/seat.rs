@@ -12,6 +12,8 @@ use crate::ui::when::{Moment, MomentExt, VenueTime, venue_zone};
 pub type Seat = SeatView<'static>;
 
 pub trait SeatExt {
+    /// Says how the buyer of a loose ticket gets in.
+    fn delivery_note(&self) -> Option<&'static str>;
     /// `Section 12, row 4, seat 7`; empty where none is given.
     fn place(&self) -> String;
     /// Returns the parts of the place that `title` does not contain.
@@ -43,6 +45,13 @@ pub trait SeatExt {
 }
 
 impl SeatExt for Seat {
+    fn delivery_note(&self) -> Option<&'static str> {
+        let sent = "The seller gets your email address, and sends you this ticket. If they are late, you are refunded.";
+        let code =
+            "You get the seller’s own code, not the organiser’s ticket. It admits only where the seller scans it.";
+        self.delivery.map(|_| if self.is_sent_by_seller() { sent } else { code })
+    }
+
     fn lasts_until_ms(&self) -> Option<u64> {
         self.lasts_until.as_ref().and_then(Moment::ms)
     }

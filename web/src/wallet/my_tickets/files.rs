@@ -87,6 +87,8 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
 
 fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
     let ShowNotes { doors, seller, refund_rule, is_daily } = shows.notes(&ticket);
+    let refund_rule =
+        if ticket.seat.delivery.is_some() { holdfast_intake::display::SELLERS_CODE.into() } else { refund_rule };
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind().into(),

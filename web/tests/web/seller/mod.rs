@@ -7,6 +7,7 @@ mod closed_shop;
 mod import;
 mod maps;
 mod organising;
+mod payouts;
 mod productions;
 mod relisting;
 mod sales;

@@ -8,6 +8,8 @@
 //!
 //! It is not Stripe: routes that the client does not use are 404.
 
+mod connect;
+
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -79,6 +81,7 @@ pub fn routes(sandbox: Arc<Sandbox>) -> Router {
         .route("/v1/disputes", get(disputes))
         .route("/v1/events", get(events))
         .route("/sandbox/disputes", post(dispute))
+        .merge(connect::routes())
         .route("/livez", get(|| async { "ok" }))
         .layer(DefaultBodyLimit::max(BODY_BYTES_MAX))
         .with_state(sandbox.clone())

@@ -1,0 +1,30 @@
+//! Sellers' balances, payouts and deliveries. Changes require cluster version 8.
+
+mod account;
+mod balances;
+mod deliveries;
+mod operator;
+mod policy;
+
+use utoipa_axum::routes;
+
+use crate::extract::declared::{ApiRoutes, Load, Need};
+
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default()
+        .route(routes!(balances::seller_balance), Need::Read, Load::Exempt)
+        .route(routes!(balances::seller_statement), Need::Read, Load::Exempt)
+        .route(routes!(balances::payout_terms), Need::Read, Load::Exempt)
+        .route(routes!(account::payout_account), Need::Read, Load::Exempt)
+        .route(routes!(account::connect_payout_account), Need::SignIn, Load::Exempt)
+        .route(routes!(deliveries::awaited_deliveries), Need::Read, Load::Exempt)
+        .route(routes!(deliveries::mark_sent), Need::Sell, Load::Exempt)
+        .route(routes!(deliveries::refund_sale), Need::Sell, Load::Exempt)
+        .route(routes!(policy::payout_policy), Need::SignIn, Load::Exempt)
+        .route(routes!(policy::set_payout_policy), Need::SignIn, Load::Exempt)
+        .route(routes!(operator::all_balances), Need::SignIn, Load::Exempt)
+        .route(routes!(operator::balance_totals), Need::SignIn, Load::Exempt)
+        .route(routes!(operator::unknown_transfers), Need::SignIn, Load::Exempt)
+        .route(routes!(operator::pay_out), Need::SignIn, Load::Exempt)
+        .route(routes!(operator::adjust_balance), Need::SignIn, Load::Exempt)
+}

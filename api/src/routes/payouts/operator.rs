@@ -1,0 +1,271 @@
+//! What sellers are owed, and the operator's payouts and adjustments.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::Price;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::BalanceTotals;
+use holdfast_ledger::id::UserId;
+use holdfast_ledger::limits::{PAGE_ROWS_MAX, PAYOUT_MINOR_MAX, REASON_CHARS_MAX};
+use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::query;
+use holdfast_ledger::query::{BalanceFilter, Cursor};
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::{IntoParams, ToSchema};
+
+use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::paging::Paging;
+use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery, idempotency};
+use crate::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutView, SignedAmount};
+use crate::wire::error::ApiError;
+use crate::wire::fields;
+use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, IdempotencyParam, Problem};
+
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum BalanceState {
+    Due,
+    Requested,
+    Failed,
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(rename_all = "camelCase")]
+pub struct BalancesQuery {
+    /// Only those with money that is due, with a transfer in progress, or with one that needs the operator.
+    #[param(inline)]
+    state: Option<BalanceState>,
+    /// Only those of one seller, in any state.
+    #[param(value_type = Option<EntityId>)]
+    seller_id: Option<UserId>,
+}
+
+/// `GET /api/operator/balances`: returns the sellers' balances.
+#[utoipa::path(
+    get, path = "/api/operator/balances", tag = "operators", security(("session" = ["operator-read"])),
+    params(BalancesQuery, PageQuery),
+    responses((status = 200, description = "A page of balances", body = Vec<BalanceView>))
+)]
+pub async fn all_balances(
+    State(app): State<App>,
+    _: OperatorReader,
+    QueryOf(wanted): QueryOf<BalancesQuery>,
+    listing: Paging,
+) -> Result<Response, ApiError> {
+    let filter = match (wanted.seller_id, wanted.state) {
+        (Some(seller), _) => BalanceFilter::Seller(seller),
+        (_, Some(BalanceState::Due)) => BalanceFilter::Due,
+        (_, Some(BalanceState::Requested)) => BalanceFilter::Requested,
+        (_, Some(BalanceState::Failed)) => BalanceFilter::Failed,
+        (None, None) => BalanceFilter::All,
+    };
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let (page, mut rows) = (query::balances(state, filter, after, limit)?, Vec::new());
+        for row in &page.rows {
+            let email = query::personal(state, row.key.seller)?.map(|personal| personal.email);
+            let account = Some(PayoutAccountStatus::of(&state.payout_account(row.key.provider, row.key.seller)?));
+            rows.push(BalanceView { seller_id: Some(row.key.seller), email, account, ..BalanceView::new(row) });
+        }
+        Ok(query::Page { rows, next: page.next })
+    };
+    Ok(listing.respond(&listing.read(&app, read).await?, |row| row))
+}
+
+/// `GET /api/operator/balance-totals`: returns the sums of all sellers' balances.
+#[utoipa::path(
+    get, path = "/api/operator/balance-totals", tag = "operators", security(("session" = ["operator-read"])),
+    params(ReadQuery),
+    responses((status = 200, description = "The sums in each currency", body = Vec<BalanceTotalsView>))
+)]
+pub async fn balance_totals(
+    State(app): State<App>,
+    _: OperatorReader,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let view = |(currency, sums): (Currency, BalanceTotals)| {
+        let minors = [sums.owed_minor, sums.due_minor, sums.debts_minor, sums.paid_out_minor];
+        let [owed, due, debts, paid_out] = minors.map(|minor| SignedAmount::new(minor, currency));
+        BalanceTotalsView { currency, owed, due, debts, paid_out }
+    };
+    let seen = app.read(freshness, query::balance_totals).await?;
+    Ok(json(StatusCode::OK, &seen.value.into_iter().map(view).collect::<Vec<_>>(), seen.index))
+}
+
+/// `GET /api/operator/unknown-transfers`: returns the provider's transfers to sellers whom a restore has lost.
+#[utoipa::path(
+    get, path = "/api/operator/unknown-transfers", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery),
+    responses((status = 200, description = "A page of transfers", body = Vec<PayoutView>))
+)]
+pub async fn unknown_transfers(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Paging,
+) -> Result<Response, ApiError> {
+    let seen = listing.read(&app, query::unknown_transfers).await?;
+    Ok(listing.respond(&seen, |it| PayoutView {
+        id: it.payout,
+        seller_id: it.seller,
+        currency: it.currency,
+        amount: Price::new(it.amount_minor, it.currency),
+        reference: Some(it.id.clone()),
+    }))
+}
+
+fn named_balance(seller: Raw, currency: Raw) -> Result<(UserId, Currency), ApiError> {
+    let mut errors = FieldErrors::default();
+    let seller = errors.require(fields::id(seller), "sellerId", "Must be the id of an account");
+    let currency = errors.require(fields::id(currency), "currency", "Currency must be an ISO 4217 code such as USD");
+    errors.settle(seller.zip(currency))
+}
+
+/// Parses an amount other than 0, which may be negative.
+fn signed_minor(raw: Raw, currency: Currency) -> Option<i64> {
+    let text = fields::scalar(raw).unwrap_or(raw?.get().into());
+    let (sign, size) = text.trim().strip_prefix('-').map_or((1, text.trim()), |size| (-1, size));
+    let minor = size.parse::<Decimal>().ok()?.to_minor(currency).ok()?;
+    (1..=PAYOUT_MINOR_MAX).contains(&minor).then(|| sign * minor as i64)
+}
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewPayout)]
+#[serde(rename_all = "camelCase")]
+struct PayoutBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    seller_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = CurrencyCode)]
+    currency: Raw<'a>,
+    /// For a payout by hand, like `reference`.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Amount>)]
+    amount: Raw<'a>,
+    /// The reference of the bank transfer. A seller has each only once.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    reference: Raw<'a>,
+    /// `provider` transfers all that is due.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    channel: Raw<'a>,
+}
+
+impl Members for PayoutBody<'_> {
+    const KNOWN: &'static [&'static str] = &["sellerId", "currency", "amount", "reference", "channel"];
+}
+
+/// `POST /api/operator/payouts`: records a payout before the operator makes the bank transfer, or has the provider
+/// transfer what is due.
+#[utoipa::path(
+    post, path = "/api/operator/payouts", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = PayoutBody,
+    responses(
+        (status = 201, description = "The payout by hand is recorded", body = PayoutView),
+        (status = 202, description = "The transfer is requested", body = PayoutView),
+        (status = 404, description = "There is no such seller", body = Problem),
+        (status = 409, description = "It cannot be paid now", body = Problem),
+    )
+)]
+pub async fn pay_out(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let body: PayoutBody = body.parse_known()?;
+    let ((seller, currency), tagged) = (named_balance(body.seller_id, body.currency)?, Default::default());
+    let (status, reference, command) = if body.channel.is_none() {
+        let (mut errors, amount) = (FieldErrors::default(), signed_minor(body.amount, currency));
+        let amount = errors.require(
+            amount.and_then(|minor| minor.try_into().ok()),
+            "amount",
+            "Use an amount above 0 in this currency, such as 10.50",
+        );
+        let reference = errors.line(body.reference, "reference", REASON_CHARS_MAX);
+        let (amount_minor, reference) = errors.settle(amount.zip(reference))?;
+        (
+            StatusCode::CREATED,
+            Some(reference.clone()),
+            Command::RecordPayout { seller, currency, amount_minor, reference, tagged },
+        )
+    } else if fields::text(body.channel).as_deref() == Some("provider") && body.amount.or(body.reference).is_none() {
+        (StatusCode::ACCEPTED, None, Command::RequestPayout { seller, currency, tagged })
+    } else {
+        return Err(ApiError::bad_field(
+            "channel",
+            "invalid",
+            "Give either the channel provider, or an amount and a reference",
+        ));
+    };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let Reply::Payout { payout: id, amount_minor } = done.reply else { unreachable!("a payout replies with its id") };
+    let view = PayoutView { id, seller_id: seller, currency, amount: Price::new(amount_minor, currency), reference };
+    Ok(marked(json(status, &view, done.index), done.replayed))
+}
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = NewAdjustment)]
+#[serde(rename_all = "camelCase")]
+struct AdjustmentBody<'a> {
+    #[serde(borrow)]
+    #[schema(value_type = EntityId)]
+    seller_id: Raw<'a>,
+    #[serde(borrow)]
+    #[schema(value_type = CurrencyCode)]
+    currency: Raw<'a>,
+    /// What the seller gets. A negative amount is taken from them.
+    #[serde(borrow)]
+    #[schema(value_type = f64)]
+    amount: Raw<'a>,
+    /// The seller reads it in their statement.
+    #[serde(borrow)]
+    #[schema(value_type = String)]
+    reason: Raw<'a>,
+}
+
+impl Members for AdjustmentBody<'_> {
+    const KNOWN: &'static [&'static str] = &["sellerId", "currency", "amount", "reason"];
+}
+
+/// `POST /api/operator/adjustments`: changes what is due to a seller, for example for a debt that is repaid or written
+/// off.
+#[utoipa::path(
+    post, path = "/api/operator/adjustments", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = AdjustmentBody,
+    responses(
+        (status = 201, description = "The seller's balances", body = Vec<BalanceView>),
+        (status = 404, description = "There is no such seller", body = Problem),
+        (status = 409, description = "The shop has never had payouts", body = Problem),
+    )
+)]
+pub async fn adjust_balance(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let body: AdjustmentBody = body.parse_known()?;
+    let ((seller, currency), mut errors) = (named_balance(body.seller_id, body.currency)?, FieldErrors::default());
+    let amount = errors.require(
+        signed_minor(body.amount, currency),
+        "amount",
+        "Use an amount other than 0 in this currency, such as -10.50",
+    );
+    let reason = errors.line(body.reason, "reason", REASON_CHARS_MAX);
+    let (amount_minor, reason) = errors.settle(amount.zip(reason))?;
+    let command = Command::AdjustBalance { seller, currency, amount_minor, reason, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let seen = app
+        .read_own(done.index, |state| query::balances(state, BalanceFilter::Seller(seller), None, PAGE_ROWS_MAX))
+        .await?;
+    let balances: Vec<_> = seen.value.rows.iter().map(BalanceView::new).collect();
+    Ok(marked(json(StatusCode::CREATED, &balances, seen.index), done.replayed))
+}

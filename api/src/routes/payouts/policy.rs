@@ -1,0 +1,121 @@
+//! The operator's policy for payouts.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_events::wire::time::rfc3339;
+use holdfast_ledger::command::{Command, PayoutPolicyChange};
+use holdfast_ledger::entities::PayoutPolicy;
+use holdfast_ledger::limits::{OWN_SELLERS_MAX, PAYOUT_DELAY_DAYS_MAX};
+use holdfast_ledger::storage::store::StoreError;
+use http::{HeaderMap, StatusCode};
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+use crate::app::{App, Ledger};
+use crate::extract::body::JsonBody;
+use crate::extract::roles::{Operator, OperatorReader};
+use crate::extract::{Fresh, ReadQuery, idempotency};
+use crate::model::payouts::PayoutPolicyView;
+use crate::wire::error::ApiError;
+use crate::wire::fields;
+use crate::wire::fields::{FieldErrors, Members, Raw};
+use crate::wire::headers::{json, marked};
+use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
+
+fn read(state: &Ledger) -> Result<PayoutPolicyView, StoreError> {
+    let control = state.payout_control()?;
+    let (restored_to, comparing) = (control.lost_since_ms.map(rfc3339), control.compare_since_ms().map(|_| true));
+    let PayoutPolicy { enabled, terms, own_sellers, paused } = control.policy;
+    let (fee_percent, delay_days) = (terms.fee.to_string(), terms.delay_days);
+    Ok(PayoutPolicyView { enabled, fee_percent, delay_days, own_sellers, paused, restored_to, comparing })
+}
+
+/// `GET /api/operator/payout-policy`: returns whether and when sellers are paid.
+#[utoipa::path(
+    get, path = "/api/operator/payout-policy", tag = "operators", security(("session" = ["operator-read"])),
+    params(ReadQuery),
+    responses((status = 200, description = "The policy", body = PayoutPolicyView))
+)]
+pub async fn payout_policy(
+    State(app): State<App>,
+    _: OperatorReader,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    app.read(freshness, read).await.map(|seen| json(StatusCode::OK, &seen.value, seen.index))
+}
+
+#[derive(Deserialize, ToSchema)]
+#[schema(as = PayoutPolicyChange)]
+#[serde(rename_all = "camelCase")]
+struct PolicyBody<'a> {
+    /// Whether new sales become part of their sellers' balances.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    enabled: Raw<'a>,
+    /// The operator's share, from 0 to 100 with at most three decimals.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    fee_percent: Raw<'a>,
+    /// The days after its show at which a sale becomes due.
+    #[serde(borrow)]
+    #[schema(value_type = Option<u32>)]
+    delay_days: Raw<'a>,
+    /// The accounts whose sales are the operator's own.
+    #[serde(borrow)]
+    #[schema(value_type = Option<Vec<EntityId>>)]
+    own_sellers: Raw<'a>,
+    /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
+    #[serde(borrow)]
+    #[schema(value_type = Option<bool>)]
+    paused: Raw<'a>,
+}
+
+impl Members for PolicyBody<'_> {
+    const KNOWN: &'static [&'static str] = &["enabled", "feePercent", "delayDays", "ownSellers", "paused"];
+}
+
+impl PolicyBody<'_> {
+    fn change(&self) -> Result<PayoutPolicyChange, ApiError> {
+        let mut errors = FieldErrors::default();
+        let ids = |raw| fields::array(raw, OWN_SELLERS_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect();
+        let percent = |raw| fields::scalar(raw)?.parse().ok();
+        let change = PayoutPolicyChange {
+            enabled: self.enabled.map(|raw| errors.flag(Some(raw), "enabled")),
+            fee: errors.optional(
+                self.fee_percent,
+                percent,
+                "feePercent",
+                "Use a percentage from 0 to 100, such as 7.5",
+            ),
+            delay_days: self
+                .delay_days
+                .and_then(|raw| errors.number(Some(raw), "delayDays", 0..=PAYOUT_DELAY_DAYS_MAX)),
+            own_sellers: errors.optional(self.own_sellers, ids, "ownSellers", "Use a list of at most 100 ids"),
+            paused: self.paused.map(|raw| errors.flag(Some(raw), "paused")),
+        };
+        errors.settle(Some(change))
+    }
+}
+
+/// `PUT /api/operator/payout-policy`: changes the policy. Omitted members stay, and earlier sales keep their terms.
+#[utoipa::path(
+    put, path = "/api/operator/payout-policy", tag = "operators", security(("session" = ["operator-admin"])),
+    params(IdempotencyParam), request_body = PolicyBody,
+    responses(
+        (status = 200, description = "The policy", body = PayoutPolicyView),
+        (status = 404, description = "An own seller does not exist", body = Problem),
+    )
+)]
+pub async fn set_payout_policy(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let change = body.without_read_only::<PolicyBody, PayoutPolicyView>().parse_known::<PolicyBody>()?.change()?;
+    let done =
+        idempotency::once(&app, &caller, &headers, Command::SetPayoutPolicy { change, tagged: Default::default() })
+            .await??;
+    let seen = app.read_own(done.index, read).await?;
+    Ok(marked(json(StatusCode::OK, &seen.value, seen.index), done.replayed))
+}

@@ -1,0 +1,66 @@
+//! The subject of `user:notified`.
+
+use holdfast_ledger::event::News;
+use holdfast_ledger::id::{OrderId, PayoutId};
+use holdfast_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::values::{CurrencyCode, IdText, Price};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum NewsKind {
+    PayoutAccountCreated,
+    PayoutAccountRestricted,
+    PayoutRequested,
+    PaidOut,
+    DeliveryAwaited,
+    DeliveryReminder,
+    DeliverySent,
+    DeliveryMissed,
+}
+
+/// News of a delivery names its order, and news of a payout its id and amount.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UserNews {
+    pub kind: NewsKind,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub order_id: Option<OrderId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub payout_id: Option<PayoutId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub amount: Option<Price>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<CurrencyCode>")]
+    pub currency: Option<Currency>,
+}
+
+impl From<News> for UserNews {
+    fn from(news: News) -> UserNews {
+        let of = |kind, order_id| UserNews { kind, order_id, payout_id: None, amount: None, currency: None };
+        let of_payout = |kind, id, minor, currency| UserNews {
+            payout_id: Some(id),
+            amount: Some(Price::new(minor, currency)),
+            currency: Some(currency),
+            ..of(kind, None)
+        };
+        match news {
+            News::PayoutAccountCreated => of(NewsKind::PayoutAccountCreated, None),
+            News::PayoutAccountRestricted => of(NewsKind::PayoutAccountRestricted, None),
+            News::PayoutRequested { payout, amount_minor, currency } => {
+                of_payout(NewsKind::PayoutRequested, payout, amount_minor, currency)
+            }
+            News::PaidOut { payout, amount_minor, currency } => {
+                of_payout(NewsKind::PaidOut, payout, amount_minor, currency)
+            }
+            News::DeliveryAwaited(order) => of(NewsKind::DeliveryAwaited, Some(order)),
+            News::DeliveryReminder(order) => of(NewsKind::DeliveryReminder, Some(order)),
+            News::DeliverySent(order) => of(NewsKind::DeliverySent, Some(order)),
+            News::DeliveryMissed(order) => of(NewsKind::DeliveryMissed, Some(order)),
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! `MarkSent`: records that a seller has sent their tickets of an order. An operator does so for all its sellers.
+//!
+//! After the deadline it is too late, unless payouts are paused or an operator has withdrawn the buyer's claim.
+//!
+//! Story: "a seller sends a ticket or refunds it".
+
+use crate::entities::{DeliveryStage, Permission};
+use crate::entry::{Caller, Decided, Entry, settle, unchanged};
+use crate::event::News;
+use crate::id::OrderId;
+use crate::outcome::{PayoutRefusal, Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
+    let seller = settle(entry.workplace(caller, Permission::Shows))?;
+    let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    let mut own: Vec<_> = order.deliveries().iter().filter(|it| seller == Ok(it.seller)).collect();
+    if own.is_empty() && caller.operator().is_ok() {
+        own.extend(order.deliveries());
+    }
+    if own.is_empty() {
+        return Err(seller.err().unwrap_or(Refusal::NotOwner).into());
+    }
+    let (at_ms, is_paused, mut sent) = (entry.now_ms(), entry.state.payout_control()?.policy.paused, Vec::new());
+    for delivery in order.awaited_deliveries().filter(|it| own.contains(it)) {
+        let is_in_time = at_ms < delivery.deadline_ms || is_paused || delivery.stage == DeliveryStage::Missed;
+        if is_in_time && entry.state.refundable(id, delivery.ticket)? > 0 {
+            sent.push(*delivery);
+        }
+    }
+    if sent.is_empty() {
+        let is_repeated = own.iter().any(|it| it.sent_ms().is_some());
+        return if is_repeated { unchanged() } else { Err(PayoutRefusal::DeliveryMissed.into()) };
+    }
+    entry.change_deliveries(id, &sent, |it| it.stage = DeliveryStage::Sent { at_ms })?;
+    entry.notify(order.user, News::DeliverySent(id))?;
+    Ok(Reply::Order { order: id, version: entry.order_required(id)?.version })
+}

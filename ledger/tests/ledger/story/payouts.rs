@@ -1,0 +1,166 @@
+//! Balances, payouts and deliveries in stories. Amounts are in US cents.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `payouts [on=true] [fee=10] [days=7] [own=ann] [paused=true]` | changes the policy |
+//! | `pay_out ann 500 "Bank 1"`, `transfer ann`, `adjust ann "-500" "Reason"` | an operator's payouts and adjustment |
+//! | `ann: connect DE`, `payments: connected ann acct_1 [ready=false]` | a seller's account |
+//! | `payments: transferred ann tr_1 500`, `payments: rejected ann CODE [final=false]` | the result of a request |
+//! | `payments: compared` | the end of a comparison after a restore |
+//! | `ann: sell_issued "Cup" [starts=…]`, `ann: own_code t1` | a ticket for 20.00 that Ann sends, and no longer does |
+//! | `ann: sent o1`, `ann: refund_sale o1` | what Ann does after its sale |
+//! | `balance ann`, `statement ann` | prints them |
+
+use holdfast_ledger::command::{AccountReport, Command, NewTicket, PayoutPolicyChange, PayoutReport, RefundPart};
+use holdfast_ledger::entities::{ConnectedAccount, ProviderTransfer, TicketFields};
+use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::query;
+use holdfast_ledger::query::{BalanceFilter, SellerBalance};
+use holdfast_ledger::storage::store::Write;
+
+use super::arguments::{Arguments, details, subject, timing};
+use super::describe::{optional, time, words};
+use super::{Fallible, Story};
+
+pub const COMMANDS: &[&str] = &[
+    "payouts",
+    "pay_out",
+    "transfer",
+    "adjust",
+    "connect",
+    "connected",
+    "transferred",
+    "rejected",
+    "compared",
+    "sell_issued",
+    "own_code",
+    "sent",
+    "refund_sale",
+];
+
+fn text(arguments: &mut Arguments) -> Fallible<String> {
+    Ok(arguments.next_pos().ok_or("an argument is missing")?.into())
+}
+
+fn flag(arguments: &mut Arguments, key: &str) -> Option<bool> {
+    arguments.take_key(key).map(|value| value == "true")
+}
+
+pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
+    let (currency, tagged) = (Currency::USD, Default::default());
+    Ok(match name {
+        "payouts" => {
+            let own = arguments.take_key("own").map(|name| story.names.id(name)).transpose()?;
+            let change = PayoutPolicyChange {
+                enabled: flag(arguments, "on"),
+                fee: arguments.take_key("fee").map(str::parse).transpose()?,
+                delay_days: arguments.take_key("days").map(str::parse).transpose()?,
+                own_sellers: own.map(|id| [UserId(id)].into()),
+                paused: flag(arguments, "paused"),
+            };
+            Command::SetPayoutPolicy { change, tagged }
+        }
+        "pay_out" => {
+            let (seller, amount_minor) = (UserId(subject(arguments, story)?), text(arguments)?.parse()?);
+            Command::RecordPayout { seller, currency, amount_minor, reference: text(arguments)?, tagged }
+        }
+        "adjust" => {
+            let (seller, amount_minor) = (UserId(subject(arguments, story)?), text(arguments)?.parse()?);
+            Command::AdjustBalance { seller, currency, amount_minor, reason: text(arguments)?, tagged }
+        }
+        "transfer" => Command::RequestPayout { seller: UserId(subject(arguments, story)?), currency, tagged },
+        "connect" => Command::ConnectPayoutAccount { country: text(arguments)?, tagged },
+        "sell_issued" => {
+            let (title, details) = (text(arguments)?, details(arguments)?.unwrap_or_default());
+            let new = NewTicket { title, price: "20".parse()?, currency, external_id: None, details }.into();
+            Command::ListTaggedTicket {
+                new,
+                timing: timing(arguments)?.unwrap_or_default(),
+                tagged: TicketFields { sent_by_seller: Some(()) },
+            }
+        }
+        "own_code" => {
+            let (ticket, (title, price, details, timing, version, tagged)) =
+                (TicketId(subject(arguments, story)?), Default::default());
+            Command::ReviseTaggedTicket { ticket, title, price, details, timing, version, tagged }
+        }
+        "sent" => Command::MarkSent { order: OrderId(subject(arguments, story)?), tagged },
+        "refund_sale" => {
+            Command::RefundSale { order: OrderId(subject(arguments, story)?), part: RefundPart::All, tagged }
+        }
+        _ => Command::RecordPayoutReport {
+            provider: story.state().deployment()?.provider,
+            report: report(name, arguments, story)?.into(),
+            tagged,
+        },
+    })
+}
+
+fn report<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<PayoutReport> {
+    let (state, currency) = (story.state(), Currency::USD);
+    if name == "compared" {
+        return Ok(PayoutReport::Compared {
+            lineage: state.meta().lineage,
+            paused: state.payout_control()?.policy.paused,
+        });
+    }
+    let (seller, id) = (UserId(subject(arguments, story)?), text(arguments)?);
+    let balance = query::balances(state, BalanceFilter::Seller(seller), None, 1)?.rows.pop();
+    let payout = balance.and_then(|it| it.balance.request).map(|request| request.id).unwrap_or_default();
+    Ok(match name {
+        "connected" => {
+            let task = state.payout_account(state.deployment()?.provider, seller)?.task.ok_or("no task")?.id;
+            let account =
+                ConnectedAccount { id, country: "DE".into(), is_ready: flag(arguments, "ready").unwrap_or(true) };
+            PayoutReport::Account(AccountReport { seller, task, account: Some(account), link: None })
+        }
+        "transferred" => PayoutReport::Transfer(ProviderTransfer {
+            id,
+            seller,
+            payout,
+            currency,
+            amount_minor: text(arguments)?.parse()?,
+        }),
+        _ => PayoutReport::NoTransfer {
+            seller,
+            currency,
+            payout,
+            failure: Some(id),
+            is_final: flag(arguments, "final").unwrap_or(true),
+        },
+    })
+}
+
+impl<S: Write> Story<S> {
+    pub(super) fn printed_balance(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let own = BalanceFilter::Seller(UserId(subject(arguments, self)?));
+        let Some(SellerBalance { balance, next_due_ms, .. }) = query::balances(self.state(), own, None, 1)?.rows.pop()
+        else {
+            return Ok("none".into());
+        };
+        let more = [
+            optional("next due", next_due_ms.map(time)),
+            optional("requested", balance.request.map(|it| it.amount_minor)),
+            optional("failure", balance.failure),
+        ];
+        Ok(format!(
+            "pending {}, due {}, paid out {}{}",
+            balance.pending_minor,
+            balance.due_minor,
+            balance.paid_out_minor,
+            more.concat()
+        ))
+    }
+
+    pub(super) fn printed_statement(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let rows = query::statement(self.state(), UserId(subject(arguments, self)?), None, PAGE_ROWS_MAX)?.rows;
+        Ok(rows
+            .iter()
+            .rev()
+            .map(|row| format!("{} {}", words(row.kind), row.amount_minor))
+            .collect::<Vec<_>>()
+            .join(", "))
+    }
+}

@@ -1,0 +1,181 @@
+//! What sellers are owed, the policy for their payouts, and the operator's payouts and adjustments.
+
+use askama::Template;
+use axum::response::Response;
+use holdfast_api::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutPolicyView, PayoutView};
+use holdfast_ledger::limits::OWN_SELLERS_MAX;
+use http::Uri;
+use serde_json::{Value, json};
+
+use super::desk::{ListQuery, OperatorLayout, ROWS, done};
+use super::sellers::account_at;
+use super::users::User;
+use crate::client::api::query;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState, fresh_key};
+use crate::ui::money::{self, AmountExt};
+use crate::ui::price;
+use crate::ui::routes::{Load, PageRoutes};
+use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
+
+const PAGE: &str = "/operator/payouts";
+const POLICY: &str = "/api/operator/payout-policy";
+
+pub fn routes() -> PageRoutes {
+    PageRoutes::default()
+        .page(PAGE, Load::Exempt, show)
+        .form(PAGE, "/policy", Load::Exempt, set_policy)
+        .form(PAGE, "/pause", Load::Exempt, pause)
+        .form(PAGE, "/pay", Load::Exempt, pay)
+}
+
+#[derive(Template)]
+#[template(path = "operator_payouts.html")]
+struct PayoutsPage {
+    chrome: Chrome,
+    desk: OperatorLayout,
+    policy: PayoutPolicyView,
+    totals: Vec<BalanceTotalsView>,
+    failed: Vec<BalanceView>,
+    unknown: Vec<PayoutView>,
+    asked: ListQuery,
+    balances: Vec<BalanceView>,
+    next: Option<String>,
+    form_state: FormState,
+    key: String,
+}
+
+impl PayoutsPage {
+    async fn read(visit: &Visit, uri: &Uri) -> Result<PayoutsPage, PageError> {
+        let ((chrome, mut desk), asked) = (OperatorLayout::new(visit, "payouts", uri)?, ListQuery::of(uri));
+        let policy: PayoutPolicyView = visit.api.get(POLICY).json().await?;
+        let mut own = Vec::new();
+        for id in &policy.own_sellers {
+            own.extend(
+                visit
+                    .api
+                    .get(format!("/api/operator/users/{id}?consistency=stale"))
+                    .uncounted()
+                    .json::<User>()
+                    .await?
+                    .email,
+            );
+        }
+        let mut seller = String::new();
+        if !asked.q.is_empty() {
+            match account_at(visit, &asked.q).await {
+                Ok(id) => seller = id,
+                Err(error) => desk.alert = error.message().into(),
+            }
+        }
+        let filter =
+            query(&[("limit", ROWS), ("cursor", &asked.cursor), ("state", &asked.status), ("sellerId", &seller)]);
+        let listed = visit.api.get(format!("/api/operator/balances{filter}")).send().await?;
+        let saved = [
+            ("enabled", if policy.enabled { "yes" } else { "" }),
+            ("feePercent", &policy.fee_percent),
+            ("delayDays", &policy.delay_days.to_string()),
+            ("ownSellers", &own.join(", ")),
+        ];
+        Ok(PayoutsPage {
+            chrome,
+            desk,
+            form_state: FormState::of(&saved),
+            policy,
+            totals: visit.api.get("/api/operator/balance-totals").json().await?,
+            failed: visit.api.get("/api/operator/balances?state=failed&limit=20").json().await?,
+            unknown: visit.api.get("/api/operator/unknown-transfers").json().await?,
+            balances: listed.json()?,
+            next: listed
+                .next_cursor()
+                .map(|cursor| format!("{PAGE}{}", query(&[("status", &asked.status), ("cursor", &cursor)]))),
+            asked,
+            key: fresh_key(),
+        })
+    }
+
+    fn advice(&self, balance: &BalanceView) -> &'static str {
+        match balance.failure.as_deref() {
+            _ if balance.requested.is_some() => {
+                "The transfer may have been made. It is retried safely, so do not pay it by hand."
+            }
+            Some("balance_insufficient") => "Add money in this currency to your balance at Stripe, or pay by hand.",
+            _ => "Nothing was sent. The next daily run tries again, unless you pay by hand.",
+        }
+    }
+}
+
+/// `GET /operator/payouts`
+async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    ok(&PayoutsPage::read(&visit, &uri).await?)
+}
+
+/// `POST /operator/payouts/policy`
+async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let save = async {
+        let mut own = Vec::new();
+        for address in
+            form.get("ownSellers").split([',', ';', ' ']).filter(|it| !it.is_empty()).take(OWN_SELLERS_MAX + 1)
+        {
+            let missing = |error: PageError| {
+                PageError::field("ownSellers", "invalid", &format!("{address}: {}", error.message()))
+            };
+            own.push(account_at(&visit, address).await.map_err(missing)?);
+        }
+        let (enabled, fee, days) = (form.get("enabled") == "yes", form.get("feePercent"), form.get("delayDays"));
+        let policy = json!({ "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own });
+        visit.api.put(POLICY, policy).send().await
+    };
+    match save.await {
+        Err(error) if error.is_correctable() => page(
+            error.status,
+            &PayoutsPage { form_state: form.refused(&error), ..PayoutsPage::read(&visit, &uri).await? },
+        ),
+        saved => saved.and(done(PAGE, "saved")),
+    }
+}
+
+/// `POST /operator/payouts/pause`. It is a form of its own, so that saving an old page never ends a restore's pause.
+async fn pause(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    visit.api.put(POLICY, json!({ "paused": form.get("paused") == "true" })).send().await?;
+    done(PAGE, "saved")
+}
+
+/// Returns the route and the body for the button that was pressed, and the notice of its success.
+fn payment(form: &Form) -> Result<(&'static str, Value, &'static str), PageError> {
+    let mut body = json!({ "sellerId": form.get("seller"), "currency": form.get("currency") });
+    let (route, sign, text, notice) = match form.get("do") {
+        "transfer" => {
+            body["channel"] = json!("provider");
+            return Ok(("payouts", body, "transfer"));
+        }
+        "credit" => ("adjustments", "", "reason", "saved"),
+        "debit" => ("adjustments", "-", "reason", "saved"),
+        _ => ("payouts", "", "reference", "payout"),
+    };
+    body["amount"] = json!(format!("{sign}{}", price::typed(form, form.get("currency"))?.plain()));
+    body[text] = json!(form.get("text"));
+    Ok((route, body, notice))
+}
+
+/// `POST /operator/payouts/pay`
+async fn pay(visit: Visit, uri: Uri, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let send = async {
+        let ((route, body, notice), key) =
+            (payment(&form)?, form.key_for(&["seller", "currency", "do", "price", "text"]));
+        visit.api.post(format!("/api/operator/{route}"), body).once(&key).send().await.map(|_| notice)
+    };
+    match send.await {
+        Err(error) if error.is_correctable() => {
+            let mut again = PayoutsPage::read(&visit, &uri).await?;
+            again.desk.alert = format!("{}. Nothing was recorded.", error.message());
+            page(error.status, &again)
+        }
+        notice => done(PAGE, notice?),
+    }
+}

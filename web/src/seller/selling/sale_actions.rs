@@ -1,0 +1,36 @@
+//! The buttons of "Sales" for loose tickets. A rejection shows its reason on the error page.
+
+use axum::response::Response;
+use http::Uri;
+use serde_json::json;
+
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::form::Form;
+use crate::ui::visit::{Visit, go};
+
+/// `POST /sell/sales/sent`
+pub async fn mark_sent(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    visit.api.post(format!("/api/orders/{}/sent", encoded(form.get("order"))), json!({})).send().await?;
+    Ok(go(&visit.named("/sell/sales?done=sent")))
+}
+
+/// `POST /sell/sales/refund`
+pub async fn refund(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let (path, typed) = (format!("/api/sales/orders/{}/refund", encoded(form.get("order"))), form.form_state());
+    let body = json!({ "ticketIds": typed.all("ticket").collect::<Vec<_>>() });
+    match visit.api.post(path, body).send().await {
+        Err(error) if error.code() != "already_refunded" => Err(error),
+        _ => Ok(go(&visit.named("/sell/sales?done=refunded"))),
+    }
+}
+
+pub(super) fn notice(uri: &Uri) -> &'static str {
+    match uri.query().unwrap_or_default().split('&').next() {
+        Some("done=sent") => "The buyer is told that you have sent the tickets.",
+        Some("done=refunded") => "The buyer gets their money back.",
+        _ => "",
+    }
+}

@@ -1,0 +1,53 @@
+//! A private sale, from its form to its payout or refund.
+
+use holdfast_testkit::world::World;
+
+use crate::browser::Browser;
+
+/// Returns the seller, the buyer and the order's page.
+async fn private_sale(delivery: &str, note: &str) -> (Browser, Browser, String) {
+    let ((seller, _), (buyer, _)) = (Browser::signed_up().await, Browser::signed_up().await);
+    let ticket = [("title", "Cup final"), ("price", "90"), ("currency", "USD"), ("delivery", delivery)];
+    let made = seller.submit("/tickets/new", "/tickets/new", &ticket).await.is(303).location;
+    let ticket = made.split('?').next().unwrap();
+    buyer.get(ticket).await.has(note);
+    let order = buyer.hold(ticket, "buy").await;
+    buyer.get(&order).await.has(note);
+    buyer.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+    (seller, buyer, order)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seller_sends_a_ticket_and_is_paid_by_hand() {
+    World::shared().await;
+    let (operator, page) = (Browser::operator().await, "/operator/payouts");
+    let policy = |fee| [("enabled", "yes"), ("feePercent", fee), ("delayDays", "0"), ("ownSellers", "")];
+    operator.submit(page, "/operator/payouts/policy", &policy("110")).await.is(400).has("from 0 to 100");
+    operator.submit(page, "/operator/payouts/policy", &policy("7,5 %")).await.is(303);
+    let (seller, buyer, order) = private_sale("seller", "sends you this ticket").await;
+    seller.get("/tickets/new").await.has("less a fee of 7.5 %");
+    buyer.get(&order).await.has("If not, you get your money back").has_not("QR code");
+    seller.get("/sell/payouts").await.has("<dt>Pending</dt><dd>$83.25</dd>");
+    seller.submit("/sell/sales", "/sell/sales/sent", &[]).await.is(303);
+    buyer.get(&order).await.has("marked it as sent");
+
+    operator.get(page).await.has("<dt>Of that, due</dt><dd>$83.25</dd>");
+    let pay = async |what, amount| {
+        operator.submit(page, "/operator/payouts/pay", &[("do", what), ("price", amount), ("text", "<b>Bank")]).await
+    };
+    pay("record", "90").await.is(409).has("more than what is due");
+    pay("record", "83,25").await.is(303);
+    pay("debit", "5").await.is(303);
+    seller.get("/sell/payouts").await.has("<dt>Due</dt><dd>−$5.00</dd>").has_not("<b>Bank");
+    seller.get("/api/sales/statement?format=csv").await.has("\r\npayout,-83.25,USD,").has("\r\nfee,-6.75,USD,");
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_payouts_both_sides_are_warned_and_the_seller_can_refund() {
+    let (seller, buyer, order) = private_sale("code", "admits only where the seller scans it").await;
+    seller.get("/tickets/new").await.has("This shop does not pay out");
+    buyer.get(&order).await.has("This code is from the seller");
+    seller.submit("/sell/sales", "/sell/sales/refund", &[]).await.is(303);
+    buyer.get(&order).await.has("no longer");
+}
