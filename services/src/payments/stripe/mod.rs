@@ -141,8 +141,8 @@ impl Stripe {
 
     /// Sends at most `rate` requests a second to each endpoint. 0: as many as there are.
     pub fn at_most(self, rate: usize) -> Stripe {
-        let all = if self.is_live() { rate * RATE_ALL_LIVE } else { rate };
-        Stripe { pace: Pace::new(rate, all), ..self }
+        let pace = if self.is_live() { Pace::new(rate, rate * RATE_ALL_LIVE).live() } else { Pace::new(rate, rate) };
+        Stripe { pace, ..self }
     }
 
     /// Like [`Stripe::at_most`], for all instances of the service together.
@@ -233,7 +233,7 @@ impl Stripe {
     }
 
     async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Response, ProviderError> {
-        self.pace.enter(endpoint).await;
+        let _in_progress = self.pace.enter(endpoint).await;
         let unreachable = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
         let response = request.send().await;
         let works =

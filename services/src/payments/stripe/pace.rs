@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, sleep_until, timeout};
 
 /// Requests are counted over this time. It is a little more than a second, because they do not arrive as evenly as they
@@ -30,6 +30,8 @@ const CAPTURE_YIELD_MAX: Duration = Duration::from_secs(3);
 const INSTANCES_ASSUMED: usize = 2;
 /// The part of shared limits that is reported as usable, because the payments are not quite evenly divided.
 const SHARED_PART_USABLE: f64 = 0.9;
+/// The requests that a live account may have in progress: <https://docs.stripe.com/rate-limits#concurrency-limits>
+const IN_PROGRESS_MAX: usize = 50;
 const PAUSE_MIN: Duration = Duration::from_millis(250);
 const PAUSE_MAX: Duration = Duration::from_secs(16);
 
@@ -64,11 +66,13 @@ impl Window {
     }
 
     /// Waits for a free place in the part of one of `instances`. Others wait in their order meanwhile.
-    async fn enter(&self, instances: usize) {
+    async fn enter(&self, instances: impl Fn() -> usize) {
+        let mut times = self.times.lock().await;
+        // The number may have changed while this request waited.
+        let instances = instances();
         let places = (self.max / instances).max(1);
         // Three instances use 24 of 25 places. A shorter window makes up for the one that is left.
         let window = (WINDOW * (places * instances) as u32 / self.max.max(1) as u32).clamp(WINDOW_MIN, WINDOW);
-        let mut times = self.times.lock().await;
         while times.len() >= places {
             // The place is taken after the wait, because a caller may give up meanwhile.
             sleep_until(times[0] + window).await;
@@ -84,6 +88,8 @@ pub struct Pace {
     windows: Option<([Window; ENDPOINTS], Window)>,
     /// The number of instances that share the limits. `None`: they are this client's own.
     instances: Option<AtomicUsize>,
+    /// A request takes one place for each instance that shares them. `None`: no limit.
+    in_progress: Option<Semaphore>,
     pause: Lock<Pause>,
     refunds: Mutex<()>,
     captures: Mutex<()>,
@@ -99,7 +105,19 @@ impl Pace {
     /// Allows at most `endpoint` requests a second to each endpoint, and `all` in total. 0 means no limit.
     pub fn new(endpoint: usize, all: usize) -> Pace {
         let windows = (endpoint > 0).then(|| (std::array::from_fn(|_| Window::new(endpoint)), Window::new(all)));
-        Pace { windows, instances: None, pause: Lock::default(), refunds: Mutex::default(), captures: Mutex::default() }
+        Pace {
+            windows,
+            instances: None,
+            in_progress: None,
+            pause: Lock::default(),
+            refunds: Mutex::default(),
+            captures: Mutex::default(),
+        }
+    }
+
+    /// Also limits the requests in progress, as Stripe does in live mode.
+    pub fn live(self) -> Pace {
+        Pace { in_progress: Some(Semaphore::new(IN_PROGRESS_MAX)), ..self }
     }
 
     /// Makes the limits those of all instances together.
@@ -123,22 +141,27 @@ impl Pace {
         ((usable * per_window / WINDOW.as_secs_f64()) as u32).max(1)
     }
 
-    /// Waits until a request may be sent.
-    pub async fn enter(&self, endpoint: Endpoint) {
+    /// Waits until a request may be sent. It counts as in progress until the result is dropped.
+    pub async fn enter(&self, endpoint: Endpoint) -> Option<SemaphorePermit<'_>> {
+        let mut place = None;
         if let Some((endpoints, all)) = &self.windows {
-            let instances = self.instances.as_ref().map_or(1, |known| known.load(Ordering::Relaxed));
+            let instances = || self.instances.as_ref().map_or(1, |known| known.load(Ordering::Relaxed));
             endpoints[endpoint as usize].enter(instances).await;
             let _turn = match endpoint {
                 Endpoint::Refund | Endpoint::Refunds | Endpoint::Connect => Some(self.refunds.lock().await),
                 Endpoint::Capture => timeout(CAPTURE_YIELD_MAX, self.captures.lock()).await.ok(),
                 _ => None,
             };
+            if let Some(places) = &self.in_progress {
+                place = places.acquire_many(instances().min(IN_PROGRESS_MAX) as u32).await.ok();
+            }
             all.enter(instances).await;
         }
         let until = self.pause().until;
         if let Some(until) = until {
             sleep_until(until).await;
         }
+        place
     }
 
     /// Records whether the last response was a 429.
@@ -195,6 +218,32 @@ mod tests {
             );
         }
         assert_eq!([Pace::new(0, 0), Pace::new(1, 1)].map(|pace| pace.payments_per_s()), [0, 1]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn instances_together_have_at_most_50_live_requests_in_progress() {
+        for (instances, part) in [(1, 50), (3, 16), (60, 1)] {
+            let (pace, mut open) = (Pace::new(25, 100).live().shared(), Vec::new());
+            pace.divide_by(instances);
+            for _ in 0..60 {
+                open.extend(timeout(2 * WINDOW, pace.enter(Endpoint::Confirm)).await);
+            }
+            assert_eq!(open.len(), part);
+            open.pop();
+            assert!(timeout(2 * WINDOW, pace.enter(Endpoint::Confirm)).await.is_ok());
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_backlog_gets_the_whole_rate_once_the_instance_knows_that_it_is_alone() {
+        let (pace, started) = (Pace::new(25, 100).shared(), Instant::now());
+        let backlog = futures_util::future::join_all((0..200).map(|_| pace.enter(Endpoint::Create)));
+        let told = async {
+            tokio::time::sleep(WINDOW / 2).await;
+            pace.divide_by(1);
+        };
+        tokio::join!(backlog, told);
+        assert!(started.elapsed() <= 8 * WINDOW, "{:?}", started.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
