@@ -28,6 +28,7 @@ fn routes() -> ApiRoutes {
         .merge(crate::routes::branding::routes())
         .merge(orders::routes())
         .merge(crate::routes::order_email::routes())
+        .merge(crate::routes::whole_order::routes())
         .merge(refund_requests::routes())
         .merge(crate::routes::refund_decisions::routes())
         .merge(history::routes())

@@ -9,8 +9,7 @@ use crate::entities::{
     CancelReason, Dispute, Fence, Holding, NamedPrice, OrderStatus, PaymentStatus, PaymentStep, PlaceStatus, Refund,
     RefundAnswer, ShowStatus, Timing,
 };
-use crate::id::PayoutId;
-use crate::id::{CategoryId, Id, OrderId, PaymentId, PlaceId, RequestId, ShowId, TicketId, UserId};
+use crate::id::{CategoryId, Id, OrderId, PaymentId, PayoutId, PlaceId, RequestId, ShowId, TicketId, UserId};
 use crate::money::Currency;
 
 pub use crate::event_type::EventType;

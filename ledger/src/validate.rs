@@ -1,7 +1,6 @@
 //! Checks texts and numbers from people and providers: titles, descriptions, prices, codes.
 
-use crate::entities::TicketFields;
-use crate::entities::{ShowDetails, Ticket, TicketDetails, Timing};
+use crate::entities::{ShowDetails, Ticket, TicketDetails, TicketFields, Timing};
 use crate::id::TicketId;
 use crate::limits::{
     CAPACITY_MAX, DESCRIPTION_CHARS_MAX, EXTERNAL_ID_BYTES_MAX, EXTERNAL_ID_CHARS_MAX, PASSWORD_HASH_BYTES_MAX,
@@ -9,8 +8,7 @@ use crate::limits::{
     TITLE_CHARS_MAX, ZONE_BYTES_MAX,
 };
 use crate::money::{Currency, Decimal, PRICE_MINOR_MAX};
-use crate::outcome::PayoutRefusal;
-use crate::outcome::{Field, Refusal};
+use crate::outcome::{Field, PayoutRefusal, Refusal};
 use crate::version::{Feature, Version};
 
 /// Checks that a title is not empty or too long. Since version 2 of the cluster its characters are counted, and invisible

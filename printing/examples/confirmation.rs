@@ -40,7 +40,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         let encoded = Instant::now();
         png_bytes = tickets.iter().map(|ticket| ticket.code.png().len()).sum();
         let drawn = Instant::now();
-        file = pdf::tickets(Shop { name: "Riverside Tickets", colour: "#8a1c3c" }, &tickets)?;
+        file = pdf::tickets(Shop { name: "Riverside Tickets", colour: "#8a1c3c", logo: None }, &tickets)?;
         first.get_or_insert(drawn.elapsed());
         for (least, took) in least.iter_mut().zip([encoded - began, drawn - encoded, drawn.elapsed()]) {
             *least = took.min(*least);

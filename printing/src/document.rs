@@ -38,9 +38,29 @@ pub(crate) struct Document {
     subsets: Vec<Subset>,
     /// The colour of text and rules on the last page.
     colour: Rgb,
+    logo: Option<Logo>,
 }
 
+/// A JPEG file in colour, with its size in pixels.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Logo {
+    pub jpeg: std::sync::Arc<[u8]>,
+    pub width: u32,
+    pub height: u32,
+}
+
+const LOGO: Name<'_> = Name(b"Logo");
+
 impl Document {
+    /// Draws the document's one logo in the middle of the page.
+    pub fn logo(&mut self, logo: &Logo, top: f32, height_max: f32) {
+        let scale = (height_max / logo.height as f32).min(WIDTH / logo.width as f32);
+        let (width, height) = (logo.width as f32 * scale, logo.height as f32 * scale);
+        let place = [width, 0.0, 0.0, height, (PAGE_WIDTH - width) / 2.0, PAGE_HEIGHT - top - height];
+        self.page().save_state().transform(place).x_object(LOGO).restore_state();
+        self.logo = Some(logo.clone());
+    }
+
     pub fn add_page(&mut self) {
         self.pages.push(Content::with_capacity(16 * 1_024));
         self.colour = BLACK;
@@ -108,9 +128,17 @@ impl Document {
         }
         let names: Vec<String> = (0..font_count).map(font_name).collect();
         let fonts = names.iter().enumerate().map(|(slot, name)| (Name(name.as_bytes()), font(slot)));
-        pdf.indirect(RESOURCES).dict().insert(Name(b"Font")).dict().pairs(fonts);
 
         let page = |number: usize| Ref::new(font(font_count).get() + 2 * number as i32);
+        let mut resources = pdf.indirect(RESOURCES).dict();
+        resources.insert(Name(b"Font")).dict().pairs(fonts);
+        resources.insert(Name(b"XObject")).dict().pairs(self.logo.as_ref().map(|_| (LOGO, page(page_count))));
+        resources.finish();
+        if let Some(logo) = &self.logo {
+            let mut image = pdf.image_xobject(page(page_count), &logo.jpeg);
+            image.width(logo.width as i32).height(logo.height as i32).bits_per_component(8).filter(Filter::DctDecode);
+            image.color_space().device_rgb();
+        }
         pdf.pages(PAGE_TREE).kids((0..page_count).map(page)).count(page_count as i32);
         for (number, content) in self.pages.into_iter().enumerate() {
             let stream = Ref::new(page(number).get() + 1);

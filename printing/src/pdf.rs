@@ -4,6 +4,7 @@
 //! directions of writing.
 
 use crate::Code;
+pub use crate::document::Logo;
 use crate::document::{BLACK, Document, GREY, MARGIN, PAGE_WIDTH, PdfError, Rgb, WIDTH};
 use crate::fonts::Fonts;
 use crate::runs::MISSING;
@@ -20,6 +21,8 @@ pub struct Shop<'a> {
     pub name: &'a str,
     /// `#rrggbb`, dark enough for text on white. Anything else is black.
     pub colour: &'a str,
+    /// It stands in place of the name.
+    pub logo: Option<&'a Logo>,
 }
 
 /// The content of one page. Empty strings are left out.
@@ -92,7 +95,13 @@ impl<'a> PageWriter<'a> {
 
     fn head(&mut self, shop: Shop<'_>) {
         let colour = colour(shop.colour).unwrap_or(BLACK);
-        self.line(shop.name, bold(14.0, 20.0), colour, 8.0);
+        match shop.logo {
+            Some(logo) => {
+                self.document.logo(logo, self.y - 12.0, 32.0);
+                self.y += 28.0;
+            }
+            None => self.line(shop.name, bold(14.0, 20.0), colour, 8.0),
+        }
         self.rule(colour, 3.0);
         self.y += 22.0;
     }
@@ -177,7 +186,7 @@ fn colour(text: &str) -> Option<Rgb> {
 mod tests {
     use super::*;
 
-    const SHOP: Shop<'_> = Shop { name: "Riverside Theatre", colour: "#8a1c3c" };
+    const SHOP: Shop<'_> = Shop { name: "Riverside Theatre", colour: "#8a1c3c", logo: None };
 
     fn ticket(text: &str) -> Ticket {
         let text = || text.to_string();
@@ -212,7 +221,7 @@ mod tests {
     fn the_longest_texts_fit_on_a_letter_page() {
         let (ticket, fonts, mut document) = (ticket(&"Wide 東 ".repeat(40)), Fonts::built_in(), Document::default());
         let mut sheet = PageWriter::new(&mut document, &fonts);
-        sheet.head(Shop { name: &ticket.show, colour: "" });
+        sheet.head(Shop { name: &ticket.show, colour: "", logo: None });
         sheet.ticket(&ticket);
         sheet.foot(&ticket, Some("Ticket 100 of 100".into()));
         assert!(sheet.lacks_glyphs && sheet.y < 792.0 - 36.0, "{}", sheet.y);

@@ -18,7 +18,7 @@
 //   a#bank-page             the page on which the bank asks the buyer: opened at once, and once only
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
-//   form#order              the choice of tickets, with the format of its sums in data-money; `seats.js` lists its marks
+//   form#order              the choice of tickets, with the format of its sums in data-money; `picker.js` lists its marks
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
@@ -30,8 +30,10 @@
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
 import { cardForm, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
-import { describeChoice, startSeats } from "./seats.js";
+import { describeChoice } from "./picker.js";
+import { startSeats } from "./seats.js";
 import { keepStyle } from "./styles.js";
+import { fitMaps } from "./zoom.js";
 
 /** A tick that comes this late shows that the computer has slept, in milliseconds. Ticks of hidden tabs are late, too, but ask for nothing. */
 const ASLEEP_MS = 10_000;
@@ -43,6 +45,7 @@ function dress() {
   tick(wait);
   for (const form of /** @type {NodeListOf<HTMLFormElement>} */ (document.querySelectorAll("form[data-card]"))) cardForm(form);
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
+  fitMaps();
   describeChoice();
 }
 

@@ -25,3 +25,4 @@ pub mod takings;
 pub mod tickets;
 pub mod transfers;
 pub mod users;
+pub mod whole_order;

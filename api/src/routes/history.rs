@@ -69,7 +69,7 @@ async fn of_order(
     Ok(listing.respond_with_page(&page, index, view))
 }
 
-fn view((version, change): &(u64, Change)) -> ChangeView {
+pub fn view((version, change): &(u64, Change)) -> ChangeView {
     ChangeView {
         version: *version,
         event: change.event_type.name().into(),

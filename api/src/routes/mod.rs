@@ -35,3 +35,4 @@ pub mod unsubscribe;
 pub mod users;
 pub mod waitlist;
 pub mod watch;
+pub mod whole_order;

@@ -9,11 +9,11 @@ use holdfast_ledger::command::{Actor, Command, Service};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use http::StatusCode;
 use serde::Deserialize;
-use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa_axum::routes;
 
@@ -25,6 +25,7 @@ use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, precondition};
+use crate::model::whole_order::OrderEmail;
 use crate::routes::users::new_email;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
@@ -38,13 +39,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(withhold), Need::SignIn, Load::Exempt)
 }
 
-/// The email that confirms an order.
-#[derive(Serialize, ToSchema)]
-struct OrderEmail {
-    /// The address to which it goes. Empty until a guest has given one.
-    email: String,
-    /// `true`: it is not sent, because the address is unverified and has had its emails about free tickets today.
-    withheld: bool,
+impl OrderEmail {
+    pub(super) fn read(state: &Ledger, caller: &Caller, id: OrderId) -> Result<OrderEmail, StoreError> {
+        let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
+        Ok(OrderEmail { email, withheld: query::is_email_withheld(state, id)? })
+    }
 }
 
 /// `GET /api/orders/:id/email`: returns the address of one of the caller's orders, and whether its confirmation was
@@ -63,10 +62,7 @@ async fn show(
 }
 
 async fn respond(app: &App, caller: &Caller, id: OrderId, freshness: Consistency) -> Result<Response, ApiError> {
-    let read = |state: &Ledger| {
-        let email = query::personal(state, caller.signed_in.user)?.map(|personal| personal.email).unwrap_or_default();
-        Ok((query::order(state, id)?, OrderEmail { email, withheld: query::is_email_withheld(state, id)? }))
-    };
+    let read = |state: &Ledger| Ok((query::order(state, id)?, OrderEmail::read(state, caller, id)?));
     let seen = app.read(freshness, read).await?;
     let (order, email) = seen.value;
     owned(order, caller, seen.index)?;

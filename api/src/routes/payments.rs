@@ -73,6 +73,10 @@ impl Members for PayBody<'_> {
 }
 
 impl<'a> PaymentView<'a> {
+    pub(super) fn for_payer(id: PaymentId, payment: &'a Payment, order: &Order, attempts_left: u32) -> PaymentView<'a> {
+        PaymentView { attempts_left: Some(attempts_left), ..PaymentView::new(id, payment, order) }
+    }
+
     fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
         PaymentView {
             id,
@@ -135,7 +139,7 @@ pub fn dispute_status(dispute: Dispute) -> types::DisputeStatus {
 }
 
 /// Returns the number of payment attempts left for an order.
-fn attempts_left(order: &Order, policy: &Policy) -> u32 {
+pub fn attempts_left(order: &Order, policy: &Policy) -> u32 {
     match order.status {
         OrderStatus::Created => order.attempts_left(policy),
         _ => 0,
@@ -397,7 +401,7 @@ pub async fn show(
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let view = PaymentView { attempts_left: Some(attempts_left), ..PaymentView::new(id, &payment, &order) };
+    let view = PaymentView::for_payer(id, &payment, &order, attempts_left);
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)

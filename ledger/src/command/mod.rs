@@ -19,10 +19,9 @@ mod table;
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::TicketFields;
 use crate::entities::{
     Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Rank, Roles, RoomMode, RoomPace,
-    RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, Timing, TokenSpan,
+    RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, TicketFields, Timing, TokenSpan,
 };
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};

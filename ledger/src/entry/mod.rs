@@ -26,8 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::command::{Actor, Service};
 use crate::entities::{ApiKey, KeyHolder, Principal, Roles, Session, SignedIn, User, Workplace};
-use crate::id::OrderId;
-use crate::id::{Id, SessionId, UserId};
+use crate::id::{Id, OrderId, SessionId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
 use crate::storage::event_row::EventRow;

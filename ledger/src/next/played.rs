@@ -7,8 +7,7 @@
 
 use super::Next;
 use crate::command::Command;
-use crate::entities::Ticket;
-use crate::entities::TicketFields;
+use crate::entities::{Ticket, TicketFields};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::outcome::{Refusal, Reply};

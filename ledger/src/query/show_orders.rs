@@ -23,12 +23,17 @@ const TERMS_MAX: usize = 8;
 /// The numbers of index rows up to which all terms are tried, one after the other.
 const MATCHES_TRIED: [usize; 3] = [16, 128, 1_024];
 
+/// The letters that stand before an apostrophe in names, as in O’Connor. The index joins them to the rest of the word.
+const ELIDED: &[u8] = b"dlmno";
+
 /// A part of a search between spaces.
 struct Term {
     /// The term as a part of an address, unless it is too short for that.
     in_address: Option<String>,
     /// Each must begin a word of the name.
     in_name: BTreeSet<Vec<u8>>,
+    /// It is Chinese, Japanese or Korean. Such names have no spaces, so it may stand anywhere in a word.
+    is_unspaced: bool,
 }
 
 impl Term {
@@ -36,12 +41,14 @@ impl Term {
         let term = |text: &str| Term {
             in_address: Some(email::folded(text)).filter(|part| part.len() >= SUFFIX_BYTES_MIN),
             in_name: name_words(text),
+            is_unspaced: text.chars().any(|letter| ('\u{3040}'..='\u{d7af}').contains(&letter)),
         };
         search.split([' ', ',']).filter(|text| !text.is_empty()).take(TERMS_MAX).map(term).collect()
     }
 
     fn fits(&self, name: &BTreeSet<Vec<u8>>, address: &str) -> bool {
-        let begins_word = |start: &Vec<u8>| name.iter().any(|word| word.starts_with(start));
+        let is_within = |word: &[u8], part: &[u8]| self.is_unspaced && word.windows(part.len()).any(|it| it == part);
+        let begins_word = |start: &Vec<u8>| name.iter().any(|word| word.starts_with(start) || is_within(word, start));
         self.in_address.as_ref().is_some_and(|part| address.contains(part))
             || (!self.in_name.is_empty() && self.in_name.iter().all(begins_word))
     }
@@ -53,9 +60,16 @@ impl Term {
         show: ShowId,
         max: usize,
     ) -> Result<Option<BTreeSet<OrderId>>, StoreError> {
+        if self.is_unspaced {
+            return Ok(None);
+        }
         let (mut orders, mut users) = (Vec::new(), Vec::new());
         if let Some(word) = self.in_name.iter().max_by_key(|word| word.len()) {
             orders = state.ids_under(Table::OrdersByName, &word_prefix(show, word), max + 1)?;
+            for letter in ELIDED {
+                let prefix = word_prefix(show, &[&[*letter][..], word].concat());
+                orders.extend(state.ids_under(Table::OrdersByName, &prefix, max + 1)?);
+            }
         }
         if let Some(part) = &self.in_address {
             let prefix = &part.as_bytes()[..part.len().min(SUFFIX_BYTES_MAX)];
@@ -72,6 +86,13 @@ impl Term {
         }
         Ok(Some(orders.into_iter().map(OrderId).collect()))
     }
+}
+
+/// Returns the indexed words of a name, and those after an elided letter.
+fn searched_words(name: &str) -> BTreeSet<Vec<u8>> {
+    let (words, mut parts) = (name_words(name), name_words(&name.replace(['\'', '’'], " ")));
+    parts.retain(|part| ELIDED.iter().any(|letter| words.contains(&[&[*letter][..], part].concat())));
+    parts.into_iter().chain(words).collect()
 }
 
 /// Returns the name that the buyer of an order has given.
@@ -140,7 +161,7 @@ fn found<S: Read>(
     if terms.is_empty() {
         return Ok(Some((id, order)));
     }
-    let name = name_words(&state.buyer_name(order.user, id)?.unwrap_or_default());
+    let name = searched_words(&state.buyer_name(order.user, id)?.unwrap_or_default());
     let personal: Option<Personal> = state.row(Table::Personal, order.user.as_bytes())?;
     let address = personal.map(|personal| email::folded(&personal.email)).unwrap_or_default();
     Ok(terms.iter().all(|term| term.fits(&name, &address)).then_some((id, order)))

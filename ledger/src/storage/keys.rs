@@ -1,7 +1,6 @@
 //! The keys of the tables: fixed-width big-endian parts, so that byte order is the order of pages and sweeps.
 
-use crate::entities::{BalanceKey, Provider};
-use crate::entities::{Door, PictureSize, Rank, StockClass};
+use crate::entities::{BalanceKey, Door, PictureSize, Provider, Rank, StockClass};
 use crate::id::{CategoryId, ID_BYTES, Id, OrderId, PlaceId, ShowId, TicketId, UserId};
 use crate::identity::Digest;
 use crate::money::Currency;

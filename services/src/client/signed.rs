@@ -136,6 +136,10 @@ impl Signed {
         read(path, self.call(Method::POST, path, body.into()).await?.body())
     }
 
+    pub async fn file(&self, path: &str) -> Result<Bytes, RequestError> {
+        Ok(self.call(Method::GET, path, Bytes::new()).await?.into_body())
+    }
+
     /// Sends a DELETE, whose response has no body.
     pub async fn delete(&self, path: &str) -> Result<(), RequestError> {
         self.call(Method::DELETE, path, Bytes::new()).await.map(drop)

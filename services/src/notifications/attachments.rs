@@ -35,7 +35,13 @@ impl Attachments {
             }
         }
         if !pages.is_empty() {
-            let file = pdf::tickets(pdf::Shop { name: &brand.name, colour: &brand.colour }, &pages);
+            let logo = brand.logo.as_ref().map(|(view, jpeg)| pdf::Logo {
+                jpeg: jpeg.clone(),
+                width: view.width,
+                height: view.height,
+            });
+            let file =
+                pdf::tickets(pdf::Shop { name: &brand.name, colour: &brand.colour, logo: logo.as_ref() }, &pages);
             files.pdf = file.inspect_err(|error| tracing::warn!("email {} lacks its PDF: {error}", content.name)).ok();
         }
         let receipts: Vec<_> = content.receipts.iter().map(|receipt| receipt.printed()).collect();

@@ -1,4 +1,4 @@
-//! The shop's name and colour, as emails show them.
+//! The shop's name, colour and logo, as emails show them.
 
 use std::sync::{Mutex, MutexGuard};
 
@@ -19,12 +19,22 @@ pub(super) struct Brand {
     pub(super) name: String,
     /// `#rrggbb`. White text on it is readable.
     pub(super) colour: String,
+    /// With its JPEG file.
+    pub(super) logo: Option<(LogoView, std::sync::Arc<[u8]>)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub(super) struct LogoView {
+    pub(super) url: String,
+    pub(super) width: u32,
+    pub(super) height: u32,
 }
 
 #[derive(Deserialize)]
 struct BrandingView {
     name: String,
     accent: Option<AccentView>,
+    logo: Option<LogoView>,
 }
 
 #[derive(Deserialize)]
@@ -45,8 +55,12 @@ impl BrandCache {
         }
         // A node of an older build has no such route.
         let view = found(api.get::<BrandingView>("/api/branding?consistency=stale").await)?;
-        let (name, accent) = view.map_or((NAME.into(), None), |view| (view.name, view.accent));
-        let brand = Brand { name, colour: accent.map_or(COLOUR.into(), |accent| accent.light) };
+        let (name, accent, logo) = view.map_or((NAME.into(), None, None), |view| (view.name, view.accent, view.logo));
+        let logo = match logo {
+            Some(logo) => found(api.file(&logo.url).await)?.map(|file| (logo, file[..].into())),
+            None => None,
+        };
+        let brand = Brand { name, logo, colour: accent.map_or(COLOUR.into(), |accent| accent.light) };
         *self.lock() = Some((now_s, brand.clone()));
         Ok(brand)
     }

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::consumer::HandlerError;
-use holdfast_events::wire::Price;
-use holdfast_events::wire::Time;
 use holdfast_events::wire::types::OrderStatus;
+use holdfast_events::wire::{Price, Time};
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;

@@ -15,6 +15,7 @@ use serde::Deserialize;
 use super::csv_file::{self, CsvRows};
 use crate::client::api::query;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Amount, AmountExt};
@@ -178,7 +179,7 @@ async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         }
     };
     let totals = rows.chunk_by(|one, other| one.currency == other.currency).map(CurrencyTotals::of).collect();
-    page(status, &AccountsPage { chrome: Chrome::new(&visit, "sell"), form_state, totals, file })
+    page(status, &AccountsPage { chrome: Chrome::new(&visit, back_office::REPORTS), form_state, totals, file })
 }
 
 /// The rows of the accountant's file, with dates in a zone. Refunds have negative amounts.

@@ -2,14 +2,16 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::payouts::PayoutAccountStatus;
-use holdfast_api::model::payouts::{BalanceView, PayoutAccountView, PayoutLinkView, PayoutTermsView, StatementRowView};
+use holdfast_api::model::payouts::{
+    BalanceView, PayoutAccountStatus, PayoutAccountView, PayoutLinkView, PayoutTermsView, StatementRowView,
+};
 use holdfast_ledger::entities::StatementKind;
 use http::Uri;
 use serde_json::json;
 
 use crate::client::api::{cursor_of, query};
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::money::{self, AmountExt};
@@ -54,7 +56,7 @@ impl PayoutsPage {
             .send()
             .await?;
         Ok(PayoutsPage {
-            chrome: Chrome::new(visit, "sell"),
+            chrome: Chrome::new(visit, back_office::REPORTS),
             terms: terms(visit).await?,
             balances: visit.api.get("/api/sales/balance").json().await?,
             form_state: FormState::of(&[("country", account.country.as_deref().unwrap_or_default())]),

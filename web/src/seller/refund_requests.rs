@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use crate::client::api::{cursor_of, encoded, query};
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
@@ -69,7 +70,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
     visit.signed_in()?;
     let response = visit.api.get(format!("/api{PAGE}{}", query(&[("limit", ROWS), ("cursor", cursor)]))).send().await?;
     Ok(RequestsPage {
-        chrome: Chrome::new(visit, "sell"),
+        chrome: Chrome::new(visit, back_office::ORDERS),
         requests: response.json()?,
         next: response.next_cursor().map(|cursor| visit.named(&format!("{PAGE}{}", query(&[("cursor", &cursor)])))),
         key: fresh_key(),

@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::routes::{Load, PageRoutes};
@@ -43,7 +44,7 @@ impl WebhooksPage {
         visit.signed_in()?;
         let webhooks = visit.api.get(API).json().await?;
         Ok(WebhooksPage {
-            chrome: Chrome::new(visit, "sell"),
+            chrome: Chrome::new(visit, back_office::SETTINGS),
             webhooks,
             signed: None,
             form_state: FormState::default(),

@@ -4,7 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::app::card_form::CardForm;
-use holdfast_api::model::bookings::ReceiptView;
+use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::receipt::Receipt;
@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
-use crate::client::api::{encoded, query, read_or_stale};
+use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
@@ -81,13 +81,6 @@ struct OrderPage {
     refund_rule: String,
     email: OrderEmail,
     checkout: Checkout,
-}
-
-#[derive(Deserialize)]
-struct OrderEmail {
-    email: String,
-    /// No email will come for this order.
-    withheld: bool,
 }
 
 impl OrderPage {
@@ -221,29 +214,8 @@ fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
 
 async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
     visit.buyer()?;
-    let path = format!("/api/orders/{}", encoded(id));
-    let (order, paused) = read_or_stale(&visit.api, &path, &[]).await;
-    let order: Order = order?.json()?;
-    let freshness = if paused { "?consistency=stale" } else { "" };
-    // The rest is optional: the page works without it.
-    let payment = match &order.payment_id {
-        Some(payment) => visit.api.get(format!("/api/payments/{payment}{freshness}")).json().await.ok(),
-        None => None,
-    };
-    let unsigned = query(&[("signed", "false"), ("consistency", if paused { "stale" } else { "" })]);
-    let bought = match order.is_complete() {
-        true => visit.api.get(format!("{path}/tickets{unsigned}")).json().await.unwrap_or_default(),
-        false => Vec::new(),
-    };
-    let mut email = OrderEmail { email: visit.buyer()?.email.clone(), withheld: false };
-    if (order.is_complete() && order.is_free()) || !visit.is(&order.user_id.to_string()) {
-        email = visit.api.get(format!("{path}/email{freshness}")).json().await?;
-    }
-    let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
-    let receipts: Vec<ReceiptView> = match order.status {
-        OrderStatus::Created | OrderStatus::AwaitingPayment => Vec::new(),
-        _ => visit.api.get(format!("{path}/receipts{freshness}")).uncounted().json().await.unwrap_or_default(),
-    };
+    let (whole, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/whole", encoded(id)), &[]).await;
+    let WholeOrder { order, payment, tickets: bought, history, receipts, email } = whole?.json()?;
     let refresh_s = match order.status {
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),

@@ -32,10 +32,11 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/live.js"),
     include_str!("../../assets/forms.js"),
     include_str!("../../assets/seats.js"),
+    include_str!("../../assets/picker.js"),
+    include_str!("../../assets/zoom.js"),
     include_str!("../../assets/styles.js"),
     include_str!("../../assets/tickets.js"),
     include_str!("../../assets/holdfast.js"),
-    include_str!("../../assets/counter.js"),
     include_str!("../../assets/import.js"),
     include_str!("../../assets/room.js"),
 ];

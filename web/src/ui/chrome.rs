@@ -99,6 +99,10 @@ impl Chrome {
         self.here == section
     }
 
+    pub fn is_back_office(&self) -> bool {
+        self.here.starts_with("sell")
+    }
+
     pub fn token(&self) -> &str {
         self.visit.form_token.as_ref().map_or("", |token| token.value(&self.visit.pages.app))
     }
@@ -123,7 +127,7 @@ impl Chrome {
     /// Returns the page's own URL, at which it can be reloaded, if this response to a form has a different one.
     pub fn moved(&self) -> Option<String> {
         let page = self.visit.page();
-        let page = if self.is_answer() && self.here == "sell" { self.visit.named(page) } else { page.into() };
+        let page = if self.is_answer() && self.is_back_office() { self.visit.named(page) } else { page.into() };
         (page != self.visit.path).then_some(page)
     }
 
@@ -223,6 +227,7 @@ fn is_json(headers: &HeaderMap) -> bool {
 struct FailurePage<'a> {
     chrome: Chrome,
     error: &'a PageError,
+    status: StatusCode,
     title: &'a str,
     lead: String,
     /// The page reloads until the service is available.
@@ -254,7 +259,7 @@ fn failure(visit: &Visit, error: &PageError) -> Response {
     let unsent = if error.is_transient() { unsent(visit) } else { Vec::new() };
     // The error page already describes the error.
     let chrome = Chrome { paused: false, ..Chrome::new(visit, "") };
-    let page_ = FailurePage { chrome, error, title, lead, waits, back, unsent };
+    let page_ = FailurePage { chrome, error, status, title, lead, waits, back, unsent };
     let mut response = page(status, &page_).unwrap_or_else(|_| status.into_response());
     if let Some(seconds) = error.retry_after_s {
         response.headers_mut().insert(header::RETRY_AFTER, seconds.into());

@@ -31,7 +31,7 @@ fn without_punctuation(word: &str) -> &str {
 }
 
 /// Returns the URL of an address whose host is plain to see: without a user name, and with a dot.
-fn url_of(address: &str) -> Option<String> {
+pub(super) fn url_of(address: &str) -> Option<String> {
     let url = if address.starts_with("www.") { format!("https://{address}") } else { address.to_string() };
     let (scheme, rest) = url.split_once("://")?;
     let host = rest.split(['/', '?', '#']).next()?;

@@ -1,6 +1,7 @@
 //! What all pages share: the visit, the layout, forms, formatting, and views of the API's responses.
 
 pub mod assets;
+pub mod back_office;
 pub mod brand;
 pub mod cache;
 pub mod chrome;
@@ -10,6 +11,7 @@ pub mod held;
 mod layout;
 pub mod links;
 pub mod locale;
+pub mod markdown;
 pub mod money;
 pub mod next_shows;
 pub mod password;

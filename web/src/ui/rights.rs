@@ -80,6 +80,11 @@ impl Visit {
 }
 
 impl Chrome {
+    /// Returns whether pages lead to the forms for loose tickets. A closed shop sells its organisers' events.
+    pub fn offers_loose_tickets(&self) -> bool {
+        self.offers_selling() && self.brand().sellers == SellersName::Anybody
+    }
+
     /// Returns whether pages offer to create a show or to list a ticket.
     pub fn offers_selling(&self) -> bool {
         match self.account() {
@@ -91,7 +96,8 @@ impl Chrome {
     /// Returns whether the visitor has a use for the sellers' pages.
     pub fn has_listings(&self) -> bool {
         let selling = self.account().and_then(|viewer| viewer.selling.as_ref());
-        selling.is_none_or(|it| it.may_sell || it.has_listings || !it.staff_of.is_empty())
+        let is_approved = self.offers_selling() && self.brand().sellers == SellersName::Approved;
+        is_approved || selling.is_some_and(|it| it.has_listings || !it.staff_of.is_empty())
     }
 
     /// Returns whether the visitor is more than the box office of their workplace.

@@ -95,6 +95,10 @@ impl ClusterVersion {
         Feature::Payouts.enabled(self.0)
     }
 
+    pub fn has_name_corrections(self) -> bool {
+        Feature::NameCorrections.enabled(self.0)
+    }
+
     pub fn has_exchanges(self) -> bool {
         Feature::Exchanges.enabled(self.0)
     }

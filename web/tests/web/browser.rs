@@ -57,7 +57,8 @@ impl Page {
             let from = tag.find(&format!("{name}=\""))? + name.len() + 2;
             Some(tag[from..].split('"').next().unwrap().replace("&#38;", "&"))
         };
-        let is_offer = |tag: &str| tag.contains(" data-button=") && tag.contains(" checked>");
+        let is_offer =
+            |tag: &str| (tag.contains(" data-total=") && tag.contains(" checked>")) || tag.contains("type=\"number\"");
         let is_given = |tag: &&str| tag.contains("type=\"hidden\"") || tag.contains(" readonly") || is_offer(tag);
         let given = form.split('<').filter(|tag| tag.starts_with("input")).filter(is_given);
         given.filter_map(|tag| Some((attribute(tag, "name")?, attribute(tag, "value")?))).collect()

@@ -5,6 +5,8 @@ use axum::response::Response;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::limits::BUYER_NAME_CHARS_MAX;
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -13,6 +15,7 @@ use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
+use crate::routes::orders::owned;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{marked, no_content};
@@ -41,6 +44,7 @@ pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 
 /// `PUT /api/orders/:orderId/name`: sets the buyer's name in one of the caller's orders of an organised show. The
 /// show's staff and gates see it. Send it before the payment if the show has `asksName`. Requires cluster version 7.
+/// Since version 8, signed-in staff can correct the name in a sold order.
 #[utoipa::path(
     put, path = "/api/orders/{id}/name", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = NameBody,
@@ -66,7 +70,13 @@ pub async fn set_buyer_name(
         };
         errors.settle(name)?
     };
-    let command = Command::SetBuyerName { order: path_id(&id, "orderId")?, name };
+    let order = path_id(&id, "orderId")?;
+    // The scope that opens this route lets a key buy, and not work as staff.
+    if caller.is_program() {
+        let seen = app.read(Consistency::Linearizable, |state| query::order(state, order)).await?;
+        owned(seen.value, &caller, seen.index)?;
+    }
+    let command = Command::SetBuyerName { order, name };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(no_content(done.index), done.replayed))
 }

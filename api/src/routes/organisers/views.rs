@@ -50,7 +50,8 @@ pub(super) fn membership(
     })
 }
 
-/// Returns what an account does as a seller. `None` for a guest, and for one that may sell and is on no staff.
+/// Returns what an account does as a seller. `None` for a guest, and for one that may sell, has listed nothing and
+/// is on no staff.
 pub fn standing(state: &Ledger, principal: Principal, user: &User) -> Result<Option<StandingView>, StoreError> {
     if user.guest.is_some() {
         return Ok(None);
@@ -58,13 +59,14 @@ pub fn standing(state: &Ledger, principal: Principal, user: &User) -> Result<Opt
     let id = principal.user;
     let (memberships, may_sell) =
         (query::memberships(state, id)?, state.may_sell(query::workplace(state, principal)?)?);
-    if may_sell && memberships.is_empty() {
+    let has_listings =
+        query::organiser(state, id)?.shows > 0 || !query::tickets_of_seller(state, id, None, 1)?.rows.is_empty();
+    if may_sell && !has_listings && memberships.is_empty() {
         return Ok(None);
     }
-    let has_tickets = !query::tickets_of_seller(state, id, None, 1)?.rows.is_empty();
     Ok(Some(StandingView {
         may_sell,
-        has_listings: has_tickets || query::organiser(state, id)?.shows > 0,
+        has_listings,
         staff_of: memberships.into_iter().map(|row| membership(state, principal, row)).collect::<Result<_, _>>()?,
     }))
 }

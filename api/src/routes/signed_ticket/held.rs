@@ -89,17 +89,17 @@ impl<'a> HeldView<'a> {
 }
 
 /// The caller's tickets of one order.
-pub(super) struct HeldOrder {
+pub struct HeldOrder {
     pub held: HeldTickets,
-    pub completion: Completion,
+    pub(super) completion: Completion,
 }
 
 impl HeldOrder {
-    fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
+    pub fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
         Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, held })
     }
 
-    fn views<'a>(&'a self, app: &'a App, is_signed: bool) -> impl Iterator<Item = HeldView<'a>> {
+    pub fn views<'a>(&'a self, app: &'a App, is_signed: bool) -> impl Iterator<Item = HeldView<'a>> {
         self.held.tickets.iter().map(move |held| HeldView::new(app, held, self.completion, is_signed))
     }
 }

@@ -22,7 +22,7 @@ use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::outcome::{Obstacle, Refusal};
+use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::validity::Code;
@@ -34,7 +34,7 @@ use serde::{Deserialize, Serialize};
 use utoipa_axum::routes;
 
 pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
-pub use self::held::respond_with_held;
+pub use self::held::{HeldOrder, respond_with_held};
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, ticket_code};
 use crate::extract::PathTexts;

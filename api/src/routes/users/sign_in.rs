@@ -204,7 +204,7 @@ struct Current<'a> {
     /// Present and true for a guest, whose `email` is empty until they pay.
     #[serde(skip_serializing_if = "Option::is_none")]
     guest: Option<bool>,
-    /// Present for an account that is on a staff, or that the shop's policy does not let sell.
+    /// Present for an account that has listings, that is on a staff, or that the shop's policy does not let sell.
     #[serde(skip_serializing_if = "Option::is_none")]
     selling: Option<&'a StandingView>,
 }

@@ -3,8 +3,7 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
-use holdfast_ledger::outcome::PayoutRefusal;
-use holdfast_ledger::outcome::{Bound, Closed, Field, Refusal};
+use holdfast_ledger::outcome::{Bound, Closed, Field, PayoutRefusal, Refusal};
 use http::StatusCode;
 
 use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};

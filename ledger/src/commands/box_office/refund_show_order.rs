@@ -9,11 +9,9 @@
 
 use crate::command::RefundPart;
 use crate::commands::refunds::refund_lines::{check_tickets, refund_amount, refund_tickets};
-use crate::entities::Order;
-use crate::entities::{Permission, RefundReason};
+use crate::entities::{Order, Permission, RefundReason};
 use crate::entry::{Caller, Decided, Entry};
-use crate::id::TicketId;
-use crate::id::{OrderId, ShowId};
+use crate::id::{OrderId, ShowId, TicketId};
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::version::Feature;

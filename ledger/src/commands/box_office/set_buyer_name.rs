@@ -1,22 +1,24 @@
 //! `SetBuyerName`: sets the name under which an order of an organised show is found. By its buyer. Since version 7 of
-//! the cluster.
+//! the cluster. Since version 8, also by staff who may find the orders of all its shows.
 //!
 //! An empty name removes it. The name is personal data: it raises no version, and an erasure removes it. A show that
 //! asks for names sells without one too, because a name admits nobody.
 //!
 //! Story: "orders are found by name".
 
+use crate::entities::{Order, Permission};
 use crate::entry::box_office::buyer_names::checked_name;
-use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::entry::{Caller, Decided, Entry, settle, unchanged};
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, name: &str) -> Decided {
     let user = caller.user()?;
     let name = checked_name(name)?;
     let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
-    if order.user != user {
+    if order.user != user && !is_staff(entry, caller, id, &order)? {
         return Err(Refusal::NotOwner.into());
     }
     if order.shows.is_empty() {
@@ -25,9 +27,17 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if !order.status.holds_tickets() && !order.is_sold() {
         return Err(order.status.refusal(id).into());
     }
-    if entry.state.buyer_name(user, id)?.unwrap_or_default() == name {
+    if entry.state.buyer_name(order.user, id)?.unwrap_or_default() == name {
         return unchanged();
     }
-    entry.set_buyer_name(user, id, &name)?;
+    entry.set_buyer_name(order.user, id, &name)?;
     Ok(Reply::Done)
+}
+
+fn is_staff<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, order: &Order) -> Result<bool, StoreError> {
+    let mut is_staff = Feature::NameCorrections.enabled(entry.state.meta.version) && !order.shows.is_empty();
+    for show in &order.shows {
+        is_staff = is_staff && settle(entry.order_of_show(caller, (*show, id), Permission::FindOrders))?.is_ok();
+    }
+    Ok(is_staff)
 }

@@ -10,8 +10,7 @@ use crate::entities::{Permission, RefundReason, TicketAnswer};
 use crate::entry::{Caller, Decided, Entry, settle};
 use crate::id::{OrderId, TicketId};
 use crate::limits::REASON_CHARS_MAX;
-use crate::outcome::PayoutRefusal;
-use crate::outcome::{Refusal, Reply};
+use crate::outcome::{PayoutRefusal, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::in_one_line;
 

@@ -9,8 +9,7 @@ use crate::command::Claims;
 use crate::entities::{Permission, RefundChannel, RefundStatus, Withdrawal};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::OrderId;
-use crate::limits::REASON_CHARS_MAX;
-use crate::outcome::{Field, Refusal, Reply};
+use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::validate::required_line;
 

@@ -11,8 +11,7 @@
 //! Stories: "import twice is import once", "a sale ends when the event begins", "a seat has one ticket".
 
 use crate::command::NewTicket;
-use crate::entities::TicketFields;
-use crate::entities::{Permission, Ticket, Timing};
+use crate::entities::{Permission, Ticket, TicketFields, Timing};
 use crate::entry::{Caller, Decided, Entry, Stop, settle};
 use crate::id::{TicketId, UserId};
 use crate::limits::BULK_TICKETS_MAX;
@@ -20,8 +19,7 @@ use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
-use crate::validate::check_delivery;
-use crate::validate::{check_details, check_external_id, check_timing, check_title, price_minor};
+use crate::validate::{check_delivery, check_details, check_external_id, check_timing, check_title, price_minor};
 
 /// The timing of a ticket whose seller has named no time zone.
 pub(crate) static UNTIMED: Timing = Timing { zone: None, sells_after_start: false };

@@ -10,15 +10,13 @@
 //!
 //! Story: "a sold ticket is corrected and its owner is told".
 
-use crate::entities::TicketFields;
-use crate::entities::{Holding, Permission, TicketDetails, Timing};
+use crate::entities::{Holding, Permission, TicketDetails, TicketFields, Timing};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::TicketId;
 use crate::money::Decimal;
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
-use crate::validate::check_delivery;
-use crate::validate::{check_details, check_loose, check_timing, check_title, price_minor};
+use crate::validate::{check_delivery, check_details, check_loose, check_timing, check_title, price_minor};
 
 /// The new values. `None` leaves a field unchanged.
 pub(crate) struct Revision<'a> {

@@ -6,8 +6,7 @@
 
 use crate::entities::{CancelReason, Holding, Order, OrderStatus, Ticket, User};
 use crate::entry::{Caller, Entry, Stop};
-use crate::event::EventType;
-use crate::event::News;
+use crate::event::{EventType, News};
 use crate::id::{ID_BYTES, OrderId, PaymentId, PlaceId, TicketId, UserId};
 use crate::limits::{LEASES_PER_SWEEP_BEFORE_4, LEASES_PER_SWEEP_MAX, LOCKS_PER_USER_MAX};
 use crate::outcome::Refusal;

@@ -10,8 +10,7 @@ use http::HeaderMap;
 use serde_json::{Value, json};
 
 use super::{ErrorResponse, Fields, field, invalid, key_of, signed_in};
-use crate::payments::payout_provider::PayoutProvider;
-use crate::payments::payout_provider::{ListedTransfer, NewTransfer, TransferFilter};
+use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter};
 use crate::payments::sandbox::Sandbox;
 
 type Reply = Result<Json<Value>, ErrorResponse>;

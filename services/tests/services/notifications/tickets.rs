@@ -2,6 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use holdfast_ledger::event::News;
 use holdfast_printing::Code;
 
 use super::*;
@@ -205,5 +206,40 @@ async fn a_seller_with_a_daily_summary_gets_no_email_for_a_later_sale() {
         "Other events · 2 tickets: €30.00",
     ] {
         assert!(plain.contains(words), "{words} in {plain}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_logo_is_in_the_confirmation_and_its_pdf() {
+    let routes = two_seats(&[ticket()]);
+    routes.change(
+        "GET /api/branding".into(),
+        json!({ "logo": { "url": "/api/branding/logo?v=3", "width": 192, "height": 96 } }),
+    );
+    routes.set("GET /api/branding/logo", 200, json!("the logo's bytes"));
+    let email = only(&sent_for(&routes, &confirmed()).await);
+    assert!(text(&email, "text/html").contains("src=\"https://tickets.example.org/api/branding/logo?v=3\""));
+    assert!(String::from_utf8_lossy(&parts(&email, "application/pdf")[0].1).contains("the logo's bytes"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
+    let (later, past) = ("2027-02-12T18:30:00.000Z", "2020-01-01T00:00:00.000Z");
+    for (user, news, send_by, sent_at, sentence) in [
+        (seller(), News::DeliveryAwaited(order()), later, None, Some("You have until Fri 12 Feb 2027, 19:30")),
+        (seller(), News::DeliveryReminder(order()), later, Some(past), None),
+        (buyer(), News::DeliverySent(order()), later, Some(past), Some("they have sent you")),
+        (buyer(), News::DeliveryMissed(order()), past, None, Some("you get your money back")),
+        (seller(), News::DeliveryMissed(order()), past, None, Some("Do not send them now")),
+    ] {
+        let (routes, mut line) = (two_seats(&[]), seat(ticket()));
+        (line["sendBy"], line["sentAt"]) = (json!(send_by), json!(sent_at));
+        routes.change(order_path(), json!({ "tickets": [line] }));
+        let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
+        routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+        let body = EventBody::User { user, banned: false, erased: false, verified: true, epoch: 0 };
+        let event = Event { more: More::News(news), ..event(EventType::UserNotified, user.0, 4, body) };
+        let texts = sent_for(&routes, &event).await.texts("delivery");
+        assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
     }
 }

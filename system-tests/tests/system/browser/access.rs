@@ -48,7 +48,17 @@ async fn every_page(device: Device) {
     let (browser, email) = shop.buyer(device).await;
     let own = json!({ "title": "Own seat", "price": "20.00", "eventName": "Own", "startsAt": "2031-02-14T19:30:00Z" });
     shop.ask(ApiRequest::post("/api/tickets", own).by(&shop.account(&email).await), 201).await;
-    for path in ["/", "/orders", "/account", "/sell", "/sell/sales", "/sell/import", "/tickets/new"] {
+    for path in [
+        "/",
+        "/orders",
+        "/account",
+        "/sell",
+        "/sell/sales",
+        "/sell/payouts",
+        "/sell/orders",
+        "/sell/import",
+        "/tickets/new",
+    ] {
         browser.go(path).await;
         check(&browser, &mut found).await;
     }
@@ -71,6 +81,8 @@ async fn every_page(device: Device) {
     browser.go(&format!("/tickets/{bought}")).await;
     browser.css("#buy").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
+    // The pinned button covers whatever is at the screen's edge, except at the end of the page.
+    browser.run("scrollTo({ top: document.body.scrollHeight, behavior: 'instant' })").await;
     check(&browser, &mut found).await;
     pay(&browser, "tok_visa").await;
     browser.wait_for("The ticket is yours").await;

@@ -189,6 +189,7 @@ async fn a_form_that_met_an_outage_is_sent_again_without_scripts() {
     let (browser, _) = shop.buyer(NO_SCRIPTS).await;
     browser.go("/tickets/new").await;
     browser.fill("Title", "Typed once").await;
+    browser.click("[name=delivery][value=code]").await;
     browser.fill("Price", "15").await;
     browser.press("Put it on sale").await;
     browser.wait_for("Is the price right?").await;

@@ -89,18 +89,18 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     // The organiser puts a critic on the guest list, and refunds a buyer who telephones.
     let office = shop.signed_in(SCREENS[1], ORGANISER).await;
     let mut taps = Taps::from_page(&office, &format!("/sell{page}")).await;
-    taps.press("Box office", "Entry (Advance)").await;
-    taps.press("One more: Guest list", "1 ticket · £0.00").await;
+    taps.tap("main a[href$=box-office]", "Entry (Advance)").await;
+    taps.press("One more: Guest list", "1 ticket").await;
     taps.fill("Name", "Zoë Critic\n").await;
     taps.press("Complimentary", "Issued: 1 ticket · Complimentary").await;
-    taps.press("Orders", "Fay Fan").await;
+    taps.tap("main a[href$=orders]", "Fay Fan").await;
     taps.fill("Name, email or order number", "okafor\n").await;
     office.wait_until("the search", |output| output.contains("Chidi Okafor") && !output.contains("Fay Fan")).await;
     assert_accessible(&office).await;
     taps.press("Chidi Okafor", "Card, online").await;
     taps.press("Refund tickets", "The money goes back to the buyer’s card").await;
     assert_accessible(&office).await;
-    taps.press("Refund the ticked tickets", "The tickets are no longer valid").await;
+    taps.press("Refund 1 ticket · £12.00", "The tickets are no longer valid").await;
 
     // The doors open, which ends the advance price.
     put(&format!("{categories}/{category}"), entry(PAST)).await;
@@ -131,10 +131,10 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     let complimentary = "Complimentary|1|£0.00|£0.00|£0.00";
     assert_eq!(
         table(&office, "by-method").await,
-        json!([complimentary, cash, terminal, "Total|4|£45.00|£0.00|£45.00"])
+        json!([terminal, cash, complimentary, "Total|4|£45.00|£0.00|£45.00"])
     );
     let by_staff =
-        [(ORGANISER, complimentary), (CASHIER, cash), (CASHIER, terminal)].map(|(who, row)| format!("{who} · {row}"));
+        [(ORGANISER, complimentary), (CASHIER, terminal), (CASHIER, cash)].map(|(who, row)| format!("{who} · {row}"));
     assert_eq!(table(&office, "by-staff").await, json!(by_staff));
     assert_accessible(&office).await;
     let refunded = format!("/api{page}/orders?q=okafor");

@@ -93,7 +93,7 @@ async fn links_stay_in_rows_where_no_menu_opens() {
     let (browser, _) = shop.buyer(PHONE).await;
     browser.go("/account").await;
     browser.run(NO_POPOVERS).await;
-    browser.wait_for("Sell tickets").await;
+    browser.wait_for("Sign out").await;
     assert!(!browser.says("Menu").await, "a button that does nothing");
     assert_fits(&browser).await;
     browser.close().await;

@@ -80,9 +80,9 @@ async fn four_staff_get_a_link_each_and_check_tickets_without_an_account() {
         organiser.pretend(screen).await;
         let mut taps = Taps::from_front_page(&organiser).await;
         if screen.phone {
-            taps.press("Menu", "My listings").await;
+            taps.press("Menu", "Back office").await;
         }
-        taps.press("My listings", "Create an event").await;
+        taps.press("Back office", "Create an event").await;
         taps.tap(&format!("a[href='/sell/shows/{show}']"), "Gates").await;
         taps.press("Gates", "0 of 2 in").await;
         for gate in 1..=4 {

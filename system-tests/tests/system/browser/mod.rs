@@ -180,10 +180,11 @@ pub async fn pay(browser: &Browser, card: &str) {
 }
 
 /// The operators' pages.
-const OPERATOR: [&str; 14] = [
+const OPERATOR: [&str; 15] = [
     "/operator",
     "/operator/go-live",
     "/operator/sellers",
+    "/operator/payouts",
     "/operator/system",
     "/operator/branding",
     "/operator/locks",

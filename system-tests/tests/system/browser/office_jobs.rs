@@ -28,9 +28,16 @@ async fn assert_accessible(browser: &Browser, device: Device) {
     }
 }
 
+/// Checks that a step is accessible, and fits two screens of a phone.
+async fn assert_short(browser: &Browser, device: Device) {
+    let height = browser.run("return document.documentElement.scrollHeight").await.as_u64().expect("pixels");
+    assert!(height <= 2 * 844, "{} is {height} pixels long", browser.path().await);
+    assert_accessible(browser, device).await;
+}
+
 /// Fills in what every new show needs.
 async fn describe(taps: &mut Taps<'_>, name: &str) {
-    taps.press("Create an event", "Numbered seats").await;
+    taps.press("Create an event", "Venue").await;
     taps.fill("Name", name).await;
     taps.fill("Venue", "Old Vic").await;
     taps.fill("City", "London").await;
@@ -51,17 +58,22 @@ async fn buy_two(shop: &Storefront, page: &str, buyer: &Account) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
+async fn an_organiser_sells_a_theatre_and_standing_tickets_in_four_steps() {
     let shop = Storefront::open(1).await;
     let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
     super::name_the_seller(&browser).await;
+    shop.ticket("Programme", "5.00").await;
     for device in SCREENS {
         browser.pretend(device).await;
         let (play, gig) = (format!("Play{}", device.width), format!("Gig{}", device.width));
         let mut taps = to_work(&browser, device, SELL).await;
         describe(&mut taps, &play).await;
         taps.pick("#date0", "2031-02-15T19:30").await;
+        assert_short(&browser, device).await;
+        taps.press("Add more dates", "Date 3").await;
         taps.pick("#date1", "2031-02-16T15:00").await;
+        taps.press("Continue", "Seated or standing").await;
+        assert_short(&browser, device).await;
         for (line, block) in [["Stalls", "A–M", "1–25", "58"], ["Circle", "A–G", "1–25", "34"]].into_iter().enumerate()
         {
             for (field, text) in ["section", "rows", "seats", "seatPrice"].into_iter().zip(block) {
@@ -70,19 +82,24 @@ async fn an_organiser_sells_a_theatre_and_standing_tickets_from_one_form() {
         }
         taps.press("Continue", "500 seats on each date").await;
         assert_accessible(&browser, device).await;
-        taps.press("Save the draft with these seats", "see this draft").await;
+        taps.press("Save these seats", "Stalls, reduced").await;
+        assert_short(&browser, device).await;
+        taps.press("Continue", "see this draft").await;
+        assert_short(&browser, device).await;
         taps.press("Publish all 3 dates", "The event is published").await;
-        taps.assert_at_most(19);
+        taps.assert_at_most(22);
         let free: Vec<Value> = shows(&shop, &play).await.iter().map(|night| night["free"].clone()).collect();
         assert_eq!(free, [500, 500, 500]);
 
         let mut taps = to_work(&browser, device, SELL).await;
         describe(&mut taps, &gig).await;
+        taps.press("Continue", "Seated or standing").await;
         taps.fill("Quantity", "2,000").await;
         taps.pick("#kindPrice0", "32.50").await;
+        taps.press("Continue", ", reduced").await;
         taps.press("Continue", "see this draft").await;
         taps.press("Publish", "The event is published").await;
-        taps.assert_at_most(10);
+        taps.assert_at_most(12);
         assert_eq!(shows(&shop, &gig).await[0]["free"], 2_000);
     }
     browser.close().await;
@@ -101,7 +118,7 @@ async fn an_organiser_sees_the_earnings_and_changes_all_prices() {
     for (device, (change, stalls)) in SCREENS.into_iter().zip([("+50 %", "£87.00"), ("-10 %", "£78.30")]) {
         browser.pretend(device).await;
         let mut taps = to_work(&browser, device, SELL).await;
-        taps.press("Sales", &earned).await;
+        taps.press("Reports", &earned).await;
         taps.assert_at_most(2);
 
         let mut taps = to_work(&browser, device, SELL).await;
@@ -134,10 +151,10 @@ async fn a_seller_lists_two_seats_and_a_spreadsheet() {
         for (label, text) in [("Section", "Stalls"), ("Row", row), ("Seats", "5–6"), ("Price", "45")] {
             taps.fill(label, text).await;
         }
-        browser.wait_for("forty-five dollars").await;
+        taps.tap("[name=delivery][value=seller]", "forty-five dollars").await;
         assert_accessible(&browser, device).await;
         taps.press("Put it on sale", "Tickets put on sale: 2").await;
-        taps.assert_at_most(7);
+        taps.assert_at_most(8);
 
         let file = directory.path().join(format!("{row}.csv"));
         let line = |seat| format!("Cubs at Dodgers;25.07.2031 19:10;Loge;{row};{seat};46,19\n");

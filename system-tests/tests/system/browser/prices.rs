@@ -21,17 +21,21 @@ async fn each_seat_on_the_map_has_its_own_price() {
         browser.pretend(device).await;
         let mut taps = Taps::from_page(&browser, &format!("{play}/seats?section=Stalls")).await;
         let seat = |number: u32| format!("[data-section=Stalls] [data-row={row}] [aria-label^='Seat {number},']");
+        if device.phone {
+            browser.press("Zoom in").await;
+        }
         browser.click(&seat(8)).await;
         if device.scripts {
             taps.pick("#chosen select", "40.00=Reduced").await;
             // The line of the first seat keeps its price.
-            taps.tap(&seat(9), "Hold 2 seats for £98.00").await;
+            taps.tap(&seat(9), "2 tickets · £98.00").await;
+            assert!(browser.is_uncovered("#chosen li:last-child select").await && browser.is_uncovered("#hold").await);
         } else {
             browser.click(&seat(9)).await;
-            taps.tap("#hold-seats", "Choose a price for each seat").await;
+            taps.tap("#hold", "Choose a price for each seat").await;
             taps.pick("#chosen select", "40.00=Reduced").await;
         }
-        taps.tap("#hold-seats", "Pay £98.00").await;
+        taps.tap("#hold", "Pay £98.00").await;
     }
     browser.close().await;
 }

@@ -68,6 +68,7 @@ fn emails(shop: &DevServer, to: &str) -> Vec<String> {
 /// Returns the organiser's page of the first date.
 async fn publish_six_dates(browser: &Browser) -> String {
     let mut taps = Taps::from_page(browser, "/sell/shows/new").await;
+    taps.press("Address, time zone and presenter", "Presented by").await;
     for (label, text) in [("Name", "Ernest"), ("Venue", "Corn Exchange"), ("City", "Newbury"), ("Time zone", "UK")] {
         taps.fill(label, text).await;
     }
@@ -78,17 +79,20 @@ async fn publish_six_dates(browser: &Browser) -> String {
     for date in 0..5 {
         taps.pick(&format!("#date{date}"), &format!("2031-02-0{}T19:30", date + 4)).await;
     }
-    for (line, [section, price, reduced]) in [["Stalls", "32", "24"], ["Circle", "18", "14"]].into_iter().enumerate() {
+    taps.press("Continue", "Seated or standing").await;
+    for (line, [section, price]) in [["Stalls", "32"], ["Circle", "18"]].into_iter().enumerate() {
         for (field, text) in [("section", section), ("rows", "A–C"), ("seats", "1–10"), ("seatPrice", price)] {
             taps.pick(&format!("#{field}{line}"), text).await;
         }
-        taps.pick(&format!("#seatPrice{line}Named0"), reduced).await;
     }
     taps.press("Continue", "60 seats on each date").await;
 
-    // Three further steps: confirm the seats, keep some back, and publish.
-    taps.press("Save the draft with these seats", "Publish all 6 dates").await;
-    let manage = browser.path().await.replace("?done=created", "");
+    taps.press("Save these seats", "Stalls, reduced").await;
+    taps.fill("Stalls, reduced", "24").await;
+    taps.fill("Circle, reduced", "14").await;
+    taps.press("Continue", "Still missing").await;
+    taps.press("All settings of this date", "Tickets and prices").await;
+    let manage = browser.path().await;
     taps.press("Seats kept back", "Apply to all coming dates").await;
     taps.fill("Rows", "A").await;
     taps.press("Keep back", "On 6 dates together. Seats kept back: 60.").await;
@@ -226,5 +230,39 @@ async fn a_fortnight_has_a_matinee_a_rise_a_postponement_an_exchange_two_cancell
     let next = on_sale(&shop).await.pop().expect("the next play");
     let stalls = &next["categories"][0];
     assert_eq!(json!([next["productionId"], stalls["price"], stalls["free"]]), json!([next["id"], 35.2, 30]));
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn staff_seat_a_school_and_later_find_its_order_without_knowing_the_date() {
+    let dir = TestDir::new();
+    let (shop, driver) = (DevServer::open(dir.path()).await, Driver::start(dir.path()).await);
+    let (seller, browser) = (shop.account("seller@shop.example").await, driver.open(&shop.url, SCREENS[0]).await);
+    sign_in(&browser, &seller.email).await;
+    publish_six_dates(&browser).await;
+    let mut taps = Taps::from_page(&browser, "/sell/box-office").await;
+    taps.tap("main .rows li:last-child a", "Choose seats").await;
+    taps.pick(".stepper input", "15").await;
+    taps.press("Continue", "Stalls, row C, seats 1–5").await;
+    taps.fill("Name", "Miss Prism").await;
+    taps.press("Cash", "Issued: 15 tickets · £480.00").await;
+
+    let mut taps = Taps::from_page(&browser, "/sell").await;
+    taps.fill("An event or a buyer", "prism").await;
+    taps.press("Find orders", "Sat 8 Feb").await;
+    taps.press("Miss Prism", "Refund tickets").await;
+    taps.press("Refund tickets", "They are no longer valid").await;
+    taps.tap("#refund-tickets .choice", "Refund 1 ticket · £32.00").await;
+    taps.tap("#refund-tickets button", "The tickets are no longer valid").await;
+    taps.assert_at_most(6);
+    let mut taps = Taps::from_page(&browser, &browser.path().await).await;
+    taps.press("Correct the name", "Save the name").await;
+    taps.fill("Name", "Laetitia Prism").await;
+    taps.press("Save the name", "Laetitia Prism").await;
+    for (link, words) in [("Box office", "Totals"), ("Totals", "£448.00"), ("Events", "6 dates"), ("Ernest", "Takings")]
+    {
+        taps.press(link, words).await;
+        assert_eq!(browser.violations().await, Vec::<String>::new(), "{link}");
+    }
     browser.close().await;
 }

@@ -69,7 +69,7 @@ async fn a_buyer_waits_through_the_draw_and_is_let_in_without_a_tap() {
     buyer.wait_for("No ticket is free at the moment").await;
     assert_accessible(&buyer).await;
     set_capacity(10).await;
-    buyer.wait_for("Hold 2 tickets").await;
+    buyer.wait_for("2 tickets ·").await;
     buyer.wait_for("Your turn · 9:").await;
     assert_accessible(&buyer).await;
     buyer.click("#hold").await;

@@ -15,10 +15,10 @@ use crate::support::browser::{Browser, DARK, DESK, Device};
 /// The pictures in the repository.
 const IN_DOCS: [&str; 8] = [
     "home-light",
-    "listings-light",
     "operator-light",
     "order-bought-phone",
     "order-pay-light",
+    "production-light",
     "seat-map-light",
     "show-light",
     "ticket-line-dark",
@@ -115,7 +115,9 @@ async fn take_shows(device: Device, shape: &str) {
     browser.wait_for("The tickets are yours").await;
     take(&browser, "order-bought", shape).await;
     sign_in(&browser, "seller@shop.example").await;
-    for (name, page) in [("organiser", ""), ("show-form", "/edit"), ("category-form", "/categories/new")] {
+    for (name, page) in
+        [("organiser", ""), ("production", "/dates"), ("show-form", "/edit"), ("category-form", "/categories/new")]
+    {
         browser.go(&format!("/sell{play}{page}")).await;
         take(&browser, name, shape).await;
     }

@@ -16,6 +16,7 @@ async fn a_seller_creates_edits_and_withdraws() {
     browser.press("Sell tickets").await;
     browser.fill("Title", "<b>Bold</b> & \"quoted\"").await;
     browser.fill("Price", "0").await;
+    browser.click("[name=delivery][value=code]").await;
     browser.press("Put it on sale").await;
     browser.wait_for("Price must be greater than 0").await;
     browser.fill("Price", "15").await;
@@ -100,7 +101,7 @@ async fn a_seller_changes_all_prices_of_an_event_in_five_taps() {
         shop.ask(ApiRequest::post("/api/tickets", body).by(&owner), 201).await;
     }
     let mut taps = Taps::from_front_page(&browser).await;
-    taps.press("My listings", "0 of 2 sold").await;
+    taps.press("Back office", "0 of 2 sold").await;
     taps.tap("main a[href^='/sell'][href$='/tickets']", "These 2 tickets cost").await;
     taps.fill("New price", "+25 %").await;
     taps.press("Change the price", "2 tickets will cost $25.00").await;

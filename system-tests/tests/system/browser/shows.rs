@@ -11,6 +11,7 @@ use crate::support::browser::{Browser, DARK, DESK, Device, NO_SCRIPTS};
 
 /// A window of 1,280 × 900 pixels at 200 % zoom.
 const ZOOMED: Device = Device { width: 640, height: 450, ..DESK };
+
 const ENTER: &str = "\u{e007}";
 const RIGHT: &str = "\u{e014}";
 const DOWN: &str = "\u{e015}";
@@ -50,7 +51,7 @@ impl Storefront {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
+async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_eight_taps() {
     let shop = Storefront::open(1).await;
     shop.sample(&GAME).await;
     shop.sample(&CONCERT).await;
@@ -61,18 +62,21 @@ async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_seven_taps() {
         assert!(browser.run("return document.querySelector('.show-card').offsetTop < innerHeight / 2").await == true);
         taps.fill("Search events", &format!("owls{ENTER}")).await;
         browser.wait_for("1 event for “owls”").await;
-        taps.tap(".show-card > a", "Hold 2 seats for $190.00").await;
-        assert!(is_in_view(&browser, ".offer:last-of-type .price").await && is_in_view(&browser, "#hold").await);
-        taps.tap("input[data-button$='$108.00']", "Hold 2 seats for $108.00").await;
+        taps.tap(".show-card > a", "2 tickets · $190.00").await;
+        assert!(is_in_view(&browser, ".dates .price").await && is_in_view(&browser, "#hold").await);
+        for total in ["1 ticket · $54.00", "2 tickets · $108.00"] {
+            taps.tap("[data-minor='5400'] [data-step='1']", total).await;
+        }
         taps.tap("#hold", "Time left to pay").await;
         browser.wait_for(seats).await;
         assert!(is_in_view(&browser, "#refund-rule").await && is_in_view(&browser, "#pay").await);
         taps.fill("Email", "guest@shop.example").await;
         taps.tap("input[value=tok_visa]", "Pay $108.00").await;
         taps.tap("#pay", "The tickets are yours").await;
-        taps.assert_at_most(7);
+        taps.assert_at_most(8);
         assert!(is_in_view(&browser, "#paid").await);
-        let spoken = browser.run("return document.getElementById('says').textContent").await;
+        let status = "return [...document.querySelectorAll('[role=status]')].map((it) => it.textContent).join()";
+        let spoken = browser.run(status).await;
         assert!(spoken.as_str().is_some_and(|words| words.matches("The tickets are yours").count() == 1), "{spoken}");
         assert!(browser.has("details#money-back:not([open])").await);
     }
@@ -91,13 +95,13 @@ async fn two_seats_in_the_middle_of_row_c_are_held_in_five_taps() {
         let mut taps = Taps::from_front_page(&browser).await;
         taps.tap(&format!(".show-card:nth-child({}) > a", number + 1), "Choose your seats").await;
         if device.phone {
-            taps.tap(".sections a[href$=Stalls]", "All sections").await;
+            taps.tap(".map-scroll", "Taken").await;
             let (.., width, height) = browser.css(&seat("C", 9)).await.rectangle().await.expect("a size");
             assert!(width.min(height) >= 32.0, "a seat is {width} × {height} pixels");
         }
         taps.tap(&seat("C", 8), "Taken").await;
-        taps.tap(&seat("C", 9), if device.scripts { "Hold 2 seats for £116.00" } else { "Hold these seats" }).await;
-        taps.tap("#hold-seats", "Stalls, row C, seats 8–9").await;
+        taps.tap(&seat("C", 9), if device.scripts { "2 tickets · £116.00" } else { "Continue" }).await;
+        taps.tap("#hold", "Stalls, row C, seats 8–9").await;
         taps.assert_at_most(5);
     }
     browser.fill("Email", "map@shop.example").await;
@@ -114,7 +118,7 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
     for device in SCREENS {
         become_new(&browser, device).await;
         let mut taps = Taps::from_front_page(&browser).await;
-        browser.wait_for("Hold 2 tickets for £65.00").await;
+        browser.wait_for("2 tickets · £65.00").await;
         let others = (0..9).map(|_| async {
             let guest = shop.client.guest("other@shop.example", 0).await.expect("a guest");
             shop.ask(ApiRequest::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
@@ -123,8 +127,8 @@ async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
         taps.assert_at_most(1);
     }
     assert_eq!(shop.ask(ApiRequest::get(format!("/api{concert}")), 200).await["locked"], 40);
-    Taps::from_page(&browser, &concert).await.pick("select[name$='-0']", "3").await;
-    browser.wait_for("Hold 5 tickets for £125.00").await;
+    Taps::from_page(&browser, &concert).await.pick("input[name$='-0']", "3").await;
+    browser.wait_for("5 tickets · £125.00").await;
     browser.close().await;
 }
 
@@ -140,9 +144,9 @@ async fn the_loser_of_a_race_gets_the_next_best_seats_in_one_tap() {
         browser.click(&seat(row, 4)).await;
         browser.click(&seat(row, 5)).await;
         shop.take_seat(&browser, &seat(row, 4)).await;
-        browser.click("#hold-seats").await;
+        browser.click("#hold").await;
         browser.wait_for("Another buyer was faster").await;
-        browser.click("#hold-seats").await;
+        browser.click("#hold").await;
         browser.wait_for("Time left to pay").await;
         browser.wait_for(&format!("Stalls, row {row}, seats 5–6")).await;
     }
@@ -159,11 +163,12 @@ async fn the_seat_map_is_live_and_works_by_keyboard() {
     for key in [" ", DOWN, RIGHT, " ", RIGHT, " "] {
         browser.keys(key).await;
     }
-    browser.wait_for("Hold 3 seats for £174.00").await;
+    browser.wait_for("3 tickets · £174.00").await;
     shop.take_seat(&browser, &seat("A", 1)).await;
     browser.wait_for("Another buyer has just taken Stalls, row A, seat 1.").await;
     assert!(browser.has(&format!("{}:disabled", seat("A", 1))).await);
-    browser.tab_to("Hold 2 seats for £116.00").await;
+    browser.wait_for("2 tickets · £116.00").await;
+    browser.tab_to("Continue").await;
     browser.keys(ENTER).await;
     browser.wait_for("Stalls, row B, seats 2–3").await;
     browser.close().await;
@@ -192,30 +197,68 @@ async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_map_says_that_it_scrolls_sideways_only_where_it_does() {
+async fn a_map_opens_whole_and_zooms_by_tap_pinch_wheel_and_keyboard() {
     let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
-    let browser = shop.visitor(DESK).await;
-    for device in SCREENS {
-        browser.pretend(device).await;
+    let browser = shop.visitor(SCREENS[0]).await;
+    let map = "const map = document.querySelector('.map-scroll');";
+    let is_zoomed = format!("{map} return map.scrollWidth > map.clientWidth");
+    for gesture in ["tap", "pinch", "wheel", "keyboard"] {
         browser.go(&format!("{play}/seats?section=Stalls")).await;
-        let scrolls = "const map = document.querySelector('.map-scroll'); return map.scrollWidth > map.clientWidth";
-        assert_eq!(browser.run(scrolls).await, device.phone);
-        assert_eq!(is_in_view(&browser, ".sideways").await, device.phone);
+        assert!(browser.run(&is_zoomed).await == false && is_in_view(&browser, "svg.plan").await);
+        let y = browser.run(&format!("{map} return map.getBoundingClientRect().y + 60")).await;
+        let fingers =
+            |apart: u32| json!([{ "x": 195 - apart, "y": y, "id": 0 }, { "x": 195 + apart, "y": y, "id": 1 }]);
+        match gesture {
+            "tap" => browser.click(".map-scroll").await,
+            "pinch" => {
+                for (kind, points) in [("touchStart", fingers(20)), ("touchMove", fingers(80)), ("touchEnd", json!([]))]
+                {
+                    browser.tell("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points })).await;
+                }
+            }
+            "wheel" => {
+                let wheel = json!({ "type": "mouseWheel", "x": 195, "y": y, "deltaX": 0, "deltaY": -300 });
+                browser.tell("Input.dispatchMouseEvent", wheel).await;
+            }
+            _ => browser.tab_to("Seat map").await,
+        }
+        browser.wait_for_script(&is_zoomed).await;
+        assert!(!browser.has("[name=seat]:checked").await, "{gesture}");
     }
+    browser.keys("-----").await;
+    assert_eq!(browser.run(&is_zoomed).await, false);
     browser.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_named_price_has_no_gap_before_its_colon() {
+async fn no_control_is_covered_while_it_has_the_focus() {
     let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
-    let browser = shop.visitor(SCREENS[0]).await;
-    browser.go(&play).await;
-    let gap = "const name = document.querySelector('.offer .quiet bdi'), rest = document.createRange(); \
-               rest.selectNode(name.nextSibling); \
-               return [name.parentElement.textContent, \
-                       Math.abs(rest.getBoundingClientRect().left - name.getBoundingClientRect().right) < 1]";
-    assert_eq!(browser.run(gap).await, json!(["Under 26: £8.00", true]));
+    let browser = shop.visitor(DESK).await;
+    let (counter, mut covered) = (format!("/sell{play}/box-office"), Vec::new());
+    Taps::from_page(&browser, &play).await.tap("#hold", "Time left to pay").await;
+    for path in [&browser.path().await, &play, "/sell/shows/new", &counter] {
+        if path.starts_with("/sell") {
+            super::sign_in(&browser, &shop.seller.email).await;
+        }
+        for device in SCREENS {
+            browser.pretend(device).await;
+            browser.go(path).await;
+            while !browser.has("footer a:focus").await {
+                // The driver would take a key in a file field for a path.
+                let tab = json!({ "type": "rawKeyDown", "key": "Tab", "windowsVirtualKeyCode": 9 });
+                browser.tell("Input.dispatchKeyEvent", tab).await;
+                if browser.has("[name=seat]:focus").await {
+                    browser.keys(&format!(" {DOWN} {DOWN} ")).await;
+                }
+                if !browser.is_uncovered(":focus, input:focus-within").await {
+                    covered
+                        .push((device.width, browser.run("return document.activeElement.cloneNode().outerHTML").await));
+                }
+            }
+        }
+    }
+    assert_eq!(covered, []);
     browser.close().await;
 }

@@ -261,6 +261,16 @@ impl Browser {
         !self.client.find_all(Locator::Css(selector)).await.unwrap_or_default().is_empty()
     }
 
+    /// Returns whether the middle of an element is on the screen, with nothing in front of it.
+    pub async fn is_uncovered(&self, selector: &str) -> bool {
+        let script = format!(
+            "const it = document.querySelector({}), box = it.getClientRects()[0]; \
+             return it.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))",
+            json!(selector)
+        );
+        self.run(&script).await == true
+    }
+
     /// Presses the button, or follows the link, with this name.
     pub async fn press(&self, name: &str) {
         let search = format!(

@@ -74,7 +74,7 @@ fn is_open(named: &NamedPrice, now_ms: u64) -> bool {
 }
 
 /// Returns the category, the price's name and the number of each count above 0.
-fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
+pub fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
     let mut counts = Vec::new();
     for (field, value) in form.fields().iter().filter(|(_, value)| !value.trim().is_empty()) {
         let Some((category, name)) = field.strip_prefix(COUNT).and_then(|key| key.split_once(':')) else { continue };
@@ -105,7 +105,7 @@ fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
     let mut seats: Vec<(&str, &str)> = ticked.filter_map(|(_, value)| value.split_once(':')).collect();
     let (names_seats, mut parts) = (!form.get("seats").is_empty(), Vec::new());
     for (category, name, count) in counts(form)? {
-        let stock = if names_seats {
+        let stock = if names_seats || seats.iter().any(|(_, of)| *of == category) {
             let own = seats.iter().filter(|(_, of)| *of == category).map(|(seat, _)| *seat);
             let own: Vec<&str> = own.take(count).collect();
             if own.len() < count {

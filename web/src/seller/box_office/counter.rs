@@ -10,6 +10,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::choice::{self, Offer};
+use super::proposal::{self, Proposed};
 use super::read_show;
 use super::seats::Section;
 use crate::client::api::{encoded, query};
@@ -17,10 +18,10 @@ use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Group, Held};
-use crate::ui::money;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Closed, IssuedExt, Order, OrderExt, SeatExt, Show, Ticket};
 use crate::ui::visit::{Visit, go};
+use crate::ui::{back_office, money};
 
 /// The order that was just issued.
 struct Sale {
@@ -60,6 +61,8 @@ struct CounterPage {
     /// Present if staff choose seats, and not a number of tickets.
     section: Option<Section>,
     offers: Vec<Offer>,
+    /// The seats for the numbers that were sent. With them, the page only asks for the method.
+    proposed: Option<Vec<Proposed>>,
     sale: Option<Sale>,
     form_state: FormState,
     key: String,
@@ -80,8 +83,20 @@ impl CounterPage {
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
         let categories = show.categories.iter().filter(|it| section.as_ref().is_none_or(|section| section.has(it)));
         let offers = Offer::all(&show, categories, visit.now_ms());
-        let (chrome, form_state, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
-        Ok(CounterPage { chrome, show, section, offers, sale, form_state, key, notice: "", alert: String::new() })
+        let (chrome, form_state, key) =
+            (Chrome::new(visit, back_office::BOX_OFFICE), FormState::default(), fresh_key());
+        Ok(CounterPage {
+            chrome,
+            show,
+            section,
+            offers,
+            sale,
+            proposed: None,
+            form_state,
+            key,
+            notice: "",
+            alert: String::new(),
+        })
     }
 
     /// Returns why nothing can be issued. The period of the sale is no such reason.
@@ -92,6 +107,11 @@ impl CounterPage {
             Closed::Cancelled => Some("This event is cancelled."),
             Closed::SellerGone | Closed::Suspended => Some("The sale of this event is suspended."),
         }
+    }
+
+    /// Returns whether the seats are still to be seen.
+    fn continues(&self) -> bool {
+        self.show.seats() > 0 && self.section.is_none() && self.proposed.is_none()
     }
 
     fn money_pattern(&self) -> String {
@@ -143,6 +163,9 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     visit.signed_in()?;
     let path = format!("/shows/{}", encoded(&id));
     let issued = match choice::body(&form) {
+        Ok(_) if form.get("method").is_empty() && form.get("seats").is_empty() => {
+            return with_proposal(&visit, &id, &form, "").await;
+        }
         Ok(body) => visit.api.post(format!("/api{path}/issue"), body).once(form.get("key")).send().await,
         Err(error) => Err(error),
     };
@@ -151,6 +174,10 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
             let order = response.json::<Order>()?.id.to_string();
             let again = if response.headers.contains_key(IDEMPOTENCY_REPLAYED) { "true" } else { "" };
             Ok(go(&format!("/sell{path}/box-office{}", query(&[("issued", &order), ("again", again)]))))
+        }
+        Err(error) if error.code() == "no_adjacent_seats" => {
+            with_proposal(&visit, &id, &form, "That many seats are not free side by side. Nothing was issued yet.")
+                .await
         }
         Err(error) if error.is_correctable() => {
             let section = (!form.get("seats").is_empty()).then(|| form.raw("section"));
@@ -190,6 +217,18 @@ pub async fn admit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
         Err(error) if error.is_correctable() => {
             let counter = CounterPage::read(&visit, &id, None, order).await?;
             page(error.status, &CounterPage { alert: refusal_message(&error), ..counter })
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// Responds with the seats for the numbers of a form.
+async fn with_proposal(visit: &Visit, id: &str, form: &Form, alert: &str) -> Result<Response, PageError> {
+    let shown = CounterPage { form_state: form.form_state(), ..CounterPage::read(visit, id, None, "").await? };
+    match proposal::seats_for(visit, &shown.show, form).await {
+        Ok(proposed) => ok(&CounterPage { proposed: Some(proposed), alert: alert.into(), ..shown }),
+        Err(error) if error.is_correctable() => {
+            page(error.status, &CounterPage { alert: format!("{}.", error.message()), ..shown })
         }
         Err(error) => Err(error),
     }

@@ -12,6 +12,7 @@ use super::read_show;
 use super::seats::Section;
 use crate::client::error::PageError;
 use crate::seller::selling::all_dates::coming_dates;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::refusal_message::refusal_message;
@@ -53,7 +54,7 @@ impl ExchangePage {
             Some(name) => Some(Section::read(&visit.api, &target, &name).await?),
             None => None,
         };
-        let (chrome, form_state, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
+        let (chrome, form_state, key) = (Chrome::new(visit, back_office::ORDERS), FormState::default(), fresh_key());
         Ok(ExchangePage { chrome, show, order, dates, target, section, form_state, key, alert: String::new() })
     }
 

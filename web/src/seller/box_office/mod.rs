@@ -5,6 +5,7 @@ mod counter;
 mod exchange;
 mod order;
 mod orders;
+mod proposal;
 mod seats;
 mod totals;
 
@@ -15,6 +16,9 @@ use crate::ui::visit::Visit;
 
 pub fn routes() -> PageRoutes {
     PageRoutes::default()
+        .page("/sell/orders", Load::Exempt, orders::of_all_shows)
+        .page("/sell/box-office", Load::Exempt, orders::choose_date)
+        .page("/sell/box-office/totals", Load::Exempt, totals::of_all_shows)
         .page("/sell/shows/{id}/box-office", Load::Exempt, counter::show)
         .form("/sell/shows/{id}/box-office", "/issue", Load::Exempt, counter::issue)
         .form("/sell/shows/{id}/box-office", "/admit", Load::Exempt, counter::admit)
@@ -31,10 +35,24 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/orders/{order}", "/unpaid", Load::Exempt, order::record_unpaid)
         .form("/sell/shows/{id}/orders/{order}", "/withdraw-refunds", Load::Exempt, order::withdraw_refunds)
         .form("/sell/shows/{id}/orders/{order}", "/email", Load::Exempt, order::correct_email)
+        .form("/sell/shows/{id}/orders/{order}", "/name", Load::Exempt, order::correct_name)
         .form("/sell/shows/{id}/orders/{order}", "/resend", Load::Exempt, order::resend)
 }
 
 async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {
     visit.signed_in()?;
-    Ok(Show::read(&visit.api, id).await?.0)
+    let (show, _) = Show::read(&visit.api, id).await?;
+    visit.work_for(show.organiser_id.as_deref().unwrap_or_default());
+    Ok(show)
+}
+
+/// The number of shows that are read at the same time, so that they share the leader's confirmation.
+const SHOWS_AT_ONCE: usize = 25;
+
+/// Returns the organiser's published shows, the coming ones first, and whether those are all.
+async fn published(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
+    visit.signed_in()?;
+    let (mut shows, is_whole) = super::selling::listed::own_shows(visit, with_past).await?;
+    shows.retain(|show| show.is_organised() && !show.is_draft());
+    Ok((shows, is_whole))
 }

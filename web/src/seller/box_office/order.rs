@@ -12,6 +12,7 @@ use serde_json::json;
 use super::read_show;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
@@ -45,7 +46,7 @@ impl OrderPage {
     async fn read(visit: &Visit, ids: &Ids) -> Result<OrderPage, PageError> {
         let show = read_show(visit, &ids.0).await?;
         let order = visit.api.get(format!("/api{}", path(ids))).json().await?;
-        let (chrome, form_state, key) = (Chrome::new(visit, "sell"), FormState::default(), fresh_key());
+        let (chrome, form_state, key) = (Chrome::new(visit, back_office::ORDERS), FormState::default(), fresh_key());
         Ok(OrderPage { chrome, show, order, form_state, key, notice: "", alert: String::new() })
     }
 
@@ -58,9 +59,13 @@ impl OrderPage {
         self.order.unrefunded_tickets().iter().filter(|line| line.seat.seat.is_some()).count()
     }
 
-    /// A new form has all tickets ticked.
+    /// Only the one ticket of an order is ticked in advance.
     fn is_ticked(&self, line: &Line) -> bool {
-        !self.form_state.is("part", "tickets") || self.form_state.has("ticket", &line.id.to_string())
+        self.order.tickets.len() == 1 || self.form_state.has("ticket", &line.id.to_string())
+    }
+
+    fn refundable_minor(&self, line: &Line) -> u64 {
+        line.refundable.unwrap_or(line.price).minor(self.order.currency).unwrap_or_default()
     }
 
     fn can_relist(&self, line: &Line) -> bool {
@@ -80,6 +85,7 @@ impl OrderPage {
                 "The tickets are exchanged. The new ones are on their way to the buyer."
             }
             "exchange" => "The tickets are exchanged. Print the new ones, because the old codes no longer work.",
+            "name" => "The name is saved.",
             "relist" => "The seat goes on sale again.",
             "repaid" => "The repayment is recorded.",
             "unpaid" => "The invoice is cancelled.",
@@ -187,6 +193,13 @@ pub async fn correct_email(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Re
     let (body, key) = (json!({ "email": form.get("email") }), form.key_for(&["email"]));
     let done = visit.api.put(format!("/api{}/email", path(&ids)), body).once(&key).send().await;
     settled(&visit, &ids, &form, done.map(|_| "email")).await
+}
+
+/// `POST /sell/shows/{id}/orders/{order}/name`
+pub async fn correct_name(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
+    let name = format!("/api/orders/{}/name", encoded(&ids.1));
+    let done = visit.api.put(name, json!({ "name": form.get("name") })).send().await;
+    settled(&visit, &ids, &form, done.map(|_| "name")).await
 }
 
 /// `POST /sell/shows/{id}/orders/{order}/resend`

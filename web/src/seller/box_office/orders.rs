@@ -1,28 +1,35 @@
-//! The list of a show's orders: all, those that a search finds, or those that the box office has to repay.
+//! Lists of orders: those of a show, those that its box office has to repay, or what a search finds on all shows.
 
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use futures_util::future::try_join_all;
 use http::Uri;
 use serde::Deserialize;
 
 use super::read_show;
+use super::{SHOWS_AT_ONCE, published};
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok};
-use crate::ui::money;
-use crate::ui::views::OrderRefundsExt;
-use crate::ui::views::{IssuedExt, Order, OrderExt, Show};
+use crate::ui::views::{IssuedExt, Order, OrderExt, OrderRefundsExt, SeatExt, Show};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
+use crate::ui::{back_office, money};
 
 const ROWS: &str = "50";
+/// A search ends once it has found this many orders, and no more dates are listed.
+const FOUND_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "box_orders.html")]
 struct OrdersPage {
     chrome: Chrome,
-    show: Show,
+    /// `None` on the pages for all shows. Without a search, they list the coming `dates`.
+    show: Option<Show>,
+    dates: Vec<Show>,
+    /// A search has not reached all orders.
+    is_cut: bool,
     search: String,
     only_due: bool,
     orders: Vec<Order>,
@@ -31,9 +38,39 @@ struct OrdersPage {
 }
 
 impl OrdersPage {
+    fn of_dates(visit: &Visit, section: &'static str, mut dates: Vec<Show>) -> OrdersPage {
+        dates.truncate(FOUND_MAX);
+        let (show, is_cut, search, only_due, orders, next, notice) = Default::default();
+        OrdersPage { chrome: Chrome::new(visit, section), show, dates, is_cut, search, only_due, orders, next, notice }
+    }
+
+    fn is_counter(&self) -> bool {
+        self.chrome.is_here(back_office::BOX_OFFICE)
+    }
+
+    /// Adds the matches on the other shows, the coming ones first.
+    async fn search_all(&mut self, visit: &Visit) -> Result<(), PageError> {
+        let (mut shows, is_whole) = published(visit, true).await?;
+        shows.retain(|other| self.show.as_ref().is_none_or(|show| show.id != other.id));
+        let asked = query(&[("q", &self.search), ("limit", ROWS)]);
+        for shows in shows.chunks(SHOWS_AT_ONCE) {
+            let requests =
+                shows.iter().map(|show| visit.api.get(format!("/api{}/orders{asked}", show.path())).uncounted().send());
+            for response in try_join_all(requests).await? {
+                self.orders.extend(response.json::<Vec<Order>>()?);
+                self.is_cut |= !is_whole || response.next_cursor().is_some() || self.orders.len() >= FOUND_MAX;
+                if self.orders.len() >= FOUND_MAX {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Returns what the orders on this page are owed.
     fn due(&self) -> String {
-        money::of_minor(self.orders.iter().map(Order::due_minor).sum(), &self.show.currency)
+        let currency = self.show.as_ref().map_or("", |show| &show.currency);
+        money::of_minor(self.orders.iter().map(Order::due_minor).sum(), currency)
     }
 }
 
@@ -55,13 +92,34 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let path = format!("{}/orders", show.path());
     let asked = query(&[filter, ("cursor", &at.cursor), ("limit", ROWS)]);
     let response = visit.api.get(format!("/api{path}{asked}")).send().await?;
-    ok(&OrdersPage {
-        chrome: Chrome::new(&visit, "sell"),
-        show,
+    let mut shown = OrdersPage {
+        show: Some(show),
         search: at.q.trim().into(),
         only_due,
         orders: response.json()?,
         next: response.next_cursor().map(|cursor| format!("/sell{path}{}", query(&[filter, ("cursor", &cursor)]))),
         notice: if at.done == "repaid" { "The repayment is recorded." } else { "" },
-    })
+        ..OrdersPage::of_dates(&visit, back_office::ORDERS, Vec::new())
+    };
+    if !shown.search.is_empty() && !only_due && shown.next.is_none() {
+        shown.search_all(&visit).await?;
+    }
+    ok(&shown)
+}
+
+/// `GET /sell/orders`
+pub async fn of_all_shows(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    let Query(at) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
+    if at.q.trim().is_empty() {
+        return ok(&OrdersPage::of_dates(&visit, back_office::ORDERS, published(&visit, false).await?.0));
+    }
+    let mut shown =
+        OrdersPage { search: at.q.trim().into(), ..OrdersPage::of_dates(&visit, back_office::ORDERS, Vec::new()) };
+    shown.search_all(&visit).await?;
+    ok(&shown)
+}
+
+/// `GET /sell/box-office`
+pub async fn choose_date(visit: Visit) -> Result<Response, PageError> {
+    ok(&OrdersPage::of_dates(&visit, back_office::BOX_OFFICE, published(&visit, false).await?.0))
 }

@@ -46,7 +46,8 @@ pub struct Seat {
 pub struct Row {
     /// `Row C · Stalls, €58.00`
     pub name: String,
-    category: String,
+    pub category: String,
+    pub label: String,
     pub minor: u64,
     pub seats: Vec<Seat>,
 }
@@ -82,7 +83,7 @@ impl Section {
                 continue;
             }
             let minor = category.price.minor_in(&show.currency).unwrap_or_default();
-            rows.push(Row { name, category: category.id.clone(), minor, seats: seats.collect() });
+            rows.push(Row { name, label: segment.row, category: category.id.clone(), minor, seats: seats.collect() });
         }
         Ok(Section { name: name.into(), rows, is_cut: !has_all_seats || !has_all_kept })
     }

@@ -1,16 +1,23 @@
-//! What the box office has taken, by method and by member of staff: in the evening, and in the whole sale.
+//! What the box office has taken, by method and by member of staff: in the evening for all dates, and in the whole
+//! sale of one.
+
+use std::collections::BTreeMap;
 
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use futures_util::future::try_join_all;
 use holdfast_api::model::box_office::{TillView, TotalsView};
+use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_intake::moment::{self, Expected, Zone};
 use http::{StatusCode, Uri};
 use serde::Deserialize;
 
 use super::read_show;
+use super::{SHOWS_AT_ONCE, published};
 use crate::client::api::query;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::FormState;
 use crate::ui::money::{self, Count};
@@ -30,8 +37,8 @@ struct Row {
 }
 
 impl Row {
-    fn new(name: String, tills: &[TillView], currency: &str) -> Row {
-        let sum = |of: fn(&TillView) -> u64| tills.iter().map(of).sum::<u64>();
+    fn new(name: String, tills: &[&TillView], currency: &str) -> Row {
+        let sum = |of: fn(&TillView) -> u64| tills.iter().copied().map(of).sum::<u64>();
         let (taken, repaid) = (sum(|till| till.taken_minor), sum(|till| till.repaid_minor));
         let sign = if repaid > taken { "−" } else { "" };
         Row {
@@ -51,22 +58,41 @@ struct Table {
 }
 
 impl Table {
-    fn by_method(id: &'static str, heading: &'static str, totals: &TotalsView) -> Table {
-        let currency = totals.currency.code();
-        let row = |till: &[TillView]| Row::new(method_label(till[0].method).into(), till, currency);
-        let mut rows: Vec<Row> = totals.by_method.chunks(1).map(row).collect();
-        if rows.len() > 1 {
-            rows.push(Row::new("Total".into(), &totals.by_method, currency));
+    /// Adds up the tills of several shows, with a row for each currency and name.
+    fn new<'a>(
+        id: &'static str,
+        heading: &'static str,
+        tills: impl Iterator<Item = (&'a str, String, &'a TillView)>,
+    ) -> Table {
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        tills.for_each(|(currency, name, till)| groups.entry((currency, name)).or_default().push(till));
+        Table {
+            id,
+            heading,
+            rows: groups.into_iter().map(|((currency, name), tills)| Row::new(name, &tills, currency)).collect(),
         }
-        Table { id, heading, rows }
     }
 
-    fn by_staff(totals: &TotalsView) -> Table {
-        let row = |till: &[TillView]| {
-            let person = till[0].staff_email.as_deref().unwrap_or("Erased account");
-            Row::new(format!("{person} · {}", method_label(till[0].method)), till, totals.currency.code())
+    /// An invoice may be unpaid, so the total leaves it out.
+    fn by_method(id: &'static str, heading: &'static str, totals: &[TotalsView]) -> Table {
+        let tills = || totals.iter().flat_map(|it| it.by_method.iter().map(|till| (it.currency.code(), till)));
+        let has_total = tills().zip(tills().skip(1)).any(|((_, one), (_, next))| one.method != next.method);
+        let total = if tills().any(|(_, till)| till.method == IssueMethod::Invoice) {
+            "Total without invoices"
+        } else {
+            "Total"
         };
-        Table { id: "by-staff", heading: "By member of staff", rows: totals.by_staff.chunks(1).map(row).collect() }
+        let paid = tills().filter(|(_, till)| has_total && till.method != IssueMethod::Invoice);
+        let each = tills().map(|(currency, till)| (currency, method_label(till.method).into(), till));
+        Table::new(id, heading, each.chain(paid.map(|(currency, till)| (currency, total.into(), till))))
+    }
+
+    fn by_staff(totals: &[TotalsView]) -> Table {
+        let name = |till: &TillView| {
+            format!("{} · {}", till.staff_email.as_deref().unwrap_or("Erased account"), method_label(till.method))
+        };
+        let tills = totals.iter().flat_map(|it| it.by_staff.iter().map(|till| (it.currency.code(), name(till), till)));
+        Table::new("by-staff", "By member of staff", tills)
     }
 }
 
@@ -74,7 +100,8 @@ impl Table {
 #[template(path = "box_totals.html")]
 struct TotalsPage {
     chrome: Chrome,
-    show: Show,
+    /// The date from which the page was opened.
+    show: Option<Show>,
     form_state: FormState,
     tables: Vec<Table>,
 }
@@ -92,24 +119,48 @@ fn evening_start(zone: &Zone, now_ms: u64) -> String {
 }
 
 async fn read(visit: &Visit, show: &Show, from: &str) -> Result<TotalsView, PageError> {
-    visit.api.get(format!("/api{}/box-office{}", show.path(), query(&[("from", from)]))).json().await
+    visit.api.get(format!("/api{}/box-office{}", show.path(), query(&[("from", from)]))).uncounted().json().await
 }
 
 /// `GET /sell/shows/{id}/box-office/totals`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
-    let show = read_show(&visit, &id).await?;
-    let (zone, Query(period)) = (show.as_seat().zone(), Query::<Period>::try_from_uri(&uri).unwrap_or_default());
+    totals(&visit, Some(read_show(&visit, &id).await?), uri).await
+}
+
+/// `GET /sell/box-office/totals`
+pub async fn of_all_shows(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+    totals(&visit, None, uri).await
+}
+
+async fn totals(visit: &Visit, show: Option<Show>, uri: Uri) -> Result<Response, PageError> {
+    let (mut shows, _) = published(visit, true).await?;
+    shows.retain(|other| {
+        show.as_ref().is_none_or(|show| show.id != other.id && show.organiser_id == other.organiser_id)
+    });
+    shows.splice(..0, show.clone());
+    let (zone, Query(period)) = (
+        shows.first().map_or_else(Zone::utc, |show| show.as_seat().zone()),
+        Query::<Period>::try_from_uri(&uri).unwrap_or_default(),
+    );
     let since = if period.since.is_empty() { evening_start(&zone, visit.now_ms()) } else { period.since };
     let (mut form_state, mut tables) = (FormState::of(&[("since", &since)]), Vec::new());
     let from_ms = moment::read(&since, Expected { zone: Some(&zone), order: None });
     match from_ms {
         Ok(from_ms) => {
-            let evening = read(&visit, &show, &moment::rfc3339(from_ms).unwrap_or_default()).await?;
-            tables.extend([Table::by_method("by-method", "By method", &evening), Table::by_staff(&evening)]);
+            let (from, mut evening) = (moment::rfc3339(from_ms).unwrap_or_default(), Vec::new());
+            for shows in shows.chunks(SHOWS_AT_ONCE) {
+                evening.extend(try_join_all(shows.iter().map(|show| read(visit, show, &from))).await?);
+            }
+            tables.extend([
+                Table::by_method("by-method", "By method, for all dates", &evening),
+                Table::by_staff(&evening),
+            ]);
         }
         Err(unread) => form_state.add_error(&PageError::field("since", unread.code, &unread.message)),
     }
-    tables.push(Table::by_method("whole-sale", "The whole sale", &read(&visit, &show, "").await?));
+    if let Some(show) = &show {
+        tables.push(Table::by_method("whole-sale", "The whole sale of this date", &[read(visit, show, "").await?]));
+    }
     let status = if form_state.is_refused() { StatusCode::BAD_REQUEST } else { StatusCode::OK };
-    page(status, &TotalsPage { chrome: Chrome::new(&visit, "sell"), show, form_state, tables })
+    page(status, &TotalsPage { chrome: Chrome::new(visit, back_office::BOX_OFFICE), show, form_state, tables })
 }

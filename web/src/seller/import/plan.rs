@@ -78,6 +78,11 @@ struct PlanPage {
 }
 
 impl PlanPage {
+    /// Returns whether the import is a step of "Create an event".
+    fn is_step(&self) -> bool {
+        self.form.get("step") == "next" || self.chrome.visit.path.ends_with("?step=next")
+    }
+
     async fn new(visit: &Visit, id: &str, form: PlanForm) -> Result<PlanPage, PageError> {
         let show = own(visit, id).await?;
         let (chrome, others, faults) = (Chrome::new(visit, "sell"), Vec::new(), Vec::new());
@@ -185,6 +190,7 @@ async fn add(visit: &Visit, mut shown: PlanPage, field: &'static str, body: Valu
     shown.confirmed = Some((field, shown.form.get(field).to_string()));
     match visit.api.post(shown.path(), body).json::<Progress>().await {
         Ok(Progress { added: 0, moved: 1.., .. }) => Ok(go(&format!("/sell/shows/{}/map?done=saved", shown.show.id))),
+        Ok(Progress { left: 0, .. }) if shown.is_step() => Ok(go(&format!("/sell/shows/{}/prices", shown.show.id))),
         Ok(Progress { left: 0, .. }) => Ok(go(&format!("/sell/shows/{}", shown.show.id))),
         Ok(Progress { known, added, left, .. }) => {
             shown.progress = Some((known + added, known + added + left));

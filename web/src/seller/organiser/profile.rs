@@ -8,6 +8,7 @@ use http::{StatusCode, Uri};
 use serde_json::{Map, Value, json};
 
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
 use crate::ui::visit::{Visit, go};
@@ -36,7 +37,7 @@ impl ProfilePage {
         let unconfirmed = saved.contact_email.clone().filter(|_| !saved.contact_confirmed);
         let saved = json!(saved);
         let form_state = FormState::of(&FIELDS.map(|field| (field, saved[field].as_str().unwrap_or_default())));
-        Ok(ProfilePage { chrome: Chrome::new(visit, "sell"), form_state, unconfirmed, notice })
+        Ok(ProfilePage { chrome: Chrome::new(visit, back_office::SETTINGS), form_state, unconfirmed, notice })
     }
 
     /// Returns the errors about no field of the form.

@@ -9,6 +9,7 @@ use serde_json::json;
 
 use crate::client::api::encoded;
 use crate::client::error::PageError;
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::visit::{Visit, go};
@@ -32,7 +33,14 @@ impl StaffPage {
         visit.signed_in()?;
         let is_founder = visit.may_here(Permission::Staff);
         let staff = visit.api.get(PATH).json().await?;
-        Ok(StaffPage { chrome: Chrome::new(visit, "sell"), staff, is_founder, form_state, key: fresh_key(), notice })
+        Ok(StaffPage {
+            chrome: Chrome::new(visit, back_office::SETTINGS),
+            staff,
+            is_founder,
+            form_state,
+            key: fresh_key(),
+            notice,
+        })
     }
 
     fn alerts(&self) -> Vec<&str> {

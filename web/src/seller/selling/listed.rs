@@ -1,107 +1,142 @@
-//! The shows that a seller organises or has tickets in, in pages.
+//! The events that a seller organises or has tickets in. The dates of a production are one event.
+
+use std::collections::BTreeSet;
 
 use axum::extract::Query;
-use futures_util::future::join_all;
-use holdfast_api::model::takings::ShowMoneyView;
+use futures_util::future::try_join_all;
 use holdfast_intake::moment;
+use holdfast_ledger::identity::normalised;
 use http::Uri;
 use serde::Deserialize;
 
+use super::stats;
 use crate::client::api::query;
 use crate::client::error::PageError;
 use crate::shop::derived::overview::Overview;
-use crate::ui::views::takings::TakingsExt;
 use crate::ui::views::{Card, Counts, Show, ShowList, Ticket};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
-/// Shows on one page.
-const ROWS: &str = "50";
-/// A show counts as current for this long after its end, or else its start, in milliseconds.
+const EVENTS_PER_PAGE: usize = 50;
+/// A show is current until this long after its end.
 const CURRENT_MS: u64 = 24 * 3_600_000;
-/// Shows that started longer ago than this are not searched for one that still runs.
+/// How far back the start of a current show is looked for.
 const LONGEST_MS: u64 = 400 * CURRENT_MS;
-/// Pages of 100 tickets from which a cluster without shows derives the list.
-const DERIVED_PAGES_MAX: usize = 20;
+/// Pages of 100 shows or tickets.
+const PAGES_MAX: usize = 20;
 
-/// One show of the seller.
-pub struct ListedShow {
+pub fn is_past(visit: &Visit, show: &Show) -> bool {
+    show.ends_at.unwrap_or(show.starts_at).ms().is_some_and(|ms| ms + CURRENT_MS < visit.now_ms())
+}
+
+/// Returns the seller's current shows by their start, then the past ones if wanted, and whether those are all.
+pub async fn own_shows(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
+    let [from, ends_from] =
+        [LONGEST_MS, CURRENT_MS].map(|ms| moment::rfc3339(visit.now_ms().saturating_sub(ms)).unwrap_or_default());
+    let asked = [("seller", "me"), ("consistency", "stale"), ("from", &from), ("endsFrom", &ends_from)];
+    let (mut shows, is_whole) = visit.api.rows::<Show>("/api/shows", &asked, PAGES_MAX).await?;
+    if !with_past {
+        return Ok((shows, is_whole));
+    }
+    let (all, is_whole) = visit.api.rows::<Show>("/api/shows", &asked[..2], PAGES_MAX).await?;
+    let current: BTreeSet<String> = shows.iter().map(|show| show.id.clone()).collect();
+    shows.extend(all.into_iter().rev().filter(|show| !current.contains(&show.id)));
+    Ok((shows, is_whole))
+}
+
+pub struct ListedEvent {
+    /// That of its next date.
     pub card: Card,
-    /// The seller's own tickets.
+    pub dates: usize,
     pub counts: Counts,
-    /// The page on which they manage it.
     pub path: String,
-    /// The seller's takings less refunds. `None` before the first sale, or if they cannot be read.
     pub earned: Option<String>,
 }
 
-impl ListedShow {
-    async fn read(visit: &Visit, show: &Show) -> ListedShow {
-        let takings = visit.api.get(format!("/api{}/takings?consistency=stale", show.path())).uncounted();
-        let totals = takings.json::<ShowMoneyView>().await.map(|money| money.totals).unwrap_or_default();
-        let earned: Vec<String> = totals.iter().map(TakingsExt::earned).collect();
-        let page = if show.is_organised() { "" } else { "/tickets" };
-        ListedShow {
-            card: Card::of(show),
-            counts: show.own.unwrap_or(show.counts),
-            path: format!("/sell{}{page}", show.path()),
-            earned: (!earned.is_empty()).then(|| earned.join(" and ")),
-        }
+impl ListedEvent {
+    async fn read(visit: &Visit, dates: &[Show]) -> Result<ListedEvent, PageError> {
+        let (first, takings) = (&dates[0], stats::takings(visit, dates).await?);
+        let page = match dates.len() {
+            _ if !first.is_organised() => "/tickets",
+            1 => "",
+            _ => "/dates",
+        };
+        Ok(ListedEvent {
+            card: Card::of(first),
+            dates: dates.len(),
+            counts: stats::counts(dates),
+            path: format!("/sell{}{page}", first.path()),
+            earned: stats::earned(takings.iter().flatten()),
+        })
     }
 
-    fn derived(event: &Overview) -> Option<ListedShow> {
+    fn derived(event: &Overview) -> Option<ListedEvent> {
         let card = Card::of_seat(&event.seat, event.price())?;
-        Some(ListedShow { path: format!("/sell{}", card.path), card, counts: event.counts, earned: None })
+        Some(ListedEvent { path: format!("/sell{}", card.path), card, dates: 1, counts: event.counts, earned: None })
     }
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Position {
-    shows: String,
-    /// The list starts at the seller's first show, not at the current ones.
+    q: String,
+    skip: usize,
     past: bool,
 }
 
 #[derive(Default)]
 pub struct Listed {
-    pub shows: Vec<ListedShow>,
+    pub shows: Vec<ListedEvent>,
+    pub search: String,
     pub next: Option<String>,
-    /// This is not the first page of the current shows.
+    /// This is not the first page of the current events.
     pub is_further: bool,
-    /// The seller has shows that are over.
     pub has_past: bool,
-    /// The list is derived from only some of the seller's tickets.
+    /// The seller has more than was read.
     pub is_cut: bool,
 }
 
 impl Listed {
     pub async fn read(visit: &Visit, uri: &Uri) -> Result<Listed, PageError> {
         let Query(at) = Query::<Position>::try_from_uri(uri).unwrap_or_default();
-        let ago = |ms| moment::rfc3339(visit.now_ms().saturating_sub(ms)).filter(|_| !at.past).unwrap_or_default();
-        let (from, ends_from) = (ago(LONGEST_MS), ago(CURRENT_MS));
-        let asked =
-            [("seller", "me"), ("from", &from), ("endsFrom", &ends_from), ("limit", ROWS), ("cursor", &at.shows)];
-        let Some(list) = ShowList::read(&visit.api, &asked).await? else { return Listed::derived(visit).await };
-        let first = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await?;
-        let first_ms =
-            first.and_then(|first| first.shows.first().and_then(|it| it.ends_at.unwrap_or(it.starts_at).ms()));
-        let past = if at.past { "true" } else { "" };
+        let Some(first) = ShowList::read(&visit.api, &[("seller", "me"), ("limit", "1")]).await? else {
+            return Listed::derived(visit).await;
+        };
+        let with_past = at.past || !at.q.is_empty();
+        let ((shows, is_whole), mut events) = (own_shows(visit, with_past).await?, Vec::<Vec<Show>>::new());
+        for show in shows {
+            match events
+                .iter_mut()
+                .find(|dates| show.production_id.is_some() && dates[0].production_id == show.production_id)
+            {
+                Some(dates) => dates.push(show),
+                None => events.push(vec![show]),
+            }
+        }
+        let fits = |show: &Show| {
+            at.q.split_whitespace()
+                .all(|word| normalised(&format!("{} {}", show.name, show.place())).contains(&normalised(word)))
+        };
+        events.retain(|dates| dates.iter().any(fits));
+        let (skip, past) = (at.skip.saturating_add(EVENTS_PER_PAGE), if at.past { "true" } else { "" });
+        let next =
+            || visit.named(&format!("/sell{}", query(&[("q", &at.q), ("past", past), ("skip", &skip.to_string())])));
         Ok(Listed {
-            shows: join_all(list.shows.iter().map(|show| ListedShow::read(visit, show))).await,
-            next: list
-                .next
-                .map(|cursor| visit.named(&format!("/sell{}", query(&[("past", past), ("shows", &cursor)])))),
-            is_further: at.past || !at.shows.is_empty(),
-            has_past: !at.past && first_ms.is_some_and(|ms| ms + CURRENT_MS < visit.now_ms()),
-            is_cut: false,
+            shows: try_join_all(events.iter().take(skip).skip(at.skip).map(|dates| ListedEvent::read(visit, dates)))
+                .await?,
+            next: (skip < events.len()).then(next),
+            is_further: with_past || at.skip > 0,
+            has_past: !with_past && first.shows.first().is_some_and(|show| is_past(visit, show)),
+            is_cut: !is_whole,
+            search: at.q,
         })
     }
 
+    /// Derives the events from the tickets, in a cluster without shows.
     async fn derived(visit: &Visit) -> Result<Listed, PageError> {
         let asked = [("seller", "me"), ("consistency", "stale")];
-        let (tickets, is_whole) = visit.api.rows::<Ticket>("/api/tickets", &asked, DERIVED_PAGES_MAX).await?;
-        let shows = Overview::all(tickets.iter()).iter().filter_map(ListedShow::derived).collect();
+        let (tickets, is_whole) = visit.api.rows::<Ticket>("/api/tickets", &asked, PAGES_MAX).await?;
+        let shows = Overview::all(tickets.iter()).iter().filter_map(ListedEvent::derived).collect();
         Ok(Listed { shows, is_cut: !is_whole, ..Listed::default() })
     }
 }

@@ -10,17 +10,17 @@ mod edit_show;
 mod event;
 mod kept;
 mod known_events;
-mod listed;
+pub mod listed;
 mod moved_seats;
 mod new_show;
 mod price_rows;
 mod prices;
+mod production;
 pub mod sale_actions;
 mod sales;
 mod sales_totals;
 mod seller_name;
 pub mod show;
-mod staff_show;
 mod stats;
 pub mod ticket_form;
 mod venue_map;
@@ -55,6 +55,9 @@ pub fn show_routes() -> PageRoutes {
         .page("/sell/shows/new", Load::Exempt, new_show::new)
         .form("/sell/shows/new", "", Load::Exempt, new_show::create)
         .page("/sell/shows/{id}", Load::Exempt, show::overview)
+        .page("/sell/shows/{id}/dates", Load::Exempt, production::show)
+        .page("/sell/shows/{id}/stock", Load::Exempt, new_show::stock_step::show)
+        .form("/sell/shows/{id}/stock", "", Load::Exempt, new_show::stock_step::save)
         .page("/sell/shows/{id}/edit", Load::Exempt, edit_show::edit)
         .form("/sell/shows/{id}/edit", "", Load::Exempt, edit_show::save)
         .form("/sell/shows/{id}", "/publish", Load::Exempt, show::publish)

@@ -28,6 +28,8 @@ struct PriceField {
     hint: String,
     saved_minor: u64,
     is_standard: bool,
+    /// The field with which a draft gets a reduced price next to this one.
+    reduced: Option<String>,
 }
 
 /// Returns the field of a category's standard price, or of a named one.
@@ -42,6 +44,7 @@ fn price_fields(show: &Show) -> Vec<PriceField> {
         hint: format!("Now {}", show.price(saved)),
         saved_minor: saved.minor_in(&show.currency).unwrap_or_default(),
         is_standard: name.is_none(),
+        reduced: (show.is_draft() && category.prices.is_empty()).then(|| format!("reduced-{}", category.id)),
     };
     let mut fields = Vec::new();
     for category in &show.categories {
@@ -106,6 +109,10 @@ fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageE
     for named in &category.prices {
         prices.push(json!({ "name": named.name, "price": price(Some(&named.name), &named.price)? }));
     }
+    let reduced = format!("reduced-{}", category.id);
+    if prices.is_empty() && !form.get(&reduced).is_empty() {
+        prices.push(json!({ "name": "Reduced", "price": price_in(form, &reduced, currency)?.plain() }));
+    }
     Ok(json!({ "name": category.name, "price": price(None, &category.price)?, "prices": prices }))
 }
 
@@ -113,7 +120,11 @@ fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageE
 pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     let show = own(&visit, &id).await?;
     let (mut alert, mut responses) = (String::new(), Vec::new());
+    let is_step = form.get("step") == "next";
     let saved = async {
+        if is_step && all_dates::is_chosen(&form) {
+            super::new_show::stock_step::fill_other_drafts(&visit, &show).await?;
+        }
         let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it)).collect();
         for (category, body) in show.categories.iter().zip(bodies?) {
             let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(&form));
@@ -125,6 +136,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok::<_, PageError>(())
     };
     match saved.await {
+        Ok(()) if is_step => Ok(crate::ui::visit::go(&format!("/sell{}?step=review", show.path()))),
         Ok(()) if all_dates::is_chosen(&form) => Ok(saved_for(&id, &form, &responses)),
         Ok(()) => Ok(back(&id, "prices")),
         Err(error) if error.is_correctable() => {

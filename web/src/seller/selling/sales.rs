@@ -19,6 +19,7 @@ use super::sales_totals::{Total, Totals};
 use crate::client::api::{Api, cursor_of, query};
 use crate::client::error::PageError;
 use crate::seller::csv_file::{self, CsvRows};
+use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::views::{SeatExt, order_number};
@@ -268,7 +269,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     ok(&SalesPage {
         deliveries,
         notice: super::sale_actions::notice(&uri),
-        chrome: Chrome::new(&visit, "sell"),
+        chrome: Chrome::new(&visit, back_office::REPORTS),
         totals,
         sales,
         next,

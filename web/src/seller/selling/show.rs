@@ -39,6 +39,9 @@ struct ShowPage {
     /// Whether the cluster deletes drafts.
     has_productions: bool,
     stats: SalesStats,
+    admitted: Option<crate::ui::money::Count>,
+    /// The page is the last step of "Create an event".
+    is_review: bool,
     /// The number of seats kept back, in words. Empty if there are none.
     kept: String,
     /// The ids of the dates that have kept their own values in a change of all.
@@ -80,16 +83,18 @@ async fn receipts_lack(visit: &Visit, show: &Show) -> Option<&'static str> {
 impl ShowPage {
     async fn read(visit: &Visit, id: &str, notice: &'static str, alert: String) -> Result<ShowPage, PageError> {
         let show = own(visit, id).await?;
-        let dates = other_dates(visit, &show, 0).await.unwrap_or_default();
-        let all_dates = AllDates::read(visit, &show, None).await.unwrap_or_default();
+        let dates = other_dates(visit, &show, 0).await?;
+        let all_dates = AllDates::read(visit, &show, None).await?;
         let has_productions = visit.version.has_productions();
-        let stats = SalesStats::read(&visit.api, &show).await;
+        let stats = SalesStats::read(visit, std::slice::from_ref(&show)).await?;
         let kept = count_kept(visit, &show).await;
         let receipts_lack = receipts_lack(visit, &show).await;
         let has_price = show.categories.iter().any(|it| it.price.minor_in(&show.currency) > Some(0));
         let lacks_profile = visit.version.has_receipts() && has_price && show.seller.is_none() && !show.is_cancelled();
         Ok(ShowPage {
             kept_dates: String::new(),
+            is_review: false,
+            admitted: super::stats::admitted(visit, &show).await,
             lacks_profile,
             chrome: Chrome::new(visit, "sell"),
             show,
@@ -106,6 +111,25 @@ impl ShowPage {
 
     fn has_tickets(&self) -> bool {
         has_tickets(&self.show)
+    }
+
+    /// Returns what a draft still lacks, each with the page that adds it.
+    fn missing(&self) -> Vec<(String, String)> {
+        let (show, here) = (&self.show, format!("/sell{}", self.show.path()));
+        let own = [
+            (!self.has_tickets(), "Tickets", "/stock"),
+            (show.categories.iter().any(|it| it.capacity.0 == 0), "Seats for every category", "/plan"),
+            (show.picture.is_none(), "A picture (optional)", "#picture"),
+            (show.description.is_empty(), "A description (optional)", "/edit#description"),
+            (show.categories.iter().all(|it| it.tax_rate.is_empty()), "A tax rate, if you charge tax", "/edit#taxRate"),
+        ];
+        let own =
+            own.into_iter().filter(|(lacks, ..)| *lacks).map(|(_, what, page)| (what.into(), format!("{here}{page}")));
+        let empty = self.dates.iter().filter(|date| date.is_draft() && self.has_tickets() && !has_tickets(date));
+        own.chain(
+            empty.map(|date| (format!("Tickets for {}", date.starts().local), format!("/sell{}/plan", date.path()))),
+        )
+        .collect()
     }
 
     fn is_cancelled(&self) -> bool {
@@ -181,8 +205,8 @@ pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<
     };
     let kept_dates = uri.query().and_then(|query| query.strip_prefix("done=kept-")).unwrap_or_default().into();
     match ShowPage::read(&visit, &id, notice, String::new()).await {
-        Err(error) if error.code() == "forbidden" => super::staff_show::show(&visit, &id).await,
-        shown => ok(&ShowPage { kept_dates, ..shown? }),
+        Err(error) if error.code() == "forbidden" => super::production::show(visit, Path(id)).await,
+        shown => ok(&ShowPage { kept_dates, is_review: uri.query() == Some("step=review"), ..shown? }),
     }
 }
 

@@ -1,47 +1,86 @@
-//! The figures of a show on its organiser's page that the show itself does not have: admissions and money.
+//! The figures of dates that the shows themselves do not have: admissions and money.
+
+use std::collections::BTreeMap;
 
 use holdfast_api::model::takings::ShowMoneyView;
+use holdfast_ledger::entities::Permission;
 use serde::Deserialize;
 
 use super::chart::Chart;
-use crate::client::api::Api;
-use crate::ui::money::Count;
+use crate::client::error::PageError;
+use crate::ui::money::{self, Count};
 use crate::ui::views::takings::Takings;
-use crate::ui::views::{SeatExt, Show};
+use crate::ui::views::{Counts, SeatExt, Show};
+use crate::ui::visit::Visit;
+use crate::ui::when::MomentExt;
 
-/// Pages of 100 hours with sales that the chart reads: more than a year of them.
-const HOUR_PAGES_MAX: usize = 100;
+/// Pages of 100 hours with sales, for all dates of a chart together. Each date gets at least one.
+const HOUR_PAGES_MAX: usize = 200;
 
-/// Each figure is left out while it cannot be read, so that the page still leads to the show's forms.
-#[derive(Default)]
+/// Returns the totals of each date. They are empty for staff who may not read them.
+pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<Takings>>, PageError> {
+    let mut all = Vec::new();
+    for date in dates {
+        let read = visit.api.get(format!("/api{}/takings?consistency=stale", date.path())).uncounted();
+        all.push(match visit.may_here(Permission::Sales) && !date.is_draft() {
+            true => read.json::<ShowMoneyView>().await?.totals,
+            false => Vec::new(),
+        });
+    }
+    Ok(all)
+}
+
+/// Adds up what is left of sales, in each currency.
+pub fn earned<'a>(takings: impl Iterator<Item = &'a Takings>) -> Option<String> {
+    let mut sums = BTreeMap::<&str, u64>::new();
+    for part in takings {
+        *sums.entry(part.currency.code()).or_default() += part.sold_minor.saturating_add_signed(-part.refunded_minor);
+    }
+    sums.into_iter().map(|(currency, minor)| money::of_minor(minor, currency)).reduce(|all, next| all + " and " + &next)
+}
+
+/// Adds up the seller's own tickets.
+pub fn counts(dates: &[Show]) -> Counts {
+    let sum = |of: fn(Counts) -> Count| Count(dates.iter().map(|date| of(date.own.unwrap_or(date.counts)).0).sum());
+    Counts {
+        free: sum(|it| it.free),
+        locked: sum(|it| it.locked),
+        sold: sum(|it| it.sold),
+        withdrawn: sum(|it| it.withdrawn),
+    }
+}
+
+pub async fn admitted(visit: &Visit, show: &Show) -> Option<Count> {
+    #[derive(Deserialize)]
+    struct Door {
+        admitted: Count,
+    }
+    // A cluster without gates counts nobody.
+    Some(visit.api.get(format!("/api{}/door", show.path())).uncounted().json::<Door>().await.ok()?.admitted)
+}
+
 pub struct SalesStats {
-    pub admitted: Option<Count>,
-    pub totals: Vec<Takings>,
+    /// For each date.
+    pub totals: Vec<Vec<Takings>>,
+    /// Of the dates in the currency of the first.
     pub chart: Option<Chart>,
-    /// The chart lacks the latest sales.
+    /// The chart lacks the latest hours.
     pub is_cut: bool,
 }
 
-#[derive(Deserialize)]
-struct Door {
-    admitted: Count,
-}
-
 impl SalesStats {
-    pub async fn read(api: &Api, show: &Show) -> SalesStats {
-        if show.is_draft() {
-            return SalesStats::default();
+    pub async fn read(visit: &Visit, dates: &[Show]) -> Result<SalesStats, PageError> {
+        let (totals, mut hours, mut is_cut) = (takings(visit, dates).await?, Vec::<Takings>::new(), false);
+        for (date, totals) in dates.iter().zip(&totals) {
+            if !totals.is_empty() && date.currency == dates[0].currency {
+                let (path, pages) =
+                    (format!("/api{}/takings/hours", date.path()), HOUR_PAGES_MAX.div_ceil(dates.len()));
+                let (rows, is_whole) = visit.api.rows(&path, &[("consistency", "stale")], pages).await?;
+                hours.extend::<Vec<Takings>>(rows);
+                is_cut |= !is_whole;
+            }
         }
-        let path = format!("/api{}", show.path());
-        let door = api.get(format!("{path}/door")).uncounted().json::<Door>().await;
-        let money = api.get(format!("{path}/takings")).uncounted().json::<ShowMoneyView>().await;
-        let hours = api.rows(&format!("{path}/takings/hours"), &[("consistency", "stale")], HOUR_PAGES_MAX).await;
-        let (hours, is_whole) = hours.unwrap_or((Vec::new(), true));
-        SalesStats {
-            admitted: door.ok().map(|door| door.admitted),
-            totals: money.map(|money| money.totals).unwrap_or_default(),
-            chart: Chart::of(&hours, &show.as_seat().zone()),
-            is_cut: !is_whole,
-        }
+        hours.sort_by_cached_key(|hour| hour.from.and_then(|from| from.ms()));
+        Ok(SalesStats { totals, chart: Chart::of(&hours, &dates[0].as_seat().zone()), is_cut })
     }
 }

@@ -75,7 +75,7 @@ impl TicketFormPage {
         let shown: &[&str] = if form_state.is(KEPT, FOR_EVENT) { &SEAT_FIELDS } else { &FIELDS };
         let alerts = form_state.errors_beside(shown).into_iter().map(str::to_string).collect();
         let version = ticket.as_ref().map(|ticket| ticket.version.to_string()).unwrap_or_default();
-        let chrome = Chrome::new(visit, if ticket.is_some() { "sell" } else { "new" });
+        let chrome = Chrome::new(visit, "sell");
         // The price that a ticket has needs no words.
         let saved = ticket.as_ref().and_then(|ticket| ticket.price.exact(&ticket.currency));
         let price_text = saved.map(PriceText::of).unwrap_or_default();

@@ -33,9 +33,9 @@ impl Group {
         }
     }
 
-    /// `Hold 2 seats for $124.00`
-    pub fn button(&self) -> String {
-        format!("{} for {}", hold_label(self.tickets.len(), self.kind.is_none()), self.total())
+    /// `2 tickets · $124.00`
+    pub fn summary(&self) -> String {
+        format!("{} ticket{} · {}", self.tickets.len(), if self.tickets.len() == 1 { "" } else { "s" }, self.total())
     }
 
     pub fn venue(&self) -> &str {
@@ -86,10 +86,4 @@ pub fn seat_number(ticket: &Ticket) -> Option<(&str, u32)> {
     let letters = label.trim_end_matches(|character: char| character.is_ascii_digit());
     let number = label[letters.len()..].parse().ok()?;
     (number > 0 || !letters.is_empty()).then_some((letters, number))
-}
-
-/// Returns the label of the button that locks tickets: `Hold 2 seats`.
-pub fn hold_label(quantity: usize, is_seated: bool) -> String {
-    let noun = if is_seated { "seat" } else { "ticket" };
-    format!("Hold {quantity} {noun}{}", if quantity == 1 { "" } else { "s" })
 }

@@ -4,7 +4,6 @@
 use super::dates;
 use crate::client::api::encoded;
 use crate::shop::resale::{ResaleOffers, resale_offers};
-use crate::ui::links::{Piece, pieces};
 use crate::ui::views::{Card, Show, in_one_line};
 use crate::ui::visit::Visit;
 use crate::ui::when::VenueTime;
@@ -78,10 +77,6 @@ impl Heading {
         let tag = card.tag.as_ref().filter(|_| card.price.is_empty());
         let price = tag.map_or(card.price.clone(), |tag| tag.words.clone());
         in_one_line(&[card.starts.text.clone(), card.venue.clone(), price])
-    }
-
-    pub fn description_pieces(&self) -> Vec<Piece<'_>> {
-        pieces(&self.description)
     }
 
     /// Returns the URL of a map that shows the venue.

@@ -82,7 +82,7 @@ fn current_steps<'a>(show: &Show, category: &'a Category, tickets: usize) -> Vec
 }
 
 /// Returns the amount of each ticket of a party that chooses no concession.
-pub fn current_amounts(show: &Show, category: &Category, tickets: usize) -> Vec<u64> {
+fn current_amounts(show: &Show, category: &Category, tickets: usize) -> Vec<u64> {
     let named = current_steps(show, category, tickets).into_iter().map(|named| &named.price);
     named.chain(std::iter::repeat(&category.price)).take(tickets).map(|price| minor(show, price)).collect()
 }
@@ -197,17 +197,30 @@ pub fn party_max(show: &Show) -> usize {
     show.tickets_per_buyer_max.unwrap_or(PARTY_MAX).clamp(1, PARTY_MAX)
 }
 
-/// Returns whether a form has a number for each kind. Otherwise it has one category, and the size of the party.
-pub fn is_by_kind(form: &Form) -> bool {
+/// Returns whether a form has a number for each kind. A released one has one category, and the size of the party.
+fn is_by_kind(form: &Form) -> bool {
     form.fields().iter().any(|(name, _)| name.starts_with(STANDARD))
 }
 
 /// Returns the number of tickets in a form.
 pub fn quantity(form: &Form) -> usize {
+    quantity_in(form, "")
+}
+
+/// Returns the number of tickets in one category, or in all if its id is empty.
+pub fn quantity_in(form: &Form, category: &str) -> usize {
     if !is_by_kind(form) {
-        return form.get("tickets").parse().unwrap_or_default();
+        return form
+            .get("tickets")
+            .parse()
+            .ok()
+            .filter(|_| category_id(form).starts_with(category))
+            .unwrap_or_default();
     }
-    let kinds = form.fields().iter().filter(|(name, _)| name.starts_with(STANDARD) || name.starts_with(NAMED));
+    let is_kind = |name: &str| {
+        name.strip_prefix(STANDARD).or(name.strip_prefix(NAMED)).is_some_and(|id| id.starts_with(category))
+    };
+    let kinds = form.fields().iter().filter(|(name, _)| is_kind(name));
     kinds.filter_map(|(_, count)| count.trim().parse().ok()).fold(0, usize::saturating_add)
 }
 

@@ -1,4 +1,4 @@
-//! The price classes of a seat map. Each has a colour and a letter, so that nobody depends on the colour alone.
+//! The price classes of a seat map. Each has a colour and a shape, so that nobody depends on the colour alone.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -7,7 +7,17 @@ use crate::ui::money::AmountExt;
 use crate::ui::views::Show;
 
 /// The price colours in the stylesheet.
-const COLOURS: usize = 5;
+const COLOURS: usize = 7;
+/// A square, a circle, a hexagon, a shield, a leaf and an arch. With the colours, they tell 42 categories apart.
+const SHAPES: [&str; 6] = [
+    "M3 3h30v30H3z",
+    "M2 18a16 16 0 0 1 32 0a16 16 0 0 1-32 0",
+    "M1 18l8-15h18l8 15l-8 15H9z",
+    "M3 3h30v21L18 35L3 24z",
+    "M3 3h14q16 0 16 16v14H19Q3 33 3 17z",
+    "M3 33V18a15 15 0 0 1 30 0v15z",
+];
+const RANGES_MAX: usize = 5;
 /// A plan marks seats by their category alone, so these words in its name select the marks.
 const RESTRICTED: [&str; 4] = ["restricted", "obstructed", "limited view", "partial view"];
 
@@ -15,7 +25,8 @@ const RESTRICTED: [&str; 4] = ["restricted", "obstructed", "limited view", "part
 pub struct Swatch {
     pub name: String,
     pub price: String,
-    pub letter: char,
+    /// The outline of a seat, as an SVG path.
+    pub shape: &'static str,
     pub colour: usize,
     pub is_wheelchair: bool,
     pub is_restricted: bool,
@@ -62,7 +73,7 @@ impl Legend {
     /// Returns a legend of at most five ranges of prices, the dearest first. The keys are the prices in minor units.
     pub fn of_prices(prices: &BTreeSet<u64>, currency: &str) -> Legend {
         let (mut legend, prices) = (Legend::default(), prices.iter().rev().copied().collect::<Vec<_>>());
-        for range in prices.chunks(prices.len().div_ceil(COLOURS).max(1)) {
+        for range in prices.chunks(prices.len().div_ceil(RANGES_MAX).max(1)) {
             range.iter().for_each(|minor| legend.add_class(minor.to_string(), *minor, currency));
             legend.add_swatch("", money::ranges(range.iter().map(|minor| (currency, *minor))));
         }
@@ -75,16 +86,12 @@ impl Legend {
         self.classes.insert(key, PriceClass { swatch: self.swatches.len(), price, plain, minor });
     }
 
-    /// The letter is an initial of the name if one is unused, because people remember that.
     fn add_swatch(&mut self, name: &str, price: String) {
-        let initials = name.split_whitespace().filter_map(|word| word.chars().next()).filter(char::is_ascii_alphabetic);
-        let mut letters = initials.map(|initial| initial.to_ascii_uppercase()).chain('A'..='Z');
-        let letter = letters.find(|letter| self.swatches.iter().all(|other| other.letter != *letter));
         let has = |words: &[&str]| words.iter().any(|word| name.to_lowercase().contains(word));
         self.swatches.push(Swatch {
             name: name.to_string(),
             price,
-            letter: letter.unwrap_or_else(|| char::from(b'a' + (self.swatches.len() % 26) as u8)),
+            shape: SHAPES[self.swatches.len() % SHAPES.len()],
             colour: self.swatches.len() % COLOURS,
             is_wheelchair: holdfast_intake::display::names_wheelchair_spaces(name),
             is_restricted: has(&RESTRICTED),

@@ -56,7 +56,7 @@ pub struct SeatMap {
     path: String,
     pub view: View,
     legend: Legend,
-    /// The sections. If there are seats too, a phone shows the sections in their place.
+    /// The sections of a plan that is too large for one page.
     overview: Option<Overview>,
     plan: Option<Arc<Plan>>,
     venue: Arc<MapView>,
@@ -130,8 +130,8 @@ impl SeatMap {
             return Err(PageError::no_page());
         }
         let listed = in_list_order(sections, &venue.outlines);
-        let shown = listed.chunks(SECTIONS_MAX).nth(if plan.is_some() { 0 } else { view.part });
-        let shown = shown.filter(|_| view.section.is_none() && sections.len() > 1);
+        let shown = listed.chunks(SECTIONS_MAX).nth(view.part);
+        let shown = shown.filter(|_| plan.is_none() && sections.len() > 1);
         Ok(SeatMap {
             path: show_path + "/seats",
             overview: shown.map(|sections| Overview::new(sections, &legend, &venue.outlines, !venue.surrounds_front)),
@@ -149,8 +149,7 @@ impl SeatMap {
         })
     }
 
-    pub(super) fn into_preview(mut self, is_large: bool) -> SeatMap {
-        self.hide_overview();
+    pub(super) fn into_preview(self, is_large: bool) -> SeatMap {
         SeatMap { is_large, is_preview: true, ..self }
     }
 
@@ -189,9 +188,8 @@ impl SeatMap {
         Ok(())
     }
 
-    /// Shows the seats on a phone too.
-    pub fn hide_overview(&mut self) {
-        self.overview = self.overview.take().filter(|_| self.plan.is_none());
+    fn has_drawing(&self) -> bool {
+        self.plan.is_some() || self.overview.as_ref().is_some_and(|overview| overview.drawing.is_some())
     }
 
     /// Returns the seats on this page, unless it has only sections.

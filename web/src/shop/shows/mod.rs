@@ -13,7 +13,7 @@ mod legend;
 pub mod live;
 mod map;
 pub mod map_preview;
-mod offer;
+pub mod offer;
 pub mod old_links;
 pub mod open;
 mod open_plan;

@@ -2,10 +2,8 @@
 
 use serde::Deserialize;
 
-use super::groups::hold_label;
-use super::kinds::{Kind, current_amounts, fingerprint, standard_field};
+use super::kinds::{Kind, fingerprint, party_max, standard_field};
 use crate::client::api::query;
-use crate::ui::money;
 use crate::ui::views::{Category, Show, seats_label};
 use crate::ui::visit::Visit;
 
@@ -13,11 +11,11 @@ use crate::ui::visit::Visit;
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BestSeats {
-    category_id: String,
-    section: String,
-    row: String,
-    seats: Vec<String>,
-    ticket_ids: Vec<String>,
+    pub category_id: String,
+    pub section: String,
+    pub row: String,
+    pub seats: Vec<String>,
+    pub ticket_ids: Vec<String>,
 }
 
 impl BestSeats {
@@ -36,14 +34,10 @@ impl BestSeats {
 
 pub struct Offer {
     pub id: String,
-    /// The value of its radio button.
+    /// Its [`fingerprint`].
     pub value: String,
     pub name: String,
-    /// The current price, with its [`Kind::note`] and [`Kind::steps`].
-    pub price: String,
-    pub note: String,
-    pub steps: String,
-    pub minor: u64,
+
     pub is_seated: bool,
     /// `Stalls, row C, seats 11–12`; empty without seats.
     pub place: String,
@@ -55,8 +49,7 @@ pub struct Offer {
     pub sells_standard: bool,
     /// The largest party that it seats together.
     pub largest: usize,
-    /// `Hold 2 seats for €116.00`
-    pub button: String,
+
     /// Why the party does not fit. `None` if it does.
     pub shortage: Option<String>,
     pub is_scarce: bool,
@@ -75,23 +68,13 @@ fn shortage(category: &Category, wanted: usize) -> Option<String> {
 }
 
 impl Offer {
-    /// Returns the kinds other than the standard price.
-    pub fn named(&self) -> Vec<&Kind> {
-        self.kinds.iter().filter(|kind| !kind.name.is_empty()).collect()
-    }
-
-    /// Returns whether one of those can be bought now.
-    pub fn has_choice(&self) -> bool {
-        self.named().into_iter().any(Kind::is_open)
+    /// Names a kind for a screen reader.
+    pub fn label(&self, kind: &Kind) -> String {
+        if kind.name.is_empty() { self.name.clone() } else { format!("{}, {}", self.name, kind.name) }
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
-        let (kinds, amounts) = (Kind::by_quantity(show, category), current_amounts(show, category, wanted));
-        let standard = kinds.iter().find(|kind| kind.name.is_empty());
-        let (minor, mut button) = (amounts.first().copied().unwrap_or_default(), hold_label(wanted, category.seated));
-        if kinds.iter().all(|kind| kind.name.is_empty() || !kind.is_open()) && minor > 0 {
-            button = format!("{button} for {}", money::of_minor(amounts.iter().sum(), &show.currency));
-        }
+        let kinds = Kind::by_quantity(show, category);
         let shortage = shortage(category, wanted);
         let best = best.iter().find(|best| best.category_id == category.id);
         let place = best.map(|best| {
@@ -102,10 +85,7 @@ impl Offer {
             id: category.id.clone(),
             value: fingerprint(show, category),
             name: category.name.clone(),
-            price: standard.map_or_else(|| show.price(&category.price), |kind| kind.price.clone()),
-            note: standard.map(|kind| kind.note.clone()).unwrap_or_default(),
-            steps: standard.map(|kind| kind.steps.clone()).unwrap_or_default(),
-            minor,
+
             is_seated: category.seated,
             place: place.unwrap_or_default(),
             ticket_ids: best.map(|best| best.ticket_ids.join(" ")).unwrap_or_default(),
@@ -113,8 +93,9 @@ impl Offer {
             standard_field: standard_field(category),
             sells_standard: category.sells_standard,
             largest: category.largest_group,
-            button,
-            can_wait: shortage.is_some() && category.sells_standard && category.capacity.0 >= wanted as u64,
+            can_wait: category.sells_standard
+                && category.largest_group < party_max(show)
+                && category.counts.free.0 < category.capacity.0,
             shortage,
             is_scarce: category.counts.is_scarce(),
             by_name_only: category.by_name_only,

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::groups::{Group, hold_label, kind_of, lines_of, price_minor};
+use super::groups::{Group, kind_of, lines_of, price_minor};
 use super::heading::{Heading, quantities};
 use super::held::{self, HeldTickets};
 use super::stock::{GROUPS_MAX, Stock, TOGETHER_MAX};
@@ -80,8 +80,6 @@ impl OpenShow {
 pub struct PageQuery {
     /// 0 until they have chosen.
     pub tickets: usize,
-    /// They want a number for each kind of ticket of an organised show.
-    pub mix: bool,
     section: String,
     /// The highest price of one ticket, as it was typed.
     max_price: String,
@@ -94,7 +92,7 @@ impl PageQuery {
     pub fn of(form: &Form) -> PageQuery {
         PageQuery {
             tickets: form.get("tickets").parse().unwrap_or_default(),
-            mix: false,
+
             section: form.get("section").to_string(),
             max_price: form.get("maxPrice").to_string(),
             moved: false,
@@ -155,14 +153,6 @@ impl OpenPage {
     /// Returns whether there may be more groups than the page shows.
     fn is_full(&self) -> bool {
         self.groups.len() == GROUPS_MAX
-    }
-
-    /// Returns the label of the button. It names a total only if it is the same for every choice.
-    fn button(&self) -> String {
-        match self.groups.as_slice() {
-            [first, rest @ ..] if rest.iter().all(|group| group.button() == first.button()) => first.button(),
-            _ => hold_label(self.wanted, false),
-        }
     }
 
     /// Returns a value that changes with the offers, so that an open page replaces their form.

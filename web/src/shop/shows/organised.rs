@@ -1,6 +1,5 @@
-//! The page of an organised show: a quantity, one offer for each category, the seat map and one button. The ledger chooses
-//! the best seats, unless the buyer ticks some. A party that no longer fits can join the category's waiting list.
-//! To mix categories and prices, the page has a number for each kind of ticket instead.
+//! The page of an organised show: a number for each kind of ticket, the seat map and one button. The ledger chooses the
+//! best seats, unless the buyer ticks some. A party that does not fit can join a category's waiting list.
 
 use askama::Template;
 use axum::extract::Path;
@@ -10,9 +9,8 @@ use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::code::{BuyersShow, Code};
-use super::groups::hold_label;
 use super::heading::{Heading, quantities};
-use super::kinds::{Kind, PRICE_CHANGED, category_id, is_by_kind, order, party_max, quantity};
+use super::kinds::{Kind, PRICE_CHANGED, category_id, order, party_max, quantity};
 use super::map::SeatMap;
 use super::offer::{BestSeats, Offer};
 use super::seat_map::hold_ticked;
@@ -38,10 +36,7 @@ pub struct OrganisedPage {
     wanted: usize,
     offers: Vec<Offer>,
     code: Code,
-    /// The visitor wants a number for each kind of ticket.
-    pub mixes: bool,
-    /// The cluster takes one order for several categories.
-    can_mix: bool,
+
     seat_prices: SeatPrices,
     map: Option<SeatMap>,
     /// The id of the category that is chosen.
@@ -61,45 +56,16 @@ impl OrganisedPage {
         quantities(self.wanted, party_max(&self.show))
     }
 
-    /// Returns the fields that the form of the quantity keeps.
-    fn kept(&self) -> Vec<(&str, &str)> {
-        Vec::new()
+    /// Returns how many tickets of a kind the visitor can order.
+    fn most(&self, offer: &Offer, kind: &Kind) -> usize {
+        if self.is_open() { party_max(&self.show).min(offer.largest).min(kind.most) } else { 0 }
     }
 
-    /// Returns the numbers of tickets that can have a named price, each with whether it is chosen.
-    fn shares(&self, offer: &Offer, kind: &Kind) -> Vec<(usize, bool)> {
-        self.up_to(self.wanted, kind, Kind::suggested(&offer.kinds))
-    }
-
-    /// Returns the numbers that a kind of ticket can have, each with whether it is chosen.
-    fn numbers(&self, offer: &Offer, kind: &Kind) -> Vec<(usize, bool)> {
-        let suggested = Kind::suggested(&offer.kinds).filter(|_| self.is_chosen(offer));
-        self.up_to(party_max(&self.show).min(offer.largest), kind, suggested)
-    }
-
-    /// Returns the numbers up to `most` that a kind's limit allows. The one that was sent is chosen. A new form has the
-    /// whole party at the `suggested` kind.
-    fn up_to(&self, most: usize, kind: &Kind, suggested: Option<&Kind>) -> Vec<(usize, bool)> {
-        let is_suggested = self.alert.is_empty() && suggested.is_some_and(|suggested| suggested.field == kind.field);
-        let most = most.min(kind.most);
-        let default = if is_suggested { self.wanted } else { 0 };
-        let chosen = self.form_state.value(&kind.field).parse().unwrap_or(default).min(most);
-        (0..=most).map(|number| (number, number == chosen)).collect()
-    }
-
-    /// Returns whether the page has a number for each kind of ticket, and not the size of the party and one offer. It
-    /// has for standing tickets of several kinds, without a standard price, and if the visitor wants to mix categories.
-    fn is_by_kind(&self) -> bool {
-        let kinds = self.offers.iter().flat_map(|offer| &offer.kinds);
-        let is_standing = kinds.count() > 1 && self.offers.iter().all(|offer| !offer.is_seated);
-        let is_suited = self.mixes || is_standing || self.offers.iter().any(|offer| !offer.sells_standard);
-        let has_stock = self.offers.iter().any(|offer| offer.largest > 0 && offer.kinds.iter().any(Kind::is_open));
-        self.is_open() && is_suited && has_stock && (self.can_mix || self.offers.len() == 1)
-    }
-
-    /// Returns whether the page links to its form with a number for each kind.
-    fn offers_mixing(&self) -> bool {
-        self.can_mix && !self.is_by_kind() && self.offers.iter().filter(|offer| offer.largest > 0).count() > 1
+    /// Returns the number that was sent. A new form has the whole party at the suggested kind.
+    fn count(&self, offer: &Offer, kind: &Kind) -> usize {
+        let suggested = Kind::suggested(&offer.kinds).filter(|_| self.is_chosen(offer) && self.alert.is_empty());
+        let default = if suggested.is_some_and(|suggested| suggested.field == kind.field) { self.wanted } else { 0 };
+        self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
     }
 
     fn colour(&self, offer: &Offer) -> Option<usize> {
@@ -113,8 +79,8 @@ impl OrganisedPage {
     /// Returns a value that changes with the offers, so that an open page replaces their form.
     fn state(&self) -> u64 {
         let offers = self.offers.iter().map(|offer| {
-            let open: Vec<bool> = offer.kinds.iter().map(Kind::is_open).collect();
-            format!("{} {} {} {:?} {open:?}", offer.value, offer.steps, offer.ticket_ids, offer.shortage)
+            let kinds: Vec<_> = offer.kinds.iter().map(|kind| (kind.is_open(), &kind.steps)).collect();
+            format!("{} {} {:?} {kinds:?}", offer.value, offer.ticket_ids, offer.shortage)
         });
         xxh3_64(format!("{} {}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
@@ -137,22 +103,8 @@ impl OrganisedPage {
         self.show.requires_verified_account && self.chrome.account().is_none()
     }
 
-    /// Returns the label of the button, if the party fits anywhere. It names a total only if there is one choice.
-    fn button(&self) -> Option<String> {
-        if self.is_by_kind() {
-            return Some("Hold these tickets".into());
-        }
-        match self
-            .offers
-            .iter()
-            .filter(|offer| offer.shortage.is_none() && offer.sells_standard)
-            .collect::<Vec<_>>()
-            .as_slice()
-        {
-            [] => None,
-            [only] => Some(only.button.clone()),
-            _ => Some(hold_label(self.wanted, false)),
-        }
+    fn can_order(&self) -> bool {
+        self.offers.iter().any(|offer| offer.kinds.iter().any(|kind| self.most(offer, kind) > 0))
     }
 
     /// Returns the categories whose waiting list the visitor can join.
@@ -190,8 +142,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
         chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),
         offers,
         code,
-        mixes: false,
-        can_mix: visit.version.has_price_rules(),
+
         seat_prices: SeatPrices::of(&show),
         map,
         waiting,
@@ -218,7 +169,7 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
         return Err(error);
     }
     let mut shown = page_of(visit, BuyersShow::read(visit, id).await?, quantity(form)).await;
-    shown.mixes = is_by_kind(form);
+
     if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none()) {
         shown.chosen = category_id(form).to_string();
     }
@@ -250,7 +201,11 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
 
 /// Returns whether the ledger chose other seats than the offer named.
 fn has_other_seats(order: &Order, form: &Form) -> bool {
-    let mut named = form.get(&format!("shown-{}", category_id(form))).split_whitespace();
+    let is_wanted = |(category, shown): &(&str, &str)| {
+        super::kinds::quantity_in(form, category) == shown.split_whitespace().count()
+    };
+    let shown = form.fields().iter().filter_map(|(name, ids)| Some((name.strip_prefix("shown-")?, ids.as_str())));
+    let mut named = shown.filter(is_wanted).flat_map(|(_, ids)| ids.split_whitespace());
     named.any(|ticket| order.tickets.iter().all(|line| Ok(line.id) != ticket.parse()))
 }
 

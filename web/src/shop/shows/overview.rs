@@ -26,6 +26,8 @@ pub struct Tile {
     /// `£34.00`, `from £34.00`, or why nothing can be bought.
     pub price: String,
     pub free: Count,
+    /// The lowest price of a free seat, in minor units and as it is shown.
+    lowest: Option<(u64, String)>,
     /// The colour of most of its free seats. `None` if no seat is free.
     pub colour: Option<usize>,
 }
@@ -88,6 +90,7 @@ impl Tile {
                 None if known.is_empty() => "Not on sale".into(),
                 None => "Sold out".into(),
             },
+            lowest: prices().map(|class| (class.minor, class.price.clone())).min(),
             free: Count(free().map(|(free, _)| *free).sum()),
             colour: free().max_by_key(|(free, _)| *free).map(|(_, (_, swatch))| swatch.colour),
         }
@@ -134,5 +137,31 @@ impl Overview {
         let tiles: Vec<Tile> = sections.iter().map(|section| Tile::new(section, legend)).collect();
         let drawing = (outlines.len() == tiles.len()).then(|| Drawing::new(outlines, &tiles, has_stage));
         Overview { tiles, drawing }
+    }
+
+    /// Groups many sections by their stand: `West 136` is in `West`, and `136` in `100s`. A single group has no name.
+    pub fn stands(&self) -> Vec<(String, Vec<&Tile>)> {
+        let mut stands: Vec<(String, Vec<&Tile>)> = Vec::new();
+        for tile in &self.tiles {
+            let name = match split_number(tile.caption()) {
+                ("", number) if number.len() > 2 => format!("{}00s", &number[..number.len() - 2]),
+                (words, "") => words.rsplit_once(' ').map_or(words, |(stand, _)| stand).into(),
+                (words, _) => words.trim_end_matches([' ', '-']).into(),
+            };
+            match stands.iter_mut().find(|(other, _)| *other == name) {
+                Some((_, tiles)) => tiles.push(tile),
+                None => stands.push((name, vec![tile])),
+            }
+        }
+        let helps = self.tiles.len() > 2 * UNSORTED_MAX && (2..=self.tiles.len() / 2).contains(&stands.len());
+        if helps { stands } else { vec![(String::new(), self.tiles.iter().collect())] }
+    }
+
+    /// `4,800 free, from £34.00`
+    pub fn summary(tiles: &[&Tile]) -> String {
+        match tiles.iter().filter_map(|tile| tile.lowest.as_ref()).min() {
+            Some((_, price)) => format!("{} free, from {price}", Count(tiles.iter().map(|tile| tile.free.0).sum())),
+            None => "Sold out".into(),
+        }
     }
 }

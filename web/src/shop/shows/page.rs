@@ -20,9 +20,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     let Query(asked) = Query::<PageQuery>::try_from_uri(&uri).unwrap_or_default();
     let read = BuyersShow::read(&visit, &id).await?;
     if read.show.is_organised() {
-        let mut shown = organised::page_of(&visit, read, asked.tickets).await;
-        shown.mixes = asked.mix;
-        return ok(&shown);
+        return ok(&organised::page_of(&visit, read, asked.tickets).await);
     }
     let BuyersShow { show, paused, .. } = read;
     if let Some(successor) = successor(&visit, &show).await? {

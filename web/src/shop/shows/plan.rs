@@ -18,10 +18,6 @@ const BOTTOM: i32 = 44;
 /// The width of a character of a heading.
 const HEADING_CHARACTER: i32 = 10;
 const WIDTH_MIN: i32 = 320;
-/// A wider drawing does not fit a phone.
-const PHONE_WIDTH_MAX: i32 = 340;
-/// A wider drawing would have targets below 24 pixels if it were scaled to the column of a large screen.
-const SCALED_WIDTH_MAX: i32 = 1_120;
 /// The most seats on one page, and the segments of a row that are kept together on one.
 const PART_SEATS_MAX: usize = 1_200;
 const LINE_SEATS_MAX: usize = 256;
@@ -246,16 +242,6 @@ impl Part {
                 ends.retain(|end| has_room(end.x, end.y + *y, PITCH / 4) && !is_in_heading(end.x, end.y + *y));
             }
         }
-    }
-
-    /// Returns whether a large screen may scale it to its column.
-    pub fn is_scalable(&self) -> bool {
-        self.width <= SCALED_WIDTH_MAX
-    }
-
-    /// Returns whether a phone shows only a part of its width.
-    pub fn is_wide(&self) -> bool {
-        self.width - 2 * MARGIN > PHONE_WIDTH_MAX
     }
 
     /// Returns all segments, in the order of the drawing.

@@ -68,7 +68,7 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
         let stock = visit.pages.cache::<StockCache>().get(visit.public_api(), &show).await?;
         SeatMap::of_tickets(&show, stock.untaken().into_iter().filter(|ticket| !visit.is(&ticket.user_id)), view)?
     };
-    map.hide_overview();
+
     let admission = Admission::read(visit, &show).await;
     map.is_open &= !admission.needs_pass;
     let chrome = Chrome::new(visit, "home").paused(paused);

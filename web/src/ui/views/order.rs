@@ -5,7 +5,6 @@ use holdfast_api::model::payments::PaymentView;
 use holdfast_api::model::refunds::RefundRequestView;
 use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_events::wire::types::{CancelReason, OrderStatus};
-use holdfast_intake::display;
 use holdfast_ledger::card_amounts;
 
 use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
@@ -43,25 +42,11 @@ impl LineExt for Line {
     }
 
     fn kind(&self) -> String {
-        let (event, place) = (self.seat.event_name.as_deref().unwrap_or_default(), self.seat.place());
-        if place.is_empty() {
-            return self
-                .title
-                .strip_prefix(event)
-                .and_then(|rest| rest.strip_prefix(", "))
-                .unwrap_or(&self.title)
-                .into();
-        }
-        display::ticket_kind(&self.title, event, self.seat.section.as_deref(), &place).into()
+        self.seat.kind_in(&self.title)
     }
 
     fn name(&self) -> String {
-        let event = self.seat.event_name.as_deref().filter(|event| self.title.starts_with(&format!("{event}, ")));
-        match (event, self.kind()) {
-            (None, _) => self.title.to_string(),
-            (Some(event), kind) if kind.is_empty() => event.to_string(),
-            (Some(event), kind) => format!("{event}, {kind}"),
-        }
+        self.seat.name_in(&self.title)
     }
 }
 

@@ -2,6 +2,7 @@
 //! members.
 
 use holdfast_api::model::seat::SeatView;
+use holdfast_intake::display::ticket_kind;
 use holdfast_intake::moment::Zone;
 
 use super::labels::{event_label, in_one_line, place_beside, seat_label, seat_parts};
@@ -22,6 +23,10 @@ pub trait SeatExt {
     fn event_beside(&self, title: &str) -> String;
     /// Returns event, venue and place in one line, without the parts that `title` already contains.
     fn details_beside(&self, title: &str) -> String;
+    /// Returns what a ticket's title adds to the event's name and the seat, such as `Reduced`.
+    fn kind_in(&self, title: &str) -> String;
+    /// Returns a ticket's title, without a category that only repeats the seat.
+    fn name_in(&self, title: &str) -> String;
     /// Returns the path of its event's page, if it names the event and the start.
     fn event_page(&self) -> Option<String>;
     /// Returns the end of a path that names its event without an id: `/Cubs%20at%20Dodgers/2027-07-26T02:10Z`.
@@ -66,6 +71,23 @@ impl SeatExt for Seat {
 
     fn event_beside(&self, title: &str) -> String {
         event_label(title, self.event_name.as_deref(), self.venue.as_deref())
+    }
+
+    fn kind_in(&self, title: &str) -> String {
+        let (event, place) = (self.event_name.as_deref().unwrap_or_default(), self.place());
+        if place.is_empty() {
+            return title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into();
+        }
+        ticket_kind(title, event, self.section.as_deref(), &place).into()
+    }
+
+    fn name_in(&self, title: &str) -> String {
+        let event = self.event_name.as_deref().filter(|event| title.starts_with(&format!("{event}, ")));
+        match (event, self.kind_in(title)) {
+            (None, _) => title.to_string(),
+            (Some(event), kind) if kind.is_empty() => event.to_string(),
+            (Some(event), kind) => format!("{event}, {kind}"),
+        }
     }
 
     fn details_beside(&self, title: &str) -> String {

@@ -69,6 +69,15 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     let shows = Shows::of(visit, &tickets).await?;
     let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
     let (site, brand) = (visit.pages.app.settings.public_url.clone(), visit.brand.clone());
+    let logo = match &brand.logo {
+        // The codes do not wait for a logo.
+        Some(logo) => visit.api.get(&logo.url).uncounted().send().await.ok().map(|file| pdf::Logo {
+            jpeg: file.bytes()[..].into(),
+            width: logo.width,
+            height: logo.height,
+        }),
+        None => None,
+    };
     let workers = if tickets.len() <= SMALL_PAGES_MAX { &*PRINTING } else { &visit.pages.app.file_workers };
     let print = move || {
         let mut pages = Vec::with_capacity(tickets.len());
@@ -76,7 +85,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
             pages.extend(ticket.qr_code(&site)?.map(|code| pdf_page(ticket, &shows, starts, price, code)));
         }
         let colour = brand.accent.as_ref().map_or("", |accent| &accent.light);
-        pdf::tickets(pdf::Shop { name: &brand.name, colour }, &pages).map_err(|error| {
+        pdf::tickets(pdf::Shop { name: &brand.name, colour, logo: logo.as_ref() }, &pages).map_err(|error| {
             tracing::error!(%error, "a ticket could not be printed");
             PageError::ours()
         })

@@ -142,7 +142,7 @@ async fn the_organiser_refunds_a_buyer_who_has_telephoned_and_the_seat_is_on_sal
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_request_shows_on_my_listings_names_its_buyer_and_frees_its_seat() {
+async fn a_request_shows_in_the_back_office_names_its_buyer_and_frees_its_seat() {
     let mut theatre = Theatre::open().await;
     for (seat, relist, notice, stock) in
         [(0, "yes", "go on sale again", [13, 0, 0]), (1, "", "stay off sale", [12, 0, 0])]
@@ -157,7 +157,7 @@ async fn a_request_shows_on_my_listings_names_its_buyer_and_frees_its_seat() {
         buyer.until(&format!("/api/orders/{order}"), |order| order.body["refunded"] == 40).await;
         assert_eq!(theatre.show.stock().await, stock);
     }
-    theatre.organiser.get("/sell").await.has("Refund requests</a>");
+    theatre.organiser.get("/sell/orders").await.has("Refund requests</a>");
 }
 
 #[tokio::test(start_paused = true)]

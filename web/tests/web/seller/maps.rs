@@ -200,9 +200,9 @@ async fn an_arena_lists_its_sections_by_name_and_turns_each_towards_the_field() 
     let (browser, mut show) = draft(SHARED_URL).await;
     let mut file = "section,row,seat,category,price,x,y\n".to_string();
     for (side, stand) in ["North", "East", "South", "West"].into_iter().enumerate() {
-        for at in 0..18_i32 {
-            let (block, row, seat) = (at / 6, at % 6 / 3 + 1, at % 3 + 1);
-            let (along, away) = (block * 4 + seat - 6, 40 + row);
+        for at in 0..270_i32 {
+            let (block, row, seat) = (at / 90, at % 90 / 9 + 1, at % 9 + 1);
+            let (along, away) = (block * 10 + seat - 15, 90 + row);
             let (x, y) = [(along, -away), (away, along), (-along, away), (-away, -along)][side];
             file += &format!("{stand} {},{row},{seat},Seats,9,{x},{y}\n", block + 9);
         }
@@ -214,14 +214,14 @@ async fn an_arena_lists_its_sections_by_name_and_turns_each_towards_the_field() 
     assert_eq!(names.take(4).collect::<Vec<_>>(), ["East 9", "East 10", "East 11", "North 9"]);
     for stand in ["North", "East", "South", "West"] {
         let section = browser.get(&format!("/shows/{}/seats?section={stand}%209", show.id)).await.is(200);
-        assert_eq!(drawn(&section.has("class=\"stage\"")), "1: 3 2 1; 2: 3 2 1", "{stand}");
+        assert!(drawn(&section.has("class=\"stage\"")).starts_with("1: 9 8 7 6 5 4 3 2 1; 2: 9 8"), "{stand}");
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_section_is_listed_at_the_price_of_an_ordinary_seat() {
     let (browser, mut show) = draft(SHARED_URL).await;
-    let lines = "Stalls,A,1-2,Stalls,40\nStalls,W,1-2,Wheelchair,15\nSide,W,1-2,Wheelchair,15\n";
+    let lines = "Stalls,A,1-2,Stalls,40\nStalls,W,1-2,Wheelchair,15\nSide,W,1-2,Wheelchair,15\nGods,1-50,1-20,Gods,9\n";
     import(&mut show, &format!("{HEADER}{lines}")).await;
     let page = browser.get(&format!("/shows/{}", show.id)).await.is(200);
     page.has("Stalls</b> <span>$40.00</span> <span>4 free").has("Side</b> <span>$15.00</span>");

@@ -48,7 +48,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
         .await
         .is(200)
         .has("£32.50")
-        .has(">Reduced</strong> <span class=\"tabular\">£20.00")
+        .has(">Reduced</bdi> <span class=\"tabular\">£20.00")
         .has("Doors open at 19:00")
         .has_not("Stalls");
     buyer.hold(public, "best").await;

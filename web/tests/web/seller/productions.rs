@@ -249,3 +249,22 @@ async fn a_festival_is_current_on_each_of_its_days() {
     browser.get("/sell").await.has("Folk");
     browser.get(&format!("/?from={0}&until={0}", &at(0)[..10])).await.has("Folk");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_buyer_becomes_an_organiser_and_imports_one_plan_for_all_dates() {
+    let (organiser, _) = Browser::signed_up().await;
+    organiser.get("/orders").await.has("Organise an event").has_not("Back office");
+    let first = [&play("Earnest")[..8], &[("taxRate", "7"), ("step", "next")]].concat();
+    let manage = organiser.submit(NEW, NEW, &first).await.is(303).location.replace("/stock", "");
+    organiser.get("/orders").await.has("Back office");
+    let (plan, rows) =
+        (format!("{manage}/plan"), [("csv", "section,rows,seats,category,price\nStalls,A-B,1-6,Stalls,30")]);
+    let preview = organiser.submit(&format!("{plan}?step=next"), &plan, &rows).await.is(200);
+    let prices = organiser.answer(preview, &plan, &[]).await.is(303).location;
+    let reduced = format!("reduced-{}", organiser.get(&prices).await.after("name=\"reduced-"));
+    let review =
+        organiser.submit(&prices, &format!("{prices}/save"), &[ALL, ("step", "next"), (&reduced, "12")]).await.is(303);
+    organiser.get(&review.location).await.has("Publish all 3 dates");
+    let stalls = &dates(&organiser, &manage).await[2]["categories"][0];
+    assert_eq!(json!([stalls["free"], stalls["taxRate"], stalls["prices"][0]["price"]]), json!([12, "7", 12]));
+}

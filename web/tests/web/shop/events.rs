@@ -39,10 +39,10 @@ async fn two_adjacent_seats_are_one_order_and_one_payment() {
     let (browser, _) = Browser::signed_up().await;
     browser.get("/?q=adjacent+night").await.is(200).has(&format!("href=\"{here}\""));
     let asked = browser.get(&here).await.is(200).has("How many tickets?").has("3 tickets are left");
-    asked.has("Fri 25 Jul 2031, 19:10 Los Angeles time").has("Hold 2 seats for $120.00");
+    asked.has("Fri 25 Jul 2031, 19:10 Los Angeles time").has("2 tickets · $120.00");
 
     let groups = browser.get(&format!("{here}?tickets=2")).await.is(200);
-    let groups = groups.has("Section 12, row 4, seats 5–6").has("Hold 2 seats for $120.00").has_not("seats 6–8");
+    let groups = groups.has("Section 12, row 4, seats 5–6").has("2 tickets · $120.00").has_not("seats 6–8");
     let order = browser.answer(groups, &format!("{here}/hold"), &[]).await.is(303).location;
     browser.get(&order).await.is(200).has("row 4, seats 5–6").has("Pay $120.00");
     browser.submit(&order, &format!("{order}/pay"), &[("token", "tok_visa")]).await.is(303);
@@ -148,7 +148,7 @@ async fn tickets_without_seats_are_grouped_by_kind_and_nobody_loses_the_race() {
         list(&mut seller, "Fest", json!({"title": "Day ticket", "price": 80})).await;
     }
     let here = page_of(&mut seller, &parking).await;
-    let shown = Browser::new().get(&here).await.is(200).has("Hold 2 tickets for $160.00").has_not("Parking pass");
+    let shown = Browser::new().get(&here).await.is(200).has("2 tickets · $160.00").has_not("Parking pass");
     assert_eq!(shown.html.matches("name=\"seats\"").count(), 1, "a kind is offered once");
     Browser::new().get(&format!("{here}?tickets=1")).await.is(200).has("Parking pass").has("Day ticket");
 
@@ -219,12 +219,7 @@ async fn another_venue_is_another_show_and_any_name_has_a_page() {
     list(&mut seller, "Messiah", json!({"venue": "Abbey, Bath", "price": 25})).await;
     let both = browser.get("/events/Messiah/2031-05-03T18:00Z").await.is(200).has("several venues");
     both.has("Town hall, Leeds").has("Abbey, Bath");
-    browser
-        .get(&page_of(&mut seller, &leeds).await)
-        .await
-        .is(200)
-        .has("Hold 1 ticket for $30.00")
-        .has("1 ticket is left");
+    browser.get(&page_of(&mut seller, &leeds).await).await.is(200).has("1 ticket · $30.00").has("1 ticket is left");
 
     let dots = list(&mut seller, "..", json!({})).await;
     let link = browser.get(&format!("/tickets/{dots}")).await.is(200).after("href=\"/shows/");

@@ -36,7 +36,7 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     let order = guest.hold(&here, "best").await;
     guest.submit(&here, &format!("{here}/best"), &[]).await.is(409).has("You already hold tickets").has(&order);
     let pay = format!("{order}/pay");
-    guest.get(&order).await.is(200).has("You need no account").has_not("type=\"password\"").has_not("My listings");
+    guest.get(&order).await.is(200).has("You need no account").has_not("type=\"password\"").has_not("Back office");
     let typo = guest.submit(&order, &pay, &[("token", "tok_visa"), ("email", "me@nowhere")]).await.is(400);
     let typo = typo.has("id=\"email-error\"").has("value=\"me@nowhere\"");
     guest.answer(typo, &pay, &[("token", "tok_visa"), ("email", &email)]).await.is(303);

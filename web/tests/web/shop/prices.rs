@@ -35,7 +35,7 @@ async fn one_order_has_a_number_for_each_kind_of_each_category() {
     show.publish().await;
     let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
     let open = browser.get(&here).await.is(200).has("Only 1 left at this price").has("From Mon 2 Jun, 10:00");
-    let open = open.has_not("Gone</strong>").has_not("type=\"radio\"").has_not(&format!("named-{advance}-2"));
+    let open = open.has_not("Gone</bdi>").has_not("type=\"radio\"").has_not(&format!("named-{advance}-2"));
     let fields = [format!("standard-{early}"), format!("standard-{advance}")];
     let open = open.has("Later: $12.00").has_not(&format!("named-{advance}-0"));
     let chosen = [(fields[0].as_str(), "1"), (fields[1].as_str(), "2")];
@@ -48,12 +48,12 @@ async fn one_order_has_a_number_for_each_kind_of_each_category() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn seats_and_standing_tickets_mix_on_request() {
+async fn seats_and_standing_tickets_mix() {
     let (mut show, stalls) = theatre(json!({}), json!([{"name": "Reduced", "price": 24}])).await;
     let floor = show.category(json!({"name": "Standing", "price": 10, "capacity": 9})).await;
     let (browser, here) = (Browser::new(), page(&show));
     let mix = format!("{here}?mix=true");
-    browser.get(&here).await.is(200).has(&mix).has("<bdi>Reduced</bdi>: $24.00");
+    browser.get(&here).await.is(200).has("$24.00");
     let fields = [format!("standard-{stalls}"), format!("named-{stalls}-0"), format!("standard-{floor}")];
     let chosen: Vec<(&str, &str)> = fields.iter().map(|field| (field.as_str(), "1")).collect();
     let order = browser.submit(&mix, &format!("{here}/best"), &chosen).await.is(303).location;
@@ -148,8 +148,8 @@ async fn the_form_saves_the_rules_and_a_change_of_all_prices_keeps_them() {
 async fn a_concession_is_never_suggested() {
     let prices = json!([{"name": "Carer", "price": 0, "limit": 9}, {"name": "Young", "price": 5, "limit": 9, "byNameOnly": true}]);
     let (show, _) = theatre(json!({}), prices).await;
-    let open = Browser::new().get(&page(&show)).await.is(200);
-    open.has("data-minor=\"0\"><option selected>0").has("data-minor=\"500\"><option selected>0");
+    let browser = Browser::new();
+    browser.get(&browser.hold(&page(&show), "best").await).await.has("Pay $64.00");
 }
 
 #[tokio::test(start_paused = true)]

@@ -48,7 +48,7 @@ async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is
     sale.open().await;
     let (buyer, here) = (Browser::at(&sale.world.url), format!("/shows/{}", sale.show.id));
     let (seats, room) = (format!("{here}/seats"), format!("{here}/room"));
-    buyer.get(&seats).await.is(200).has("Join the waiting room").has(" inert").has_not("id=\"hold-seats\"");
+    buyer.get(&seats).await.is(200).has("Join the waiting room").has(" inert").has_not("id=\"hold\"");
     buyer.submit(&seats, &format!("{room}/join"), &[]).await.is(303);
     sale.status_when(|room| room["called"] == 1).await;
     // Joining goes straight through an empty room, unless its advance is late.
@@ -56,7 +56,7 @@ async fn the_map_leads_to_the_room_before_seats_are_chosen_and_a_postponement_is
     while waiting.location != here {
         waiting = buyer.answer(waiting, &format!("{room}/enter"), &[]).await;
     }
-    buyer.get(&seats).await.is(200).has("Your turn").has("id=\"hold-seats\"").has_not(" inert");
+    buyer.get(&seats).await.is(200).has("Your turn").has("id=\"hold\"").has_not(" inert");
 
     sale.show.send("PATCH", "", json!({"saleStartsAt": "2098-01-01T10:00:00Z"})).await.is(200);
     sale.status_when(|room| room["draw"] == 2).await;

@@ -83,7 +83,9 @@ async fn only_its_organiser_sees_the_map_of_a_draft() {
         show.send("POST", "/seats", json!({"segments": [segment(&category, "Front", row, 2)]})).await.is(200);
     }
     let shown = organiser.get(&page(&show)).await.is(200).has("Seat 2, Wheelchair space, $20.00").has_not("data-free");
-    shown.has(">S</b>").has(" restricted\" aria-hidden=\"true\">R</b>").has("♿");
+    let shown = shown.has(" restricted\"").has("♿");
+    let shapes = [0, 1, 2].map(|class| shown.after(&format!("id=\"class-{class}\"><path d=\"")));
+    assert_eq!(std::collections::BTreeSet::from(shapes).len(), 3);
     for path in ["/seats", "/seats/free"] {
         Browser::new().get(&format!("{}{path}", page(&show))).await.is(404);
     }

@@ -30,13 +30,13 @@ async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
     show.category(json!({"name": "Standing", "price": 20, "capacity": 1})).await;
     let (browser, here) = (Browser::new(), page(&show));
     let shown = browser.get(&here).await.is(200).has("$58.00").has("$20.00").has("Only 1 left");
-    let shown = shown.has(">Hold 2 seats for $116.00</button>").has("Refunds until 7 February.");
+    let shown = shown.has(">Continue</button>").has("Refunds until 7 February.");
     let shown = shown.has("Front, row 1, seats 3–4");
     assert_eq!(shown.html.matches("id=\"hold\"").count(), 1);
     let order = browser.hold(&here, "best").await;
     let checkout = browser.get(&order).await.is(200).has(" · 2 tickets</h1>").has("Refunds until 7 February.");
     checkout.has("Front, row 1, seats 3–4").has("2 × $58.00").has("Release these seats").has("Pay $116.00");
-    browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has_not("id=\"hold\"");
+    browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has("max=\"6\"");
 }
 
 #[tokio::test(start_paused = true)]
@@ -59,13 +59,13 @@ async fn a_new_price_is_shown_before_anything_is_held() {
     let floor = show.category(category(20)).await;
     show.publish().await;
     let (browser, here, best) = (Browser::new(), page(&show), format!("{}/best", page(&show)));
-    let open = browser.get(&here).await.is(200).has("Child</strong> <span class=\"tabular\">$5.00");
+    let open = browser.get(&here).await.is(200).has("Child</bdi> <span class=\"tabular\">$5.00");
     show.send("PUT", &format!("/categories/{floor}"), category(30)).await.is(200);
     let child = format!("named-{floor}-0");
     let asked = browser.answer(open, &best, &[(&child, "1")]).await.is(400).has("The price has changed").has("$30.00");
     assert_eq!(show.stock().await, [9, 0, 0]);
     let order = browser.answer(asked, &best, &[(&child, "1")]).await.is(303).location;
-    browser.get(&order).await.is(200).has("Child").has("Pay $35.00");
+    browser.get(&order).await.is(200).has("Child").has("Pay $65.00");
 }
 
 #[tokio::test(start_paused = true)]
@@ -79,6 +79,12 @@ async fn free_tickets_need_no_card() {
     guest.get(&order).await.is(200).has("Get the free tickets").has_not("Test cards");
     guest.submit(&order, &format!("{order}/pay"), &[("email", &new_email())]).await.is(303);
     guest.get(&order).await.is(200).has("The tickets are yours").has_not("Paid.");
+    let ticket = guest.get(&order).await.has("Give tickets back").after("name=\"ticket\" value=\"");
+    guest.submit(&order, &format!("{order}/refund-request"), &[("ticket", &ticket)]).await.is(303);
+    guest.get(&order).await.has("You offered to give tickets back");
+    let grant = order.replace("/orders", "/api/refund-requests") + "/grant";
+    assert!(show.organiser.clone().post(&grant, json!({})).await.status < 300);
+    guest.get(&order).await.has("1 of 2 tickets is");
 }
 
 #[tokio::test(start_paused = true)]
@@ -89,7 +95,7 @@ async fn a_sold_out_show_has_a_waiting_list() {
     Browser::new().get(&here).await.is(200).has("Sold out for now").has("Sign in to join the waiting list");
     let (waiter, _) = Browser::signed_up().await;
     let category = waiter.get(&here).await.is(200).has_not("id=\"hold\"").after("name=\"category\"><option value=\"");
-    let (wait, chosen) = (format!("{here}/wait"), [("category", category.as_str())]);
+    let (wait, chosen) = (format!("{here}/wait"), [("category", category.as_str()), ("tickets", "2")]);
     waiter.submit(&here, &wait, &chosen).await.is(303);
     waiter.submit(&here, &format!("{here}/leave"), &[]).await.is(303);
     waiter.get(&here).await.is(200).has_not("You are on the waiting list");
@@ -183,4 +189,11 @@ async fn a_cancelled_show_keeps_its_page_and_sells_nothing() {
     let shown = Browser::new().get(&page(&show)).await.is(200).has("This event is cancelled").has("Town Hall");
     shown.has_not("id=\"hold\"").has_not("name=\"seat\"").has_not("waiting list");
     Browser::new().get(&format!("/shows/{NO_SUCH_ID}")).await.is(404);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_sections_of_a_stadium_are_grouped_by_stand() {
+    let names: Vec<String> = (1..=30).map(|number| format!("{} {number}", ["East", "West"][number % 2])).collect();
+    let show = seated(&names.iter().map(String::as_str).collect::<Vec<_>>(), 1, 40).await;
+    Browser::new().get(&page(&show)).await.has("<bdi>West</bdi> <span class=\"quiet\">600 free, from $58.00");
 }

@@ -199,6 +199,7 @@ fn expect(step: Step, response: Option<Response>, status: StatusCode) -> Result<
 
 /// Returns the categories of a show's page, each with whether it can be chosen.
 fn offers(html: &str) -> Vec<(&str, bool)> {
-    let inputs = html.split("name=\"category\"").skip(1).filter_map(|rest| rest.split('>').next());
-    inputs.filter_map(|input| Some((quoted_after(input, "value=")?, !input.contains(" disabled")))).collect()
+    let offers = html.split("name=\"seen-").skip(1).filter_map(|rest| rest.split("</fieldset>").next());
+    let fits = |offer| quoted_after(offer, " max=").and_then(|most| most.parse().ok()) >= Some(PARTY);
+    offers.filter_map(|offer| Some((quoted_after(offer, "value=")?, fits(offer)))).collect()
 }

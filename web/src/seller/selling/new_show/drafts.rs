@@ -11,6 +11,7 @@ use crate::seller::selling::details::Details;
 use crate::ui::views::Show;
 
 /// Everything that a form asks for.
+#[derive(Default)]
 pub struct Drafts {
     /// The details of each date.
     pub dates: Vec<Details>,
@@ -41,7 +42,7 @@ impl Drafts {
         Ok(())
     }
 
-    async fn stock(&self, api: &Api, show: &Show) -> Result<(), PageError> {
+    pub async fn stock(&self, api: &Api, show: &Show) -> Result<(), PageError> {
         let path = format!("/api{}", show.path());
         if let Some(picture) = self.picture.as_ref().filter(|_| show.picture.is_none()) {
             api.put_file(format!("{path}/picture"), picture.clone()).uncounted().send().await?;
@@ -57,4 +58,16 @@ impl Drafts {
         }
         Ok(())
     }
+}
+
+/// The most seats that one form adds, in all its dates. An account may add as many in a minute.
+const SEATS_MAX: usize = 100_000;
+
+pub fn check_seats(seats: usize, dates: usize) -> Result<(), PageError> {
+    if dates == 1 || seats * dates <= SEATS_MAX {
+        return Ok(());
+    }
+    let message =
+        "One form adds at most 100,000 seats in all its dates. Enter fewer dates, and add the others afterwards.";
+    Err(PageError::bad("too_many_seats", message))
 }

@@ -17,7 +17,7 @@ pub struct Lines<const N: usize> {
 }
 
 /// The dates after the first.
-pub const DATES: Lines<1> = Lines { name: "dates", fields: ["date"], shown: 2, added: 3 };
+pub const DATES: Lines<1> = Lines { name: "dates", fields: ["date"], shown: 1, added: 5 };
 pub const KINDS: Lines<3> = Lines { name: "kinds", fields: ["kind", "kindPrice", "quantity"], shown: 1, added: 1 };
 pub const BLOCKS: Lines<4> =
     Lines { name: "blocks", fields: ["section", "rows", "seats", "seatPrice"], shown: 2, added: 1 };

@@ -1,4 +1,5 @@
-//! The one form that creates a show: its details, its dates, and its tickets. Each date becomes a draft.
+//! The first step of "Create an event": what and when. Each date becomes a draft. The released form, which has the
+//! tickets too, is still accepted.
 //!
 //! The form comes back for an additional line, for an error, and with the preview of its seats. A browser does not keep
 //! a picked file meanwhile, so the page carries the picture.
@@ -8,8 +9,10 @@ mod lines;
 mod presets;
 mod preview;
 mod stock;
+pub mod stock_step;
 mod terms;
 
+use self::drafts::{Drafts, check_seats};
 use askama::Template;
 use axum::response::Response;
 use base64::Engine;
@@ -17,15 +20,12 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use holdfast_api::for_pages::transcode;
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
-use holdfast_ledger::limits::{NAMED_PRICES_MAX, PICTURE_LARGE_BYTES_MAX};
+use holdfast_ledger::limits::PICTURE_LARGE_BYTES_MAX;
 use http::{HeaderMap, Uri};
 use serde_json::{Value, json};
-use xxhash_rust::xxh3::xxh3_64;
 
-use self::drafts::Drafts;
 use self::lines::{BLOCKS, DATES, KINDS};
 use self::preview::Preview;
-use self::stock::Stock;
 use super::details::{self, Details, STARTS};
 use super::{edit_show, show};
 use crate::client::error::PageError;
@@ -48,8 +48,6 @@ const SAME_EVENT: &str = "sameEvent";
 const ROOM: &str = "waitingRoom";
 /// The field with the picture of an earlier submission, in base64.
 const CARRIED: &str = "carriedPicture";
-/// The most seats that one form adds, in all its dates. An account may add as many in a minute.
-const SEATS_MAX: usize = 100_000;
 
 #[derive(Template)]
 #[template(path = "sell_show_new.html")]
@@ -113,12 +111,7 @@ impl NewPage {
 
 fn fields() -> Vec<String> {
     let single = details::fields().into_iter().chain([LIKE, ROOM, NEW_EVENT, SAME_EVENT]).map(String::from);
-    let mut fields: Vec<String> = single.chain((0..NAMED_PRICES_MAX).map(terms::name_field)).collect();
-    fields.extend(DATES.field_names().chain(KINDS.field_names()).chain(BLOCKS.field_names()));
-    for price in KINDS.all().map(|[_, price, _]| price).chain(BLOCKS.all().map(|[.., price]| price)) {
-        fields.extend(terms::fields_of_line(&price));
-    }
-    fields
+    single.chain(DATES.field_names()).chain(KINDS.field_names()).chain(BLOCKS.field_names()).collect()
 }
 
 /// `GET /sell/shows/new`. With `like=ID`, it is filled in for additional dates of that show, and with `copy=ID` for
@@ -147,7 +140,7 @@ pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response,
 pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageError> {
     let form = upload.without(&[crate::ui::form::FILE, CARRIED]);
     if visit.is_signed_out() {
-        let fields = fields();
+        let fields = [fields(), terms::fields()].concat();
         let fields: Vec<&str> = fields.iter().map(String::as_str).collect();
         return Ok(go(&sign_in_to(&form.carried_to(visit.page(), &fields))));
     }
@@ -163,6 +156,9 @@ pub async fn create(visit: Visit, upload: PictureForm) -> Result<Response, PageE
     };
     let mut created = Vec::new();
     match (drafts.create(&visit.api, form.get("key"), &mut created).await, created.last()) {
+        (Ok(()), _) if form.get("step") == "next" && drafts.categories.is_empty() && shown.like.is_none() => {
+            Ok(go(&format!("/sell/shows/{}/stock", created[0])))
+        }
         (Ok(()), _) => Ok(show::back(&created[0], "created")),
         (Err(error), Some(last)) if error.is_correctable() => {
             let (count, all, reason) = (created.len(), drafts.dates.len(), refusal_message(&error));
@@ -202,7 +198,7 @@ async fn read(
     if let Some(like) = &shown.like {
         let plan =
             (!like.categories.is_empty()).then(|| json!({ "fromShowId": like.id, "isOtherEvent": is_new_event }));
-        check_seats(like.seats() as usize, &dates)?;
+        check_seats(like.seats() as usize, dates.len())?;
         let picture = match (picture, &like.picture) {
             (None, Some(theirs)) if !is_new_event => Some(visit.api.get(&theirs.large).send().await?.bytes().to_vec()),
             (own, _) => own,
@@ -211,19 +207,13 @@ async fn read(
             if like.waiting_room && !form.get(ROOM).is_empty() { Some(room_of(visit, like).await?) } else { None };
         return Ok(Some(Drafts { dates, picture, categories: Vec::new(), plan, room }));
     }
-    let typed = form.clone();
-    let Stock { categories, plan } = off_thread(&visit.pages, visit, move || Stock::read(&typed, currency)).await??;
-    check_seats(plan.seats(), &dates)?;
-    let text = (!plan.segments.is_empty()).then(|| plan.to_json(currency));
-    if let Some(text) = &text {
-        shown.previewed = format!("{:016x}", xxh3_64(text.as_bytes()));
-        if shown.previewed != form.get("previewed") {
-            shown.preview = Some(Preview::of(&plan, currency.code()));
-            return Ok(None);
+    Ok(match stock_step::read(visit, form, currency, dates.len()).await? {
+        Ok(drafts) => Some(Drafts { dates, picture, ..drafts }),
+        Err((preview, previewed)) => {
+            (shown.preview, shown.previewed) = (Some(preview), previewed);
+            None
         }
-    }
-    let plan = text.map(|text| json!({ "text": text, "createCategories": true }));
-    Ok(Some(Drafts { dates, picture, categories, plan, room: None }))
+    })
 }
 
 /// Returns the body that gives another date the waiting room of this one.
@@ -253,13 +243,4 @@ fn dates(form: &Form, first: &Details, zone: &Zone) -> Result<Vec<Details>, Page
         starts_ms.extend(ms);
     }
     Ok(starts_ms.into_iter().map(|ms| first.on(ms)).collect())
-}
-
-fn check_seats(seats: usize, dates: &[Details]) -> Result<(), PageError> {
-    if dates.len() == 1 || seats * dates.len() <= SEATS_MAX {
-        return Ok(());
-    }
-    let message =
-        "One form adds at most 100,000 seats in all its dates. Enter fewer dates, and add the others afterwards.";
-    Err(PageError::bad("too_many_seats", message))
 }

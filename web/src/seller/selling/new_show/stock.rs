@@ -118,3 +118,8 @@ fn plan_of(form: &Form, blocks: &[Block], currency: Currency) -> Result<Plan, Pa
     };
     Err(PageError::field(field, &fault.code, message))
 }
+
+/// Returns whether a form has lines of tickets.
+pub fn is_in(form_state: &crate::ui::form::FormState) -> bool {
+    KINDS.field_names().chain(BLOCKS.field_names()).any(|name| !form_state.is(&name, ""))
+}

@@ -1,5 +1,6 @@
 //! What a line of tickets has besides its standard price: named prices, and whether buyers have to choose it. The tax
 //! rate and the names of the prices are the same for all lines.
+//! Only the released form, which had no steps, sends them.
 
 use holdfast_intake::price::Price;
 use holdfast_ledger::entities::{TaxRate, TaxRateError};
@@ -8,6 +9,7 @@ use holdfast_ledger::limits::{NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
 use holdfast_ledger::money::Currency;
 use serde_json::{Value, json};
 
+use super::lines::{BLOCKS, KINDS};
 use crate::client::error::PageError;
 use crate::seller::selling::category::price_in;
 use crate::seller::selling::details::TAX_RATE;
@@ -17,7 +19,7 @@ use crate::ui::form::{Form, FormState};
 const FIRST_NAME: &str = "Reduced";
 
 /// Returns the field with the name of a named price.
-pub fn name_field(number: usize) -> String {
+fn name_field(number: usize) -> String {
     format!("priceName{number}")
 }
 
@@ -27,40 +29,13 @@ fn amount_field(price: &str, number: usize) -> String {
 }
 
 /// Returns the checkbox of a line that only buyers who choose it get.
-pub fn choice_field(price: &str) -> String {
+fn choice_field(price: &str) -> String {
     format!("{price}Only")
 }
 
 /// Returns the fields that a line has besides its own.
-pub fn fields_of_line(price: &str) -> impl Iterator<Item = String> {
+fn fields_of_line(price: &str) -> impl Iterator<Item = String> {
     (0..NAMED_PRICES_MAX).map(|number| amount_field(price, number)).chain([choice_field(price)])
-}
-
-/// Returns the number of named prices to show: those that the form had, and one more if its button was pressed.
-fn shown(form_state: &FormState) -> usize {
-    let sent = (0..NAMED_PRICES_MAX).take_while(|number| form_state.all(&name_field(*number)).next().is_some()).count();
-    NAMED_PRICES_MAX.min(sent.max(1) + usize::from(form_state.is("more", "prices")))
-}
-
-/// Returns the field, the label and the attributes of each name of a price.
-pub fn names_shown(form_state: &FormState) -> Vec<(String, String, String)> {
-    let attributes = |number| {
-        let placeholder = if number == 0 { FIRST_NAME } else { "" };
-        format!("maxlength=\"{PRICE_NAME_CHARS_MAX}\" autocomplete=\"off\" placeholder=\"{placeholder}\"")
-    };
-    (0..shown(form_state))
-        .map(|number| (name_field(number), format!("Name {}", number + 1), attributes(number)))
-        .collect()
-}
-
-/// Returns the field and the label of each named price of a line.
-pub fn amounts_shown(form_state: &FormState, price: &str) -> Vec<(String, String)> {
-    let label = |number| match form_state.value(&name_field(number)).trim() {
-        "" if number == 0 => format!("{FIRST_NAME} price"),
-        "" => format!("Further price {}", number + 1),
-        name => format!("{name} price"),
-    };
-    (0..shown(form_state)).map(|number| (amount_field(price, number), label(number))).collect()
 }
 
 /// The prices of one line.
@@ -104,4 +79,19 @@ impl Terms {
         }
         Ok(body)
     }
+}
+
+pub fn fields() -> Vec<String> {
+    let prices = KINDS.all().map(|[_, price, _]| price).chain(BLOCKS.all().map(|[.., price]| price));
+    let of_lines = prices.flat_map(|price| fields_of_line(&price).collect::<Vec<_>>());
+    (0..NAMED_PRICES_MAX).map(name_field).chain(of_lines).collect()
+}
+
+/// Returns the fields that a form has filled in, so that its preview can send them again.
+pub fn sent(form_state: &FormState) -> Vec<(String, &str)> {
+    fields()
+        .into_iter()
+        .map(|name| (name.clone(), form_state.value(&name)))
+        .filter(|(_, value)| !value.is_empty())
+        .collect()
 }

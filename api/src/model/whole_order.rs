@@ -1,0 +1,36 @@
+//! An order with all its parts.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::bookings::ReceiptView;
+use super::held::HeldView;
+use super::orders::OrderView;
+use super::payments::PaymentView;
+use super::tickets::ChangeView;
+
+/// The email that confirms an order.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct OrderEmail {
+    /// The address to which it goes. Empty until a guest has given one.
+    pub email: String,
+    /// `true`: it is not sent, because the address is unverified and has had its emails about free tickets today.
+    pub withheld: bool,
+}
+
+/// An order with all its parts, as they were at one log index.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = WholeOrder)]
+#[serde(rename_all = "camelCase")]
+pub struct WholeOrder<'a> {
+    pub order: OrderView<'a>,
+    /// Its last payment.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payment: Option<PaymentView<'a>>,
+    /// The tickets of a complete order that the caller still holds, without signatures.
+    pub tickets: Vec<HeldView<'a>>,
+    /// The first page of its changes.
+    pub history: Vec<ChangeView>,
+    pub receipts: Vec<ReceiptView>,
+    pub email: OrderEmail,
+}

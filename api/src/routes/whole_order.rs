@@ -1,0 +1,95 @@
+//! An order with all its parts in one read, so that they cannot contradict each other.
+
+use axum::extract::State;
+use axum::response::Response;
+use holdfast_ledger::entities::{Order, OrderStatus, Payment};
+use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+use http::StatusCode;
+use utoipa_axum::routes;
+
+use super::order_details::OrderDetails;
+use super::orders::owned;
+use super::signed_ticket::HeldOrder;
+use super::{history, payments, receipts};
+use crate::app::{App, Ledger};
+use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::holder::Holder;
+use crate::extract::session::Caller;
+use crate::extract::{Fresh, PathText, ReadQuery};
+use crate::model::bookings::ReceiptView;
+use crate::model::orders::OrderView;
+use crate::model::payments::PaymentView;
+use crate::model::tickets::ChangeView;
+use crate::model::whole_order::{OrderEmail, WholeOrder};
+use crate::wire::error::ApiError;
+use crate::wire::fields::path_id;
+use crate::wire::headers::json;
+
+pub fn routes() -> ApiRoutes {
+    ApiRoutes::default().route(routes!(whole_order), Need::Read, Load::Exempt)
+}
+
+/// `GET /api/orders/:id/whole`: returns one of the caller's orders with its payment, tickets, history, receipts and
+/// address.
+#[utoipa::path(
+    get, path = "/api/orders/{id}/whole", tag = "orders", security(("session" = [])),
+    params(ReadQuery),
+    responses((status = 200, description = "The order and its parts", body = WholeOrder))
+)]
+async fn whole_order(
+    State(app): State<App>,
+    Holder(caller): Holder,
+    PathText(id): PathText,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
+    let id = path_id(&id, "orderId")?;
+    let find = |state: &Ledger| {
+        query::order(state, id)?.map(|order| Ok((Parts::read(state, &caller, id, &order)?, order))).transpose()
+    };
+    let seen = app.read(freshness, find).await?;
+    let (parts, order) = seen.value.unzip();
+    let (order, parts) = (owned(order, &caller, seen.index)?, parts.expect("an owned order has been read"));
+    let whole = WholeOrder {
+        order: OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&parts.details),
+        payment: parts.payment.as_ref().map(|(id, it)| PaymentView::for_payer(*id, it, &order, parts.attempts_left)),
+        tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
+        history: parts.history,
+        receipts: parts.receipts?,
+        email: parts.email,
+    };
+    Ok(json(StatusCode::OK, &whole, seen.index))
+}
+
+struct Parts {
+    details: OrderDetails,
+    payment: Option<(PaymentId, Payment)>,
+    attempts_left: u32,
+    held: Option<HeldOrder>,
+    history: Vec<ChangeView>,
+    receipts: Result<Vec<ReceiptView>, ApiError>,
+    email: OrderEmail,
+}
+
+impl Parts {
+    fn read(state: &Ledger, caller: &Caller, id: OrderId, order: &Order) -> Result<Parts, StoreError> {
+        let held = match order.status {
+            OrderStatus::Complete => query::held_of_order(state, caller.signed_in.user, id, state.meta().now_ms)?,
+            _ => None,
+        };
+        Ok(Parts {
+            details: OrderDetails::read(state, &[(id, order)])?,
+            payment: match order.payments.last() {
+                Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
+                None => None,
+            },
+            attempts_left: payments::attempts_left(order, &state.meta().policy),
+            held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
+            history: query::history(state, id.0, None, PAGE_ROWS_MAX)?.rows.iter().map(history::view).collect(),
+            receipts: receipts::visible(state, id, caller.principal())?,
+            email: OrderEmail::read(state, caller, id)?,
+        })
+    }
+}

@@ -1,0 +1,150 @@
+// Every choice of tickets, in the shop and at the box office: − and +, the chosen seats with their prices, and the total.
+//
+//   form[data-money]         the format of sums: the currency around `#`, two separators and the number of decimals
+//     [data-minor]           the price of the number or the checkboxes in it. data-steps: that of each ticket of a party.
+//       data-replaces        the number is of ticked seats, which otherwise have this price
+//     [data-step]            a button that changes the number next to it
+//     [data-offer=ID]        a category. [data-best=N] in it names the best N seats, which the form's data-offers has.
+//     #chosen                the list of the seats that are ticked on the map
+//     template[data-prices]  the choice of price for a seat of this category
+//     #total                 the number of tickets and their sum, or the data-total of the chosen radio button
+
+import { keepTabStop, seatData, seatInputs, seatName } from "./seats.js";
+
+/** The best seats are requested once a number has stayed for this long, in milliseconds. */
+const BEST_DELAY_MS = 300;
+let bestTimer = 0;
+
+/** @param {ParentNode} within */
+const numberInputs = (within) => [.../** @type {NodeListOf<HTMLInputElement>} */ (within.querySelectorAll("[data-minor] input"))];
+
+/** @param {HTMLInputElement} input */
+const countOf = (input) => (input.type === "checkbox" ? Number(input.checked) : Math.min(100, Math.max(0, Math.trunc(input.valueAsNumber) || 0)));
+
+/** @param {Element} offer */
+const partyOf = (offer) => numberInputs(offer).reduce((sum, input) => sum + countOf(input), 0);
+
+/**
+ * Formats an amount in minor units as the server does.
+ * @param {HTMLFormElement} form
+ * @param {number} minor
+ */
+function formatSum(form, minor) {
+  const [around, group, decimal, decimals] = (form.dataset.money ?? "").split("|");
+  const digits = String(minor).padStart(Number(decimals) + 1, "0");
+  const point = digits.length - Number(decimals);
+  const whole = digits.slice(0, point).replace(/\B(?=(\d{3})+$)/g, group);
+  return around.replace("#", () => (point < digits.length ? whole + decimal + digits.slice(point) : whole));
+}
+
+/**
+ * Returns a new line for a ticked seat, with a choice of prices if its category has one.
+ * @param {HTMLFormElement} form
+ * @param {HTMLInputElement} seat
+ * @param {string} ticket
+ */
+function seatLine(form, seat, ticket) {
+  const line = document.createElement("li");
+  line.dataset.seat = ticket;
+  const prices = /** @type {HTMLTemplateElement | null} */ (form.querySelector(`[data-prices="${seatData(seat, "category")}"]`));
+  const choice = prices && document.importNode(prices.content, true).querySelector("select");
+  choice?.setAttribute("name", `price-${ticket}`);
+  choice?.setAttribute("aria-label", `Price of ${seatName(seat)}`);
+  const name = Object.assign(document.createElement("bdi"), { textContent: seatName(seat) });
+  line.append(name, " ", choice ?? formatSum(form, Number(seatData(seat, "minor"))));
+  return line;
+}
+
+/**
+ * Lists the ticked seats, and returns their prices. A line stays while its seat is ticked, so it keeps its price and the focus.
+ * @param {HTMLFormElement} form
+ * @param {HTMLInputElement[]} ticked
+ */
+function listSeats(form, ticked) {
+  const tickets = ticked.map((seat) => seat.value.split("=")[0]);
+  const lines = [.../** @type {NodeListOf<HTMLElement>} */ (form.querySelectorAll("#chosen li"))];
+  for (const line of lines) if (!tickets.includes(line.dataset.seat ?? "")) line.remove();
+  form.querySelector("#chosen")?.toggleAttribute("hidden", !ticked.length);
+  return ticked.map((seat, at) => {
+    const line = lines.find((other) => other.dataset.seat === tickets[at]) ?? seatLine(form, seat, tickets[at]);
+    if (!line.isConnected) form.querySelector("#chosen ul")?.append(line);
+    return Number(line.querySelector("select")?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor"));
+  });
+}
+
+/**
+ * `2 tickets · €116.00`. Seats that are ticked on the map replace the numbers.
+ * @param {HTMLFormElement} form
+ */
+function totalWords(form) {
+  const prices = listSeats(form, seatInputs(":checked"));
+  let [tickets, minor] = [prices.length, prices.reduce((sum, price) => sum + price, 0)];
+  for (const input of tickets ? [] : numberInputs(form)) {
+    const [steps, replaced] = [seatData(input, "steps").split(" "), seatData(input, "replaces")];
+    for (let at = 0; at < countOf(input); at++) minor += Number(steps[at] || seatData(input, "minor")) - Number(replaced);
+    if (!replaced) tickets += countOf(input);
+  }
+  return `${tickets} ticket${tickets === 1 ? "" : "s"}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
+}
+
+/**
+ * Names the best seats of a category for its new number. After a failure it names none, and the checkout does.
+ * @param {Element} offer
+ */
+async function nameBestSeats(offer) {
+  const [place, quantity] = [offer.querySelector("[data-best]"), partyOf(offer)];
+  if (!place || !quantity || quantity === Number(seatData(place, "best"))) return;
+  const response = await fetch(`${seatData(offer, "offers")}?quantity=${quantity}&consistency=stale`).catch(() => null);
+  const all = response?.ok ? await response.json() : [];
+  if (quantity !== partyOf(offer)) return;
+  const best = all.find((/** @type {{categoryId: string}} */ other) => other.categoryId === seatData(offer, "offer"));
+  const seats = best && `seat${quantity === 1 ? "" : "s"} ${best.seats.join(", ")}`;
+  place.textContent = [best?.section, best?.row && `row ${best.row}`, seats].filter(Boolean).join(", ");
+  place.setAttribute("data-best", String(quantity));
+  place.nextElementSibling?.setAttribute("value", best?.ticketIds.join(" ") ?? "");
+  describeChoice();
+}
+
+/** Shows the total, lists the ticked seats, and marks the best ones on the map. */
+export function describeChoice() {
+  const total = document.getElementById("total");
+  const form = total?.closest("form");
+  if (!total || !form) return;
+  for (const button of form.querySelectorAll("[data-step]")) button.removeAttribute("hidden");
+  const words = form.querySelector("[data-total]:checked")?.getAttribute("data-total") ?? totalWords(form);
+  if (total.textContent !== words) total.textContent = words;
+  const offers = seatInputs(":checked").length ? [] : [...form.querySelectorAll("[data-offer]")].filter(partyOf);
+  const offered = offers.flatMap((offer) => offer.querySelector("[data-best] + input")?.getAttribute("value")?.split(" ") ?? []);
+  for (const seat of seatInputs()) seat.closest("g")?.classList.toggle("offered", offered.includes(seat.value.split("=")[0]));
+  clearTimeout(bestTimer);
+  bestTimer = setTimeout(() => offers.forEach(nameBestSeats), BEST_DELAY_MS);
+  keepTabStop();
+  // The bar grows with the chosen seats, and must not cover the control that has the focus.
+  document.documentElement.style.setProperty("--pinned", `${total.closest(".pinned")?.clientHeight ?? 0}px`);
+  if (document.activeElement?.matches("[name=seat]")) document.activeElement.scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * Follows a change. The first number that a buyer sets replaces the suggestion in another category.
+ * @param {Event} event
+ */
+function followChoice({ target }) {
+  const offer = /** @type {Element} */ (target).closest("form:not([data-chosen]) [data-offer]");
+  const form = offer?.closest("form");
+  if (offer && form && !document.querySelector(".offers [role=alert]:not([hidden])")) {
+    for (const other of numberInputs(form)) if (!offer.contains(other) && other.value === other.defaultValue) other.value = "0";
+    form.toggleAttribute("data-chosen", true);
+  }
+  describeChoice();
+}
+
+document.addEventListener("input", followChoice);
+document.addEventListener("change", followChoice);
+addEventListener("pageshow", describeChoice);
+document.addEventListener("click", ({ target }) => {
+  const button = /** @type {Element} */ (target).closest("[data-step]");
+  const input = button?.parentElement?.querySelector("input");
+  if (!button || !input) return;
+  input.value = String(Math.min(Number(input.max), Math.max(0, countOf(input) + Number(seatData(button, "step")))));
+  input.dispatchEvent(new Event("input", { bubbles: true }));
+});

@@ -1,0 +1,80 @@
+// Maps open whole, and zoom by tap, pinch, wheel, buttons and the keys + and −.
+//
+//   .map-scroll     scrolls its one SVG, whose attribute `width` is its full size
+//   [data-zoom=N]   a button that zooms the map of its .map by this factor
+
+/** Below this part of their full size, seats are too small to hit. A tap then zooms in, and ticks nothing. */
+const TICKABLE = 24 / 36;
+const ZOOM_MAX = 1.5;
+
+/** @param {Element} map */
+const drawingOf = (map) => /** @type {SVGSVGElement} */ (map.firstElementChild);
+
+/** @param {Element} map */
+const scaleOf = (map) => drawingOf(map).getBoundingClientRect().width / Number(drawingOf(map).getAttribute("width"));
+
+/**
+ * Zooms around a point of the screen, by default the map's middle. Returns whether the size has changed.
+ * @param {Element} map
+ * @param {number} factor
+ * @param {{clientX: number, clientY: number}} [point]
+ */
+function zoomMap(map, factor, point) {
+  const drawing = drawingOf(map);
+  const [frame, before] = [map.getBoundingClientRect(), drawing.getBoundingClientRect()];
+  const [x, y] = point ? [point.clientX, point.clientY] : [frame.x + frame.width / 2, frame.y + frame.height / 2];
+  const [width, height] = ["width", "height"].map((side) => Number(drawing.getAttribute(side)));
+  const whole = Math.min(1, frame.width / width, Number.parseFloat(getComputedStyle(map).maxHeight) / height);
+  const scale = Math.max(whole, Math.min(ZOOM_MAX, scaleOf(map) * factor));
+  drawing.style.width = `${Math.floor(width * scale)}px`;
+  const after = drawing.getBoundingClientRect();
+  map.scrollBy(after.x + ((x - before.x) * after.width) / before.width - x, after.y + ((y - before.y) * after.height) / before.height - y);
+  map.classList.toggle("far", map.matches(".seats") && scale < TICKABLE);
+  return Math.abs(after.width - before.width) >= 1;
+}
+
+/**
+ * @param {HTMLElement} map
+ * @param {MouseEvent} [point]
+ */
+const zoomToSeats = (map, point) => map.matches(".far") && zoomMap(map, 1 / scaleOf(map), point);
+
+/** @param {HTMLElement} map */
+function followGestures(map) {
+  let spread = 0;
+  const pinch = (/** @type {TouchEvent} */ event) => {
+    if (event.touches.length !== 2) return;
+    const [one, other] = event.touches;
+    const now = Math.hypot(one.clientX - other.clientX, one.clientY - other.clientY);
+    const middle = { clientX: (one.clientX + other.clientX) / 2, clientY: (one.clientY + other.clientY) / 2 };
+    if (event.type === "touchmove" && spread) zoomMap(map, now / spread, middle);
+    spread = now;
+    event.preventDefault();
+  };
+  map.addEventListener("touchstart", pinch, { passive: false });
+  map.addEventListener("touchmove", pinch, { passive: false });
+  // At either limit, the wheel scrolls the page again.
+  map.addEventListener("wheel", (event) => zoomMap(map, 1.002 ** -event.deltaY, event) && event.preventDefault(), { passive: false });
+  map.addEventListener("mousemove", (event) => event.buttons === 1 && map.scrollBy(-event.movementX, -event.movementY));
+  map.addEventListener("click", (event) => zoomToSeats(map, event));
+  map.addEventListener("focusin", () => map.matches(":focus-visible") && zoomToSeats(map));
+  map.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => {
+    if ("+=-".includes(key) && !ctrlKey && !metaKey) zoomMap(map, key === "-" ? 0.8 : 1.25);
+  });
+  for (const button of map.closest(".map")?.querySelectorAll("[data-zoom]") ?? []) {
+    const factor = Number(button.getAttribute("data-zoom"));
+    button.addEventListener("click", () => (factor > 1 && zoomToSeats(map)) || zoomMap(map, factor));
+    button.parentElement?.removeAttribute("hidden");
+  }
+}
+
+/** Shows each new map whole. One with ticked seats opens on those. */
+export function fitMaps() {
+  for (const map of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".map-scroll:not(.zooms)"))) {
+    map.classList.add("zooms");
+    followGestures(map);
+    zoomMap(map, 0);
+    const ticked = map.querySelector(":checked");
+    if (ticked && zoomToSeats(map)) ticked.scrollIntoView({ block: "nearest", inline: "center" });
+  }
+}
