@@ -10,6 +10,8 @@ use crate::operator_client::Operators;
 use crate::testbed::cluster::Cluster;
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
+const LOCKS: &str = "locks_per_user_max";
+const COOLDOWN: &str = "cooldown_after_expiries";
 
 /// A change that can be undone.
 pub struct PolicyChange {
@@ -18,7 +20,8 @@ pub struct PolicyChange {
 }
 
 impl PolicyChange {
-    /// Lets each user of the operator's cluster hold at least `locks` tickets at a time.
+    /// Lets each user of the operator's cluster hold at least `locks` tickets at a time, and turns the cool-down off.
+    /// A benchmark pays for few of its locks, and on a slow machine their time adds up to that of a hoarder.
     pub async fn raise_locks(operator: &str, locks: u32) -> Result<PolicyChange, Failure> {
         PolicyChange::make(Operators::at(&[operator.to_string()], RESPONSE_TIMEOUT)?, locks).await
     }
@@ -32,14 +35,14 @@ impl PolicyChange {
     async fn make(operators: Operators, locks: u32) -> Result<PolicyChange, Failure> {
         let before = exchange(&operators, Method::GET, None).await?;
         let change = PolicyChange { operators, before };
-        let current = change.before["locks_per_user_max"].as_u64().unwrap_or(0);
-        change.put(json!({ "locks_per_user_max": current.max(u64::from(locks)) })).await?;
+        let current = change.before[LOCKS].as_u64().unwrap_or(0);
+        change.put(json!({ LOCKS: current.max(u64::from(locks)), COOLDOWN: 0 })).await?;
         Ok(change)
     }
 
-    /// Restores the limit.
+    /// Restores the limit and the cool-down.
     pub async fn undo(self) -> Result<(), Failure> {
-        self.put(json!({ "locks_per_user_max": self.before["locks_per_user_max"] })).await
+        self.put(json!({ LOCKS: self.before[LOCKS], COOLDOWN: self.before[COOLDOWN] })).await
     }
 
     async fn put(&self, changes: Value) -> Result<(), Failure> {
