@@ -33,4 +33,4 @@ STOPSIGNAL SIGTERM
 # Liveness, not readiness: a node that waits for others must not be restarted. HOLDFAST_HTTP or HOLDFAST_LISTEN tells where it listens.
 HEALTHCHECK --interval=10s --timeout=6s --start-period=60s CMD ["/usr/local/bin/holdfast", "health", "--live"]
 ENTRYPOINT ["/usr/local/bin/holdfast"]
-CMD ["dev", "--data=/data", "--http=0.0.0.0:3000"]
+CMD ["dev", "--data=/data", "--http=0.0.0.0:3000", "--operator=127.0.0.1:5000"]

@@ -145,6 +145,7 @@ pub fn variables() -> BTreeSet<String> {
 pub fn run() -> ExitCode {
     let CommandLine { command, log_format, otlp, tls } = CommandLine::parse();
     tls::give(tls);
+    out::IS_JSON.store(log_format == LogFormat::Json, std::sync::atomic::Ordering::Relaxed);
     let log = match LogQueue::start(std::io::stderr()) {
         Ok(log) => log,
         Err(error) => return report(no_threads(error), log_format),

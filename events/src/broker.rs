@@ -173,6 +173,8 @@ pub struct ConsumerState {
     pub redelivered: u64,
     /// The number of the last sent message. Below the stream's first if there was none.
     pub delivered: u64,
+    /// All its messages up to this number are acknowledged.
+    pub ack_floor: u64,
 }
 
 /// A delivered message.

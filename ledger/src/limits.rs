@@ -278,3 +278,6 @@ pub const PAYOUT_DELAY_DAYS_MAX: u32 = 730;
 pub const PAYOUT_MINOR_MAX: u64 = 1_000_000_000_000;
 /// The maximum number of accounts that the provider creates for one seller. Each other country needs a new one.
 pub const PAYOUT_ACCOUNTS_MAX: u32 = 5;
+
+/// The runs of finished events in a consumer's progress, and also its sent emails. A report has twice as many in all.
+pub const PROGRESS_ITEMS_MAX: usize = 1_024;

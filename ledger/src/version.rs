@@ -174,8 +174,10 @@ features! {
     WaitingNews = 8,
     /// Sellers have balances and are paid out. They send tickets that others have issued, and refund their loose ones.
     Payouts = 8,
-/// Staff correct the name in an order.
-NameCorrections = 8,
+    /// Staff correct the name in an order.
+    NameCorrections = 8,
+    /// The ledger records how far emails and webhooks are done.
+    ConsumerProgress = 8,
 }
 
 impl Feature {

@@ -30,7 +30,7 @@ impl RelayView {
 impl ConsumerView {
     fn new(state: ConsumerState, following: &Following) -> ConsumerView {
         let dead_letters = following.dead_letters.get(&state.name).copied().unwrap_or_default();
-        let ConsumerState { name, pending, ack_pending, redelivered, delivered } = state;
+        let ConsumerState { name, pending, ack_pending, redelivered, delivered, .. } = state;
         ConsumerView { name, pending, ack_pending, redelivered, last_delivered: delivered, dead_letters }
     }
 }

@@ -15,6 +15,7 @@ mod payments_due;
 mod payments_refunds;
 mod payouts;
 mod problems;
+mod progress;
 mod restores;
 mod sales_summaries;
 mod sellers;
@@ -48,6 +49,8 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(lost_charges::record_refunded), Need::SignIn, Load::Exempt)
         .route(routes!(lost_charges::report_lost_charge), Need::SignIn, Load::Exempt)
         .route(routes!(lost_charges::record_lost_movements), Need::SignIn, Load::Exempt)
+        .route(routes!(progress::read_progress), Need::SignIn, Load::Exempt)
+        .route(routes!(progress::record_progress), Need::SignIn, Load::Exempt)
         .route(routes!(restores::event_lineage), Need::SignIn, Load::Exempt)
         .route(routes!(directory::order), Need::SignIn, Load::Exempt)
         .route(routes!(confirmation::confirmation), Need::SignIn, Load::Exempt)

@@ -281,6 +281,7 @@ impl Things {
             ("PUT", "/api/operator/show-policy") => json!({"approvalRequired": false, "showsPerOrganiserMax": 100}),
             ("PUT", "/api/operator/users/{id}/organiser") => json!({"approved": true}),
             ("POST", "/api/services/lost-charges/{key}/report") => json!({"refunds": []}),
+            ("POST", "/api/services/progress") => json!({"lineage": 0, "consumers": []}),
             ("POST", "/api/services/problems") => json!({"failing": []}),
             ("POST", "/api/services/instances") => json!({"id": 1, "ttlMs": 3_000}),
             ("POST", "/api/services/lost-charges") => {

@@ -28,8 +28,11 @@ pub struct DevArgs {
     #[arg(long, env = LISTEN, value_name = "ADDR")]
     pub operator: Option<ListenAddress>,
     /// Put sample shows on sale, unless there are shows already
-    #[arg(long)]
+    #[arg(long, env = "HOLDFAST_SAMPLE_SHOWS")]
     pub sample_shows: bool,
+    /// URL at which visitors reach the pages, if that is not --http
+    #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
+    pub public_url: Option<String>,
 }
 
 /// Runs a single-node cluster: bootstraps it in a new directory, or resumes it in an existing one.
@@ -40,6 +43,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         data: Some(args.data),
         operator: Some(args.operator.or_else(addresses::free_by_old_variable).unwrap_or(any_port.clone())),
         peer: Some(any_port),
+        public_url: args.public_url,
         bootstrap: Some(true),
         voters_target: Some(1),
         ..Settings::default()
@@ -47,12 +51,15 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
     let settings = Resolved { http, bus: EventBroker::Inside, ..settings.resolve()? };
     let email = settings.data.join(MAIL);
     node::run(settings, false, |addresses| {
-        say!("Holdfast is ready: {}", addresses.url);
-        say!("Mails: {}", email.display());
-        say!("Operators: http://{}  ·  Ctrl-C stops it, the data stays.", addresses.operator);
+        announce!("Holdfast is ready: {}", addresses.url);
+        announce!("Mails: {}", email.display());
+        announce!("Operators: http://{}  ·  Ctrl-C stops it, the data stays.", addresses.operator);
         match args.sample_shows {
             true => drop(tokio::spawn(add_samples(addresses.url.clone()))),
-            false => say!("For something to buy, start it with --sample-shows."),
+            false => announce!(
+                "For something to buy, start it with --sample-shows, or in a container with \
+                 --env HOLDFAST_SAMPLE_SHOWS=true."
+            ),
         }
     })
     .await
@@ -61,9 +68,9 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
 async fn add_samples(url: String) {
     match publish_samples(url).await {
         Ok(Some((email, password))) => {
-            say!("Sample shows are on sale. Their organiser: {email}, password {password}")
+            announce!("Sample shows are on sale. Their organiser: {email}, password {password}")
         }
-        Ok(None) => say!("There are shows already, so no samples are added."),
+        Ok(None) => announce!("There are shows already, so no samples are added."),
         Err(failure) => say_aside!("--sample-shows: {failure}"),
     }
 }

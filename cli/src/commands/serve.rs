@@ -41,7 +41,7 @@ pub async fn run(args: ServeArgs) -> Result<(), Failure> {
     let settings = args.settings()?.resolve()?;
     let scheme = if settings.tls.is_some() { "https" } else { "http" };
     node::run(settings, stop_with_stdin, |addresses| {
-        say!("ready: {}  operator: {scheme}://{}", addresses.url, addresses.operator);
+        announce!("ready: {}  operator: {scheme}://{}", addresses.url, addresses.operator);
     })
     .await
 }

@@ -98,7 +98,7 @@ pub async fn listen(
     let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--listen {address}: {error}"));
     let listener = TcpListener::bind(address).await.map_err(to_failure)?;
     let bound = listener.local_addr().map_err(to_failure)?;
-    say!("ready: http://{bound}");
+    announce!("ready: http://{bound}");
     Ok(tokio::spawn(server::serve(listener, routes, stop::raised(stopping))))
 }
 

@@ -47,7 +47,7 @@ pub struct DataDir {
 impl DataDir {
     /// Locks the directory for this process, and creates it if it does not exist.
     pub fn take(path: &Path) -> Result<DataDir, Failure> {
-        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
+        let to_failure = |error: std::io::Error| unusable(path, &error);
         make_private(path).map_err(to_failure)?;
         DataDir::hold(path, to_failure)
     }
@@ -55,14 +55,14 @@ impl DataDir {
     /// Locks the existing directory of a stopped node.
     pub fn take_existing(path: &Path) -> Result<DataDir, Failure> {
         check_exists(path)?;
-        DataDir::hold(path, |error| Failure::cannot_start(format!("--data {}: {error}", path.display())))
+        DataDir::hold(path, |error| unusable(path, &error))
     }
 
     /// Keeps a node from starting on the directory while it is read, and writes nothing. Without a lock file, no
     /// process holds it.
     pub fn take_for_reading(path: &Path) -> Result<DataDir, Failure> {
         check_exists(path)?;
-        let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", path.display()));
+        let to_failure = |error: std::io::Error| unusable(path, &error);
         match File::open(path.join(LOCK)) {
             Ok(lock) => DataDir::lock(path, lock, FlockOperation::NonBlockingLockShared, to_failure),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(DataDir { path: path.to_path_buf(), _lock: None }),
@@ -238,6 +238,12 @@ pub fn write_once(path: &Path, content: &[u8]) -> std::io::Result<()> {
     fs::rename(&fresh, path)?;
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
     File::open(dir)?.sync_all()
+}
+
+/// Returns the failure of a directory that cannot be opened.
+fn unusable(path: &Path, error: &std::io::Error) -> Failure {
+    let owners = (error.kind() == std::io::ErrorKind::PermissionDenied).then(|| ownership::describe(path)).flatten();
+    Failure::cannot_start(format!("--data {}: {error}{}", path.display(), owners.unwrap_or_default()))
 }
 
 #[cfg(test)]

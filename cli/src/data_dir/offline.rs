@@ -76,6 +76,12 @@ pub fn exit(fault: &StorageFault) -> Exit {
 pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
     let data = data.display();
     let advice = match fault {
+        // Kubernetes sets this variable in every pod, and nobody can enter a container that has crashed.
+        StorageFault::Corruption(_) if std::env::var_os("KUBERNETES_SERVICE_HOST").is_some() => {
+            ". If the pod does not start while the other nodes have a quorum, delete its claim and then the pod. \
+             `holdfast cluster status` then gives the command that adds it again"
+                .into()
+        }
         StorageFault::Corruption(_) => format!(
             ". If the node does not start, run `holdfast cluster rejoin --data {data}` while the other nodes have a \
              quorum, or else `holdfast backup restore`"

@@ -62,6 +62,14 @@ pub fn hand_over() {
     }
 }
 
+/// Names the owner of a directory, or of its nearest parent that exists, and the user of this process.
+pub fn describe(dir: &Path) -> Option<String> {
+    let dir = std::path::absolute(dir).ok()?;
+    let (existing, found) = dir.ancestors().find_map(|path| Some((path, std::fs::metadata(path).ok()?)))?;
+    let (owner, user) = (found.uid(), geteuid().as_raw());
+    Some(format!(": {} belongs to user {owner}, and this process runs as user {user}", existing.display()))
+}
+
 /// Returns the owner of a directory, unless that is root.
 fn owner(dir: &Path) -> Option<(Uid, Gid)> {
     let found = std::fs::metadata(dir).ok().filter(|found| found.uid() != 0)?;

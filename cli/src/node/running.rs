@@ -28,19 +28,14 @@ use super::Addresses;
 use crate::data_dir::{DataDir, SEED_BYTES};
 use crate::failure::Failure;
 use crate::node::backups::Backups;
-use crate::node::bootstrap;
 use crate::node::event_broker::{EventBroker, RelayTask};
-use crate::node::keys;
 use crate::node::keys::{PUBLISHED_WAIT, Rotation};
-use crate::node::notifications;
-use crate::node::observe;
 use crate::node::observe::Serving;
 use crate::node::open_files::OpenFiles;
 use crate::node::operator::{self, JoinTokens};
-use crate::node::payments;
 use crate::node::public_listener::PublicListener;
-use crate::node::service_manager;
 use crate::node::settings::{Payments, Resolved};
+use crate::node::{bootstrap, keys, notifications, observe, payments, service_manager};
 use crate::stop::{self, raised};
 
 /// Interval between two attempts to publish the node's key while there is no quorum.
@@ -291,6 +286,6 @@ async fn publish(node: &Node, key: &SigningKey) {
 /// Prints the token for the first operator, if this node bootstraps a cluster that has none yet.
 async fn offer_operator(begins: bool, node: Node, url: String) {
     if begins && let Some(token) = bootstrap::token(&node).await {
-        say!("first operator: sign in and enter {token} at {url}/operator/claim (it works once)");
+        announce!("first operator: sign in and enter {token} at {url}/operator/claim (it works once)");
     }
 }

@@ -214,7 +214,7 @@ impl Cluster {
         let started = Instant::now();
         loop {
             let output = std::fs::read_to_string(log).unwrap_or_default();
-            let line = output.lines().rev().find(|line| line.starts_with("first operator: "));
+            let line = output.lines().rev().find(|line| line.contains("first operator: "));
             if let Some(token) = line.and_then(|line| line.split(" enter ").nth(1)?.split(' ').next()) {
                 return Ok(token.to_string());
             }

@@ -121,6 +121,14 @@ impl Deployment {
 }
 
 impl Worker {
+    /// Starts another instance with the same flags.
+    pub async fn twin(&self) -> Result<Worker, Failure> {
+        let (holdfast, args, log) = (self.holdfast.clone(), self.args.clone(), self.log.with_extension("twin.log"));
+        let mut twin = Worker { holdfast, args, log, running: None, url: String::new() };
+        twin.restart().await?;
+        Ok(twin)
+    }
+
     /// Starts a worker that is not running, and waits until it is ready.
     pub async fn restart(&mut self) -> Result<(), Failure> {
         assert!(self.running.is_none(), "only a stopped worker is started");

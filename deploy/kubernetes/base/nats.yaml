@@ -1,4 +1,4 @@
-# The broker. Where one is not enough, replace it by a cluster of three from NATS's own chart, and list all of them in --nats.
+# The broker. The overlay `production` makes a cluster of three from it.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

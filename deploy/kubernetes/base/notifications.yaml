@@ -25,7 +25,6 @@ spec:
           workingDir: /mail
           args:
             - notifications
-            - --api=http://holdfast-ready
             - --key=/secrets/notifications-key
             - --nats=nats://nats:4222
             - --listen=0.0.0.0:6000
@@ -40,6 +39,9 @@ spec:
             # The sender: an address that the mail server lets this account send from.
             - name: HOLDFAST_FROM
               valueFrom: { secretKeyRef: { name: holdfast-mail, key: from, optional: true } }
+            # The service picks a node itself. A Service would keep sending requests to a lost machine.
+            - name: HOLDFAST_API
+              value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
           ports: [{ name: http, containerPort: 6000 }]
           livenessProbe:
             httpGet: { path: /livez, port: http }

@@ -24,8 +24,6 @@ spec:
           image: holdfast
           args:
             - payments
-            - --api=http://holdfast-ready
-            - --key=/secrets/payments-key
             - --nats=nats://nats:4222
             - --listen=0.0.0.0:6000
             - --log-format=json
@@ -33,6 +31,11 @@ spec:
             # Buyers return to their order there after a 3-D Secure challenge.
             - name: HOLDFAST_PUBLIC_URL
               value: http://localhost:3000
+            # The service picks a node itself. A Service would keep sending requests to a lost machine.
+            - name: HOLDFAST_API
+              value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
+            # Variables also reach `kubectl exec deployment/payments -- holdfast payments reconcile`.
+            - { name: HOLDFAST_SERVICE_KEY, value: /secrets/payments-key }
           envFrom:
             # The payment provider and its secrets: see `holdfast payments --help`. Without them, the sandbox is used.
             # Each instance has its own sandbox, so run only one then.

@@ -1,18 +1,25 @@
 apiVersion: v1
 data:
   nats.conf: |
-    # One broker. The ledger fills it again if it loses something: see docs/reference/EVENTS.md.
+    # Three brokers. Streams get a replica on each.
+    server_name: $POD_NAME
     listen: 0.0.0.0:4222
     http: 0.0.0.0:8222
     jetstream {
       store_dir: /data
       sync_interval: "10s"
     }
+    cluster {
+      name: nats
+      listen: 0.0.0.0:6222
+      no_advertise: true
+      routes: ["nats://nats-0.nats:6222", "nats://nats-1.nats:6222", "nats://nats-2.nats:6222"]
+    }
 kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/part-of: holdfast
-  name: nats-config-28fd8hfh69
+  name: nats-config-9fgh7ckhd4
   namespace: holdfast
 ---
 apiVersion: v1
@@ -76,6 +83,7 @@ spec:
   - name: client
     port: 4222
     targetPort: client
+  publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: nats
 ---
@@ -163,7 +171,6 @@ spec:
       containers:
       - args:
         - notifications
-        - --api=http://holdfast-ready
         - --key=/secrets/notifications-key
         - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
@@ -181,6 +188,8 @@ spec:
             secretKeyRef:
               key: from
               name: holdfast-mail
+        - name: HOLDFAST_API
+          value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
         image: registry.example.org/holdfast:0.3.0
         livenessProbe:
           httpGet:
@@ -339,14 +348,16 @@ spec:
       containers:
       - args:
         - payments
-        - --api=http://holdfast-ready
-        - --key=/secrets/payments-key
         - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
         - name: HOLDFAST_PUBLIC_URL
           value: https://tickets.example.org
+        - name: HOLDFAST_API
+          value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
+        - name: HOLDFAST_SERVICE_KEY
+          value: /secrets/payments-key
         envFrom:
         - secretRef:
             name: holdfast-bank
@@ -575,7 +586,8 @@ metadata:
   name: nats
   namespace: holdfast
 spec:
-  replicas: 1
+  podManagementPolicy: Parallel
+  replicas: 3
   selector:
     matchLabels:
       app.kubernetes.io/name: nats
@@ -591,6 +603,11 @@ spec:
       - args:
         - --config
         - /etc/nats/nats.conf
+        env:
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
         image: nats:2.15.1-alpine
         livenessProbe:
           httpGet:
@@ -599,6 +616,8 @@ spec:
           initialDelaySeconds: 10
         name: nats
         ports:
+        - containerPort: 6222
+          name: cluster
         - containerPort: 4222
           name: client
         - containerPort: 8222
@@ -631,9 +650,16 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: nats
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: DoNotSchedule
       volumes:
       - configMap:
-          name: nats-config-28fd8hfh69
+          name: nats-config-9fgh7ckhd4
         name: config
   volumeClaimTemplates:
   - metadata:
@@ -662,6 +688,17 @@ spec:
       app.kubernetes.io/component: node
       app.kubernetes.io/name: holdfast
   unhealthyPodEvictionPolicy: IfHealthyBudget
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: nats
+  namespace: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: nats
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -743,6 +780,25 @@ spec:
           app.kubernetes.io/part-of: holdfast
     ports:
     - port: client
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: nats
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: nats-cluster
+  namespace: holdfast
+spec:
+  ingress:
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: nats
+    ports:
+    - port: cluster
   podSelector:
     matchLabels:
       app.kubernetes.io/name: nats

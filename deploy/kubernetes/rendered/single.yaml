@@ -163,7 +163,6 @@ spec:
       containers:
       - args:
         - notifications
-        - --api=http://holdfast-ready
         - --key=/secrets/notifications-key
         - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
@@ -183,6 +182,8 @@ spec:
               key: from
               name: holdfast-mail
               optional: true
+        - name: HOLDFAST_API
+          value: http://holdfast-0.holdfast:3000
         image: holdfast:0.3.0
         livenessProbe:
           httpGet:
@@ -341,14 +342,16 @@ spec:
       containers:
       - args:
         - payments
-        - --api=http://holdfast-ready
-        - --key=/secrets/payments-key
         - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
         - name: HOLDFAST_PUBLIC_URL
           value: http://localhost:3000
+        - name: HOLDFAST_API
+          value: http://holdfast-0.holdfast:3000
+        - name: HOLDFAST_SERVICE_KEY
+          value: /secrets/payments-key
         envFrom:
         - secretRef:
             name: holdfast-bank

@@ -121,6 +121,10 @@ async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>, outage: &Out
     let main = async { until(main.follow(&*fresh, stop, &ended, Some(lineage)).await) };
     let redo = async { until(redo.follow(&*replayed, stop, &ended, None).await) };
     let (main, redo) = join(main, redo).await;
+    if is_raised(stop) {
+        // Acknowledgements are only queued. Once a later request has its response, the process may exit.
+        let _ = timeout(FETCH_WAIT, connection.streams()).await;
+    }
     main.and(redo)
 }
 

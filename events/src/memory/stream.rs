@@ -184,6 +184,7 @@ impl Stream {
             ack_pending: consumer.pending.len() as u64,
             redelivered: consumer.pending.values().filter(|pending| pending.deliveries > 1).count() as u64,
             delivered: consumer.next.saturating_sub(1).min(self.last),
+            ack_floor: consumer.pending.keys().next().unwrap_or(&consumer.next).saturating_sub(1).min(self.last),
         }
     }
 

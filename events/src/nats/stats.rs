@@ -23,7 +23,8 @@ struct Listed {
 struct Consumer {
     name: String,
     config: Durable,
-    delivered: Delivered,
+    delivered: Position,
+    ack_floor: Position,
     num_ack_pending: u64,
     num_redelivered: u64,
     num_pending: u64,
@@ -35,7 +36,7 @@ struct Durable {
 }
 
 #[derive(Deserialize)]
-struct Delivered {
+struct Position {
     stream_seq: u64,
 }
 
@@ -87,6 +88,7 @@ impl Consumer {
             ack_pending: self.num_ack_pending,
             redelivered: self.num_redelivered,
             delivered: self.delivered.stream_seq,
+            ack_floor: self.ack_floor.stream_seq,
         }
     }
 }

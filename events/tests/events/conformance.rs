@@ -201,14 +201,20 @@ async fn the_remaining_work_of_consumers_is_counted(broker: &SharedBroker, first
         ack_pending,
         redelivered,
         delivered,
+        ack_floor: 0,
+    };
+    let states = async || {
+        let mut states = connection.consumers(&stream).await.unwrap();
+        assert!(std::mem::take(&mut states[0].ack_floor) < first, "the first message is not acknowledged");
+        states
     };
     let _reader = pull(connection, &stream, None, StartAt::First).await;
-    let mut waiting = connection.consumers(&stream).await.unwrap();
+    let mut waiting = states().await;
     assert!(waiting[0].delivered < first, "nothing was sent");
     waiting[0].delivered = 0;
     assert_eq!(waiting, [state(3, 0, 0, 0)], "durable ones alone");
     let delivery = consumer.fetch(1, SOON).await.expect("a fetch").pop().expect("a message");
-    assert_eq!(connection.consumers(&stream).await.unwrap(), [state(2, 1, 0, first)]);
+    assert_eq!(states().await, [state(2, 1, 0, first)]);
     delivery.nak(Duration::ZERO).await.expect("sent");
     let mut last = 0;
     // The redelivered message may come before or after those that were not sent yet.
@@ -216,7 +222,7 @@ async fn the_remaining_work_of_consumers_is_counted(broker: &SharedBroker, first
         let delivery = consumer.fetch(1, SOON).await.expect("a fetch").pop().expect("it again");
         last = delivery.seq;
     }
-    let state = connection.consumers(&stream).await.unwrap().remove(0);
+    let state = states().await.remove(0);
     assert_eq!((state.redelivered, state.pending + state.ack_pending), (1, 3), "{state:?}");
 }
 

@@ -20,8 +20,9 @@ mod table;
 use serde::{Deserialize, Serialize};
 
 use crate::entities::{
-    Dispute, Fence, LostChargeStatus, Operation, Policy, Provider, Quotas, Rank, Roles, RoomMode, RoomPace,
-    RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, TicketFields, Timing, TokenSpan,
+    ConsumerId, Dispute, Fence, LostChargeStatus, Operation, Policy, Progress, Provider, Quotas, Rank, Roles, RoomMode,
+    RoomPace, RoomSecrets, RoomToken, Scopes, ShowDetails, ShowPolicy, Step, TicketDetails, TicketFields, Timing,
+    TokenSpan,
 };
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
@@ -1075,6 +1076,12 @@ pub enum Command {
         timing: Option<Timing>,
         version: Option<u64>,
         tagged: TicketFields,
+    },
+    /// Records the events that consumers have finished. Actor: the notifications service.
+    RecordProgress {
+        lineage: u16,
+        reports: Vec<(ConsumerId, Progress)>,
+        tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -122,6 +122,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RegisterNodeKey { key_id, public_key } => {
             cluster::register_node_key::run(entry, caller, key_id, public_key)
         }
+        Command::RecordProgress { lineage, reports, .. } => {
+            cluster::record_progress::run(entry, caller, *lineage, reports)
+        }
         Command::AckOutbox { upto, losses } => cluster::ack_outbox::run(entry, caller, *upto, *losses),
         Command::SetBootstrapToken { token_hash } => cluster::set_bootstrap_token::run(entry, caller, token_hash),
         Command::RaiseLineage { lineage } => cluster::raise_lineage::run(entry, caller, *lineage),

@@ -30,6 +30,7 @@ mod place;
 mod policy;
 mod price;
 mod production;
+mod progress;
 mod quotas;
 mod rank;
 mod refund;
@@ -90,6 +91,7 @@ pub use payout::{
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
+pub use progress::{ConsumerId, Progress, ProgressRow};
 pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{

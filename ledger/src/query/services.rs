@@ -1,7 +1,7 @@
-//! Queries about public signing keys and webhooks.
+//! Queries about public signing keys, webhooks, and the progress of consumers.
 
 use super::pages::id_at_end;
-use crate::entities::{NodeKey, ServiceKey, Webhook};
+use crate::entities::{ConsumerId, NodeKey, Progress, ProgressRow, ServiceKey, Webhook};
 use crate::id::WebhookId;
 use crate::limits::{NODE_KEYS_MAX, ORGANISER_WEBHOOKS_MAX, SERVICE_KEYS_MAX, WEBHOOKS_MAX};
 use crate::state::State;
@@ -37,6 +37,13 @@ pub fn node_keys<S: Read>(state: &State<S>) -> Result<Vec<(String, NodeKey)>, St
 pub fn webhooks<S: Read>(state: &State<S>) -> Result<Vec<(WebhookId, Webhook)>, StoreError> {
     let max = WEBHOOKS_MAX + ORGANISER_WEBHOOKS_MAX;
     all(state, Table::Webhooks, max, |key| id_at_end(Table::Webhooks, key).map(WebhookId))
+}
+
+/// Returns how far the consumers are done in the current lineage.
+pub fn progress<S: Read>(state: &State<S>) -> Result<Vec<(ConsumerId, Progress)>, StoreError> {
+    let rows: Vec<((), ProgressRow)> = all(state, Table::Progress, usize::MAX, |_| Ok(()))?;
+    let current = rows.into_iter().filter(|(_, row)| row.lineage == state.meta.lineage);
+    Ok(current.map(|(_, row)| (row.consumer, row.progress)).collect())
 }
 
 /// Returns all rows of a small table.

@@ -144,7 +144,7 @@ of_one_form!(crate::entities::Recipient, crate::entities::ShowJob);
 of_one_form!(crate::entities::Advance, crate::entities::Pass, crate::entities::RankUse, crate::entities::Draw);
 of_one_form!(Vec<crate::entities::FormerMailbox>);
 of_one_form!(crate::id::ShowId);
-of_one_form!(crate::entities::Postponement);
+of_one_form!(crate::entities::Postponement, crate::entities::ProgressRow);
 of_one_form!(crate::entities::Balance, crate::entities::BalanceTotals, crate::entities::StatementRow);
 of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);

@@ -354,6 +354,8 @@ tables! {
     DeliveriesByTime = 236,
     /// seller, order → `()`, for orders that wait for a delivery.
     DeliveriesBySeller = 237,
+    /// consumer → [`ProgressRow`](crate::entities::ProgressRow).
+    Progress = 238,
 }
 
 #[cfg(test)]

@@ -5,8 +5,8 @@ use holdfast_ledger::command::{
     PriceTerms, PricedCategory, Seen, Service, Submitted, Wanted, WantedSeat,
 };
 use holdfast_ledger::entities::{
-    Dispute, Fence, KeyHolder, LostChargeStatus, Operation, Picture, Policy, PriceRules, Provider, Quotas, Roles,
-    Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate, TicketDetails, Timing,
+    ConsumerId, Dispute, Fence, KeyHolder, LostChargeStatus, Operation, Picture, Policy, PriceRules, Progress,
+    Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate, TicketDetails, Timing,
 };
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{
@@ -327,6 +327,11 @@ pub fn about_rooms() -> BoxedStrategy<Command> {
         1 => small().prop_map(|passes_per_s| Command::SetRoomCeiling { passes_per_s }),
         1 => small().prop_map(|payments_per_s| Command::RecordProviderRate { payments_per_s }),
         1 => Just(Command::RecordPaymentsElsewhere),
+        1 => (0..9u64, 0..30u64).prop_map(|(first, last)| Command::RecordProgress {
+            lineage: 0,
+            reports: vec![(ConsumerId::Emails, Progress::of_events(first, last))],
+            tagged: Default::default(),
+        }),
     ]
     .boxed()
 }

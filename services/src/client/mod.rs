@@ -8,6 +8,8 @@ mod in_process;
 #[cfg(not(madsim))]
 mod over_http;
 mod signed;
+#[cfg(not(madsim))]
+mod silence;
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;

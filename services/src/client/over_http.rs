@@ -1,8 +1,7 @@
 //! An HTTP client that fails over between the nodes of one cluster.
-//!
-//! A request goes to the node that responded last. If that node is unreachable, or returns 429, 502, 503 or 504, the
-//! request is retried on the next one, until there is a response or the deadline passes. This is safe, because all
-//! requests of services are idempotent.
+//! A request goes to the node that responded last. If that node is unreachable or silent, or returns 429, 502, 503 or
+//! 504, the request is retried on the next one, until there is a response or the deadline passes. This is safe, because
+//! all requests of services are idempotent.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -14,6 +13,7 @@ use holdfast_events::backoff::Backoff;
 use http::StatusCode;
 use tokio::time::{Instant, sleep};
 
+use super::silence::SilenceDetector;
 use super::{Api, Unreachable};
 
 /// The maximum number of node URLs.
@@ -60,6 +60,7 @@ pub struct OverHttp {
     urls: Vec<String>,
     /// The index of the node that responded last.
     last_responder: AtomicUsize,
+    silence: SilenceDetector,
     timeouts: Timeouts,
 }
 
@@ -87,7 +88,7 @@ impl OverHttp {
         }
         let http = builder.build().map_err(|why| error(&urls[0], &format!("HTTP client: {why}")))?;
         let urls = urls.iter().map(|url| url.trim_end_matches('/').to_string()).collect();
-        Ok(OverHttp { http, urls, last_responder: AtomicUsize::new(0), timeouts })
+        Ok(OverHttp { http, urls, last_responder: AtomicUsize::new(0), silence: SilenceDetector::default(), timeouts })
     }
 
     async fn try_node(
@@ -125,7 +126,14 @@ impl Api for OverHttp {
             let backoff = Backoff::new(self.timeouts.back_off_min, self.timeouts.back_off_max);
             for tried in 0.. {
                 let index = (first + tried) % self.urls.len();
-                let why = match self.try_node(index, &request).await {
+                let attempt = tokio::select! {
+                    biased;
+                    response = self.try_node(index, &request) => response,
+                    () = self.silence.detect(&self.http, &self.urls, index), if self.urls.len() > 1 => {
+                        Err(Unreachable(format!("{}: the node is silent", self.urls[index])))
+                    }
+                };
+                let why = match attempt {
                     Ok(response) if !is_transient(response.status()) => {
                         self.last_responder.store(index, Ordering::Relaxed);
                         return Ok(response);

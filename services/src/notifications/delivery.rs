@@ -15,6 +15,7 @@ use super::daily_limit::{Allowance, DailyLimit};
 use super::failure_log::FailureLog;
 use super::lookup::{found, trouble};
 use super::mime::{Email, Sender};
+use super::progress::Tracker;
 use super::receipts;
 use super::sent_log::{SendState, Sending, SentLog};
 use super::shows;
@@ -46,6 +47,7 @@ pub(super) struct Delivery {
     pub(super) api: Signed,
     pub(super) post: Arc<dyn EmailTransport>,
     pub(super) sent: SentLog,
+    pub(super) tracker: Tracker,
     pub(super) sender: Sender,
     pub(super) limit: DailyLimit,
     pub(super) brand: Arc<BrandCache>,
@@ -114,6 +116,7 @@ impl Delivery {
     fn begin(&self, content: &EmailContent) -> Result<Option<Sending>, HandlerError> {
         match self.sent.begin(&content.name) {
             SendState::Sent => Ok(None),
+            _ if self.tracker.has_email(content.origin, &content.name) => Ok(None),
             SendState::Busy => Err(HandlerError::Unavailable("it is being sent".into())),
             SendState::New(sending) => Ok(Some(sending)),
         }
@@ -174,6 +177,7 @@ impl Delivery {
                 return Err(HandlerError::Unavailable(why));
             }
         }
+        self.tracker.add_email(content.origin, &content.name);
         sending
             .done()
             .and(slots.into_iter().try_for_each(Sending::done))

@@ -6,7 +6,8 @@
 //! [`SentLog`] remembers names, so that a redelivered event is sent once.
 //!
 //! An instance holds no essential state. It reads addresses and tickets when it writes an email, and a node signs reset
-//! and verification links at that moment. The broker keeps the events that are still to be sent.
+//! and verification links at that moment. The broker keeps the events that are still to be sent, and the ledger
+//! knows those that are done.
 
 mod alerts;
 #[cfg(not(madsim))]
@@ -28,6 +29,7 @@ mod mime;
 mod orders;
 mod origin;
 mod passes;
+mod progress;
 mod receipts;
 mod sent_log;
 mod shows;
@@ -38,11 +40,13 @@ pub mod webhooks;
 use std::sync::Arc;
 use std::time::Duration;
 
+use self::progress::{ProgressStore, Tracked};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, InboxError, Key, OnGap, Received};
 use holdfast_events::wire;
+use holdfast_ledger::entities::ConsumerId;
 use holdfast_ledger::event::EventType;
 use tokio::sync::watch;
 
@@ -58,12 +62,6 @@ use webhooks::Webhooks;
 pub use mime::{Email, Sender, SenderError};
 pub use sent_log::{SentLog, SentLogError};
 
-/// The name of the consumer that the instances of this service share.
-const DURABLE: &str = "notifications";
-/// The name of the consumer in which emails about locks wait.
-const LOCKS_DURABLE: &str = "notifications-locks";
-/// The name of the consumer for the emails to all buyers of a show.
-const NOTICES_DURABLE: &str = "notifications-notices";
 /// The time after which the buyer of an unpaid order gets an email, by default.
 const LOCK_EMAIL_DELAY: Duration = Duration::from_secs(3 * 60);
 /// The number of workers per instance, so that a slow email does not delay the others.
@@ -73,6 +71,8 @@ const WORKERS: usize = 2;
 const HANDLE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// How long emails and webhooks in flight may take to finish at shutdown. A mail server may be silent for minutes.
 const DRAIN: Duration = Duration::from_secs(20);
+/// How long the last report of the progress may take after that.
+const LAST_REPORT: Duration = Duration::from_secs(3);
 /// The initial backoff of an email.
 const RETRY_MIN: Duration = Duration::from_millis(500);
 /// The maximum number of events that await a retry. At this limit no new emails are written.
@@ -171,35 +171,47 @@ impl Notifications {
     /// Runs until `stop` becomes true. Then it gives the emails and webhooks in flight a short time to finish.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
         delivery::begin_counters(emails::templates());
-        let delivery = Delivery {
-            api: self.api.clone(),
-            post: self.post.clone(),
-            sent: self.sent.clone(),
-            sender: self.settings.sender.clone(),
-            limit: self.limit,
-            brand: Arc::default(),
-            failures: Arc::default(),
-        };
-        let mailer = Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery });
+        let progress = ProgressStore::new(self.api.clone(), self.broker.clone());
+        let (brand, failures) = (Arc::default(), Arc::default());
+        let [emails, locks, notices] =
+            [ConsumerId::Emails, ConsumerId::LockEmails, ConsumerId::Notices].map(|consumer| {
+                let delivery = Delivery {
+                    api: self.api.clone(),
+                    post: self.post.clone(),
+                    sent: self.sent.clone(),
+                    tracker: progress.tracker(consumer),
+                    sender: self.settings.sender.clone(),
+                    limit: self.limit,
+                    brand: Arc::clone(&brand),
+                    failures: Arc::clone(&failures),
+                };
+                Arc::new(Mailer { api: self.api.clone(), public_url: self.settings.public_url.clone(), delivery })
+            });
         let mut workers: Vec<Consumer> =
-            (0..WORKERS).map(|_| self.consumer(DURABLE, None, EmailHandler(mailer.clone()))).collect();
-        let unpaid = Unpaid { mailer: mailer.clone(), delay: self.lock_email_delay, stop: stop.clone() };
-        workers.push(self.consumer(LOCKS_DURABLE, Some(EventType::OrderCreated), unpaid));
-        let notices = emails::notices::Notices::new(mailer.clone());
-        workers.push(self.consumer(NOTICES_DURABLE, Some(EventType::NoticeCreated), notices));
+            (0..WORKERS).map(|_| self.consumer(&emails, None, EmailHandler(emails.clone()))).collect();
+        let unpaid = Unpaid { mailer: locks.clone(), delay: self.lock_email_delay, stop: stop.clone() };
+        workers.push(self.consumer(&locks, Some(EventType::OrderCreated), unpaid));
+        workers.push(self.consumer(
+            &notices,
+            Some(EventType::NoticeCreated),
+            emails::notices::Notices::new(notices.clone()),
+        ));
         let mails = futures_util::future::join_all(workers.iter().map(|worker| worker.run(stop.clone())));
-        let work = futures_util::future::join(mails, self.post_to_webhooks(stop.clone()));
+        let work = futures_util::future::join(mails, self.post_to_webhooks(progress.clone(), stop.clone()));
         tokio::select! {
             biased;
             _ = work => {}
+            () = progress.keep_reporting() => {}
             () = is_overdue(stop) => {
                 tracing::warn!("stopped with emails or webhooks in flight: their events will be redelivered");
             }
         }
+        let _ = tokio::time::timeout(LAST_REPORT, progress.report()).await;
     }
 
-    fn consumer(&self, durable: &str, only: Option<EventType>, handler: impl Handler) -> Consumer {
-        let mut settings = consumer::Settings::new(durable, only.map(wire::filter_of));
+    fn consumer(&self, mailer: &Mailer, only: Option<EventType>, handler: impl Handler) -> Consumer {
+        let tracker = mailer.delivery.tracker.clone();
+        let mut settings = consumer::Settings::new(progress::durable(tracker.consumer), only.map(wire::filter_of));
         settings.handle_timeout = HANDLE_TIMEOUT;
         // An email waits for its mail server as long as the stream keeps its event.
         settings.deliveries_max = u64::MAX;
@@ -207,19 +219,19 @@ impl Notifications {
         settings.ack_wait = self.retry_settings.ack_wait;
         (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);
         settings.batch_max = if only.is_some() { FILTERED_BATCH_MAX } else { BATCH_MAX };
-        Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), handler)
+        Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), Tracked(tracker, handler))
     }
 
     #[cfg(not(madsim))]
-    async fn post_to_webhooks(&self, stop: watch::Receiver<bool>) {
+    async fn post_to_webhooks(&self, progress: Arc<ProgressStore>, stop: watch::Receiver<bool>) {
         let operators = self.settings.allow_private;
         let private = webhooks::PrivateTargets { operators, organisers: operators && self.trusts_organisers };
-        Webhooks::new(self.api.clone(), self.broker.clone(), self.sent.clone(), private).run(stop).await;
+        Webhooks::new(self.api.clone(), self.broker.clone(), self.sent.clone(), progress, private).run(stop).await;
     }
 
     /// Does nothing, because the simulator has no webhooks.
     #[cfg(madsim)]
-    async fn post_to_webhooks(&self, _stop: watch::Receiver<bool>) {}
+    async fn post_to_webhooks(&self, _: Arc<ProgressStore>, _stop: watch::Receiver<bool>) {}
 }
 
 /// Resolves when the shutdown grace period is over.
@@ -235,10 +247,6 @@ struct EmailHandler(Arc<Mailer>);
 impl Handler for EmailHandler {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         emails::handle(&self.0, received).boxed()
-    }
-
-    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
-        std::future::ready(Ok(OnGap::Handle)).boxed()
     }
 }
 

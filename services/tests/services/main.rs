@@ -2,5 +2,6 @@
 
 #![cfg(not(madsim))]
 
+mod failover;
 mod notifications;
 mod payments;

@@ -251,9 +251,7 @@ async fn log_lines_can_be_json() {
     cluster.operator_token().await.expect("it serves");
     assert_eq!(cluster.stop(0).expect("it stops"), Some(0));
     let log = fs::read_to_string(&cluster.members[0].log).expect("the log");
-    // Messages for people go to standard output.
-    let is_said = |line: &&str| line.starts_with("ready: ") || line.starts_with("first operator: ");
-    let lines: Vec<&str> = log.lines().filter(|line| !is_said(line)).collect();
+    let lines: Vec<&str> = log.lines().collect();
     assert!(!lines.is_empty(), "it logs at least that it stops");
     for line in lines {
         let line: Value = serde_json::from_str(line).unwrap_or_else(|error| panic!("{line}: {error}"));

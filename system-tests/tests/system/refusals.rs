@@ -106,10 +106,10 @@ impl RejectedDeployment {
         }
     }
 
-    /// Waits until both services report this in their readiness.
+    /// Waits until the notifications service reports this in its readiness. The payments service needs no broker.
     async fn services_say(&self, status: u16, output: &str) {
         let started = Instant::now();
-        for (_, url) in &self.services {
+        for ((_, url), (status, output)) in self.services.iter().zip([(200, "ok"), (status, output)]) {
             loop {
                 let response = get(&format!("{url}/readyz")).await;
                 if response == (status, output.to_string()) {

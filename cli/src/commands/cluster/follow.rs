@@ -44,7 +44,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
 /// left out, because they change with every poll.
 async fn outlook(reach: &OperatorArgs) -> String {
     let (standing, problems) = tokio::join!(status::standing(reach), status::problems(reach));
-    let outlook = standing.map_or_else(|failure| failure.message, |plan| show::outlook(&plan));
+    let outlook = status::outlook(reach, &standing).await;
     if problems.is_empty() {
         return outlook;
     }

@@ -171,6 +171,11 @@ async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Fa
     match operators.request_at(address, "/cluster/waiting", NOTHING).await {
         Err(failure) if failure.code == ErrorCode::Unreachable && !failure.is_no_response => {
             let reason = match operators.request_at::<StatusView>(address, "/cluster/status", NOTHING).await {
+                Ok(status) if was_removed(operators, &status).await => format!(
+                    "node {} was removed from this cluster, and still has its old data. Start it with an empty data \
+                     directory; in Kubernetes, delete its claim and then its pod",
+                    status.node_id
+                ),
                 Ok(_) => "this node belongs to a cluster already: `holdfast cluster status`".to_string(),
                 Err(_) => format!("{NOT_AN_OPERATOR}: name the node's --operator address, not its --http"),
             };
@@ -178,6 +183,13 @@ async fn waiting(operators: &Operators, address: &str) -> Result<WaitingView, Fa
         }
         waiting => waiting,
     }
+}
+
+async fn was_removed(operators: &Operators, node: &StatusView) -> bool {
+    let Ok((_, ours)) = operators.request_first::<StatusView>("/cluster/status", NOTHING).await else { return false };
+    ours.cluster_id == node.cluster_id
+        && !ours.members.is_empty()
+        && ours.members.iter().all(|member| member.node_id != node.node_id)
 }
 
 async fn order(operators: &Operators, address: &str, order: &Order) -> Result<(), Failure> {

@@ -63,7 +63,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
             Ok(plan) if show::has_quorum(&plan) => {
                 match args.reach.json {
                     true => say!("{}", json!({ "nodes": all.nodes, "cluster": plan })),
-                    false => say!("{}\n{}", show::members(&plan), show::outlook(&plan)),
+                    false => say!("{}\n{}", show::members(&plan), show::outlook(&plan, &Default::default())),
                 }
                 return Ok(());
             }
@@ -71,7 +71,11 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
                 return Err(leaderless::diagnose(&operators, problem).await);
             }
             Ok(plan) if started.elapsed() > LEADER_WAIT => {
-                return Err(Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan)));
+                return Err(Failure::coded(
+                    Exit::Unreachable,
+                    ErrorCode::NoQuorum,
+                    show::outlook(&plan, &Default::default()),
+                ));
             }
             _ => tokio::time::sleep(POLL_INTERVAL).await,
         }

@@ -8,6 +8,7 @@
 
 mod catch_up;
 mod claim_token;
+mod emptied;
 mod follow;
 mod init;
 mod leader;

@@ -7,6 +7,8 @@ use holdfast_raft::membership_plan::{Change, MemberState, Plan, Side};
 use holdfast_raft::node::Problem;
 use holdfast_raft::types::Intent;
 
+use super::emptied::Emptied;
+
 /// Returns a table of the members and their state.
 pub fn members(plan: &Plan) -> Table {
     let mut table = Table::new();
@@ -70,17 +72,23 @@ pub fn has_quorum(plan: &Plan) -> bool {
 }
 
 /// Describes the effect of the next failure, or of the last one.
-pub fn outlook(plan: &Plan) -> String {
+pub fn outlook(plan: &Plan, emptied: &Emptied) -> String {
     let (live, voters) = voters(plan);
     let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
-    let away = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
-    let (away, of) = (nodes(&away), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
+    let mut stopped: BTreeSet<u64> = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
+    stopped.retain(|node_id| !emptied.contains_key(node_id));
+    let (away, of) = (nodes(&stopped), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
+    if !has_quorum(plan) && stopped.is_empty() && !emptied.is_empty() {
+        return format!(
+            "NO QUORUM: {of} respond, and the others have lost their data: see `holdfast cluster recover`."
+        );
+    }
     if !has_quorum(plan) {
         return format!(
             "NO QUORUM: {of} respond, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`."
         );
     }
-    let sentence = match plan.before.faults_tolerated_now {
+    let mut sentence = match plan.before.faults_tolerated_now {
         0 if live < voters => format!("One more failure would stop all changes: {of} respond."),
         0 if plan.before.faults_tolerated > 0 => {
             "One more failure would stop all changes: a voter is stopping or receives no entries.".into()
@@ -90,7 +98,17 @@ pub fn outlook(plan: &Plan) -> String {
         1 => "One more failure would change nothing; after it, the next one would stop all changes.".into(),
         more => format!("The next {more} failures would change nothing."),
     };
-    if live < voters { format!("{sentence} Start {away} again.") } else { sentence }
+    if !stopped.is_empty() {
+        sentence += &format!(" Start {away} again.");
+    }
+    for (node_id, address) in emptied {
+        let address = address.as_deref().unwrap_or("ITS-OPERATOR-ADDRESS");
+        sentence += &format!(
+            " An empty node waits at the address of node {node_id}: \
+             `holdfast cluster add {address} --in-place-of {node_id}`."
+        );
+    }
+    sentence
 }
 
 /// Prints a plan.
@@ -172,7 +190,7 @@ mod tests {
             (5, 5, "The next 2 failures would change nothing."),
             (5, 4, "the next one would stop all changes. Start node 5 again."),
         ] {
-            let sentence = outlook(&cluster(voters, live));
+            let sentence = outlook(&cluster(voters, live), &Emptied::new());
             assert!(sentence.contains(words), "{live} of {voters}: {sentence}");
             assert!(!sentence.contains('9'), "a learner does not count: {sentence}");
         }

@@ -7,6 +7,7 @@ use holdfast_raft::membership_plan::Plan;
 use holdfast_raft::node::{Health, Problem};
 use serde_json::{Value, json};
 
+use super::emptied;
 use super::leader::planned;
 use super::{leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
@@ -19,10 +20,11 @@ const HEALTH_WAIT: Duration = Duration::from_secs(5);
 /// the one object.
 pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     let (standing, problems) = tokio::join!(standing(reach), problems(reach));
+    let outlook = outlook(reach, &standing).await;
     let (plan, failure) = match standing {
         Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
         Ok(plan) => {
-            let failure = Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, show::outlook(&plan));
+            let failure = Failure::coded(Exit::Unreachable, ErrorCode::NoQuorum, &outlook);
             (Some(plan), Some(failure))
         }
         Err(failure) => (None, Some(failure)),
@@ -30,8 +32,8 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     if reach.json {
         let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
         all["problems"] = json!(problems);
-        if let Some(plan) = &plan {
-            all["outlook"] = show::outlook(plan).into();
+        if plan.is_some() {
+            all["outlook"] = outlook.into();
         }
         if let Some(failure) = &failure {
             all["error"] = failure.json()["error"].take();
@@ -46,10 +48,18 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         show::plan(plan);
     }
     problems.iter().for_each(|problem| say!("{}", show::problem(problem)));
-    if let (Some(plan), None) = (&plan, &failure) {
-        say!("{}", show::outlook(plan));
+    if failure.is_none() {
+        say!("{outlook}");
     }
     failure.map_or(Ok(()), Err)
+}
+
+/// Returns the effect of the next failure and what to do, or why nobody can tell.
+pub async fn outlook(reach: &OperatorArgs, standing: &Result<Plan, Failure>) -> String {
+    match standing {
+        Ok(plan) => show::outlook(plan, &emptied::find(reach, plan).await),
+        Err(failure) => failure.message.clone(),
+    }
 }
 
 /// Queries the leader for the state of the members, or finds out why there is none.

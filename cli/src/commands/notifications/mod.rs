@@ -27,9 +27,7 @@ const LOCAL_SENDER: &str = "Tickets <tickets@localhost>";
 const READY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Send emails to buyers and sellers, and post signed events to webhooks
-///
-/// Any number of instances may run, because they share the events. The broker keeps the events that are still to be
-/// sent. --data only prevents that emails are sent twice after a restart.
+/// Any number of instances may run, because they share the events. The ledger knows what was sent, so none needs a disk.
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
     #[command(flatten)]
@@ -43,7 +41,10 @@ pub struct NotificationsArgs {
     /// Directory for emails as .eml files; created if missing
     #[arg(long, env = "HOLDFAST_OUTBOX", default_value = "holdfast-mail", value_name = "DIR")]
     outbox: PathBuf,
-    /// Directory for the record of what was sent; without, it is kept in memory
+    /// Print the emails in --outbox, and exit
+    #[arg(long)]
+    print_outbox: bool,
+    /// Directory that keeps the names of sent emails and the daily limits through a crash; without, they are in memory
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: Option<PathBuf>,
     /// Sender of the emails, such as "Tickets <tickets@example.org>": an address from which the mail server accepts
@@ -75,6 +76,10 @@ pub struct NotificationsArgs {
 }
 
 pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
+    if args.print_outbox {
+        return print_emails(&args.outbox)
+            .map_err(|error| Failure::failed(format!("--outbox {}: {error}", args.outbox.display())));
+    }
     let smtp = match &args.smtp {
         Some(url) => Some(Arc::new(Smtp::new(url).map_err(|error| Failure::usage(format!("--smtp: {error}")))?)),
         None => None,
@@ -108,7 +113,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
             Some(service::listen(address, routes, stopping.clone()).await?)
         }
         None => {
-            say!("ready");
+            announce!("ready");
             None
         }
     };
@@ -131,6 +136,17 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     if let Some(served) = served {
         // Requests in flight complete, or end at their own timeout.
         let _ = served.await;
+    }
+    Ok(())
+}
+
+/// Prints the emails in a directory, the oldest first. A container has no other program that could.
+fn print_emails(outbox: &Path) -> std::io::Result<()> {
+    let mut files = std::fs::read_dir(outbox)?.map(|entry| Ok(entry?.path())).collect::<std::io::Result<Vec<_>>>()?;
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "eml"));
+    files.sort_by_cached_key(|file| file.metadata().and_then(|it| it.modified()).ok());
+    for file in files {
+        say!("From holdfast\n{}", String::from_utf8_lossy(&std::fs::read(file)?));
     }
     Ok(())
 }

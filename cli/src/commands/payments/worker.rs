@@ -71,8 +71,9 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     let saga =
         Saga::new(api.clone(), opened.provider.clone(), Settings { sweep_age_ms, pauses, ..Settings::default() });
     let stopping = stop::flag(args.stop_with_stdin);
-    let needs: &[&'static str] = if broker.is_some() { &["api", service::NATS] } else { &["api"] };
-    let readiness = Readiness::new(needs);
+    let readiness = Readiness::new(&["api"]);
+    // Without the broker the service polls the ledger, so it stays ready for webhooks.
+    let of_broker = Readiness::default();
     let watch = AccountWatch { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone(), has_webhooks };
     let (account, watching_account) = watch.start();
     let captures = FailedCaptures { api: api.clone(), provider: opened.provider.clone(), saga: saga.clone() };
@@ -84,19 +85,19 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
             Some(listen(address, routes, stopping.clone()).await?)
         }
         None => {
-            say!("ready");
+            announce!("ready");
             None
         }
     };
-    let (reported, stripe) = (readiness.clone(), opened.stripe.clone());
+    let (reported, stripe) = ([readiness.clone(), of_broker.clone()], opened.stripe.clone());
     let mut watching = vec![
         tokio::spawn(service::report_failures(api.clone(), move || failing(&reported, stripe.as_deref()))),
-        tokio::spawn(watch_api(saga.clone(), readiness.clone())),
+        tokio::spawn(watch_api(saga.clone(), readiness)),
         tokio::spawn(watching_account),
         tokio::spawn(captures.run()),
     ];
     watching.extend(opened.stripe.clone().map(|stripe| tokio::spawn(probe_stripe(stripe))));
-    watching.extend(broker.clone().map(|broker| tokio::spawn(service::watch_nats(broker, readiness))));
+    watching.extend(broker.clone().map(|broker| tokio::spawn(service::watch_nats(broker, of_broker))));
     let following = broker.map(|broker| {
         let inbox = consumer::shared(MemoryInbox::new(INBOX_ENTITIES_MAX));
         let settings = consumer::Settings::new(DURABLE, wire::filter("payment"));
@@ -136,8 +137,12 @@ async fn watch_api(saga: Saga, readiness: Readiness) {
 }
 
 /// Returns the dependencies that fail. An outage of Stripe leaves the service ready, so that webhooks still reach it.
-fn failing(readiness: &Readiness, stripe: Option<&Stripe>) -> Vec<&'static str> {
-    readiness.missing().into_iter().chain(stripe.is_some_and(Stripe::is_failing).then_some("provider")).collect()
+fn failing(watched: &[Readiness], stripe: Option<&Stripe>) -> Vec<&'static str> {
+    watched
+        .iter()
+        .flat_map(Readiness::missing)
+        .chain(stripe.is_some_and(Stripe::is_failing).then_some("provider"))
+        .collect()
 }
 
 /// Notices when Stripe works again, also while nobody pays. Never returns.

@@ -39,7 +39,7 @@ pub use stall::stall_routes;
 pub use tokens::{JoinTokens, TokenView};
 pub use version::Raise;
 pub use views::{Join, Joined, MemberView, NewServiceKey, StatusView, member_id};
-pub use waiting::{Order, WaitingView, wait};
+pub use waiting::{NOT_READY, Order, WaitingView, wait};
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -25,6 +25,9 @@ use crate::node::public_listener::{PublicListener, shared};
 use crate::node::settings::{JOIN_ADDRESSES_MAX, host_and_port};
 use crate::stop::raised;
 
+/// The response of the public listener.
+pub const NOT_READY: &str = "waiting for `holdfast cluster init` or `add`\n";
+
 /// A node that waits.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WaitingView {
@@ -92,7 +95,7 @@ fn operator_routes(waiting: Waiting) -> Router {
 fn public_routes() -> Router {
     let not_ready = || async {
         let status = StatusCode::SERVICE_UNAVAILABLE;
-        (status, retry_after(status), "waiting for `holdfast cluster init` or `add`\n")
+        (status, retry_after(status), NOT_READY)
     };
     Router::new().route("/livez", get(|| async { "ok\n" })).fallback(not_ready)
 }

@@ -1,16 +1,21 @@
-# Three nodes with room, on the machines and for the visitors that settings.env names.
+# Three nodes and three brokers, on the machines and for the visitors that settings.env names.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast
 resources:
   - ../../base
+  - nats-policies.yaml
 configMapGenerator:
   - name: settings
     envs: [settings.env]
     options:
       # Read here, and not put into the cluster.
       annotations: { config.kubernetes.io/local-config: "true" }
+  - name: nats-config
+    behavior: replace
+    files: [nats.conf]
 patches:
+  - path: nats-cluster.yaml
   - target: { kind: StatefulSet, name: holdfast }
     patch: |
       - op: replace

@@ -25,6 +25,16 @@ patches:
       - op: replace
         path: /spec/template/spec/containers/0/env/0/value
         value: holdfast-0.holdfast:5000
+  - target: { kind: Deployment, name: payments }
+    patch: |
+      - op: replace
+        path: /spec/template/spec/containers/0/env/1/value
+        value: http://holdfast-0.holdfast:3000
+  - target: { kind: Deployment, name: notifications }
+    patch: |
+      - op: replace
+        path: /spec/template/spec/containers/0/env/3/value
+        value: http://holdfast-0.holdfast:3000
   - target: { kind: Ingress, name: holdfast }
     patch: |
       $patch: delete

@@ -8,6 +8,7 @@ pub(crate) mod organiser_webhooks;
 pub(super) mod put_webhook;
 pub(super) mod raise_lineage;
 pub(super) mod raise_version;
+pub(super) mod record_progress;
 pub(super) mod register_node_key;
 pub(super) mod register_service_key;
 pub(super) mod remove_webhook;

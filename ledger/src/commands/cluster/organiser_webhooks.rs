@@ -8,6 +8,7 @@
 //! Story: "organisers have webhooks of their own".
 
 use super::put_webhook::{Put, check, write};
+use super::remove_webhook::remove_rows;
 use crate::entities::{Permission, Webhook};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{UserId, WebhookId};
@@ -41,14 +42,14 @@ pub(crate) fn put<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: Option<We
 pub(crate) fn remove<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: WebhookId) -> Decided {
     let organiser = entry.workplace(caller, Permission::Shows)?;
     own(entry, organiser, id)?;
-    entry.state.remove(Table::Webhooks, id.as_bytes())?;
+    remove_rows(entry, id)?;
     Ok(Reply::Done)
 }
 
 /// Removes the webhooks of an erased organiser.
 pub(crate) fn erase<S: Write>(entry: &mut Entry<S>, organiser: UserId) -> Result<(), StoreError> {
     let mut own = query::webhooks(entry.state)?.into_iter().filter(|(_, it)| it.organiser == Some(organiser));
-    own.try_for_each(|(id, _)| entry.state.remove(Table::Webhooks, id.as_bytes()))
+    own.try_for_each(|(id, _)| remove_rows(entry, id))
 }
 
 fn own<S: Write>(entry: &Entry<S>, organiser: UserId, id: WebhookId) -> Result<Webhook, Stop> {

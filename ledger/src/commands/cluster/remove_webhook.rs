@@ -6,7 +6,7 @@
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::WebhookId;
 use crate::outcome::{Refusal, Reply};
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: WebhookId) -> Decided {
@@ -14,6 +14,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: WebhookId
     if entry.state.store.get(Table::Webhooks, id.as_bytes())?.is_none() {
         return Err(Refusal::WebhookNotFound.into());
     }
-    entry.state.remove(Table::Webhooks, id.as_bytes())?;
+    remove_rows(entry, id)?;
     Ok(Reply::Done)
+}
+
+pub(super) fn remove_rows<S: Write>(entry: &mut Entry<S>, id: WebhookId) -> Result<(), StoreError> {
+    if entry.state.store.get(Table::Progress, id.as_bytes())?.is_some() {
+        entry.state.remove(Table::Progress, id.as_bytes())?;
+    }
+    entry.state.remove(Table::Webhooks, id.as_bytes())
 }

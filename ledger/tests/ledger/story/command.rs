@@ -77,8 +77,8 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
             order(line, &mut arguments, story)?
         }
         "brand" | "logo" => super::branding::parse(&line.name, &mut arguments)?,
-        "provider" | "provider_rate" | "quota" | "invitations" | "withhold" | "reconciled" | "lost_charge"
-        | "settle" => super::deployment::parse(&line.name, &mut arguments, story)?,
+        "provider" | "provider_rate" | "emailed" | "quota" | "invitations" | "withhold" | "reconciled"
+        | "lost_charge" | "settle" => super::deployment::parse(&line.name, &mut arguments, story)?,
         "send" | "accept" | "take_back" | "resell" | "unlist" => {
             super::transfers::parse(&line.name, &mut arguments, story)?
         }

@@ -6,10 +6,11 @@
 //! | `provider elsewhere` | records that a node leaves payments to a service |
 //! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
 //! | `invitations 2 [50]`, `withhold o1` | sets a sender's invitations and an address's share; withholds an order's email |
+//! | `emailed 1 3 [0]` | the emails of events 1 to 3, in lineage 0, are done |
 //! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{LostChargeStatus, Provider, Quotas, VisitorQuotas};
+use holdfast_ledger::entities::{ConsumerId, LostChargeStatus, Progress, Provider, Quotas, VisitorQuotas};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::storage::store::Write;
@@ -30,6 +31,15 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             Command::SetDeployment { provider: Some(provider), relays_events: None }
         }
         "provider_rate" => Command::RecordProviderRate { payments_per_s: first.parse()? },
+        "emailed" => {
+            let progress = Progress::of_events(first.parse()?, arguments.next_pos().ok_or("up to?")?.parse()?);
+            let lineage = arguments.next_pos().unwrap_or("0").parse()?;
+            Command::RecordProgress {
+                lineage,
+                reports: vec![(ConsumerId::Emails, progress)],
+                tagged: Default::default(),
+            }
+        }
         "quota" => Command::SetQuotas(Quotas { tickets_per_seller_max: Some(first.parse()?), ..Quotas::default() }),
         "invitations" => Command::SetVisitorQuotas(VisitorQuotas {
             invitations_per_sender_max: Some(first.parse()?),

@@ -93,10 +93,6 @@ impl Handler for Unpaid {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         self.remind(received).boxed()
     }
-
-    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
-        std::future::ready(Ok(OnGap::Handle)).boxed()
-    }
 }
 
 fn locked(about: About<'_>, purchase: Purchase, span: &str) -> EmailContent {

@@ -146,10 +146,6 @@ impl Handler for Notices {
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
         self.tell(received).boxed()
     }
-
-    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
-        std::future::ready(Ok(OnGap::Handle)).boxed()
-    }
 }
 
 /// Returns the key of the recipient's calendar entry, with a higher sequence than their earlier files have. An entry of

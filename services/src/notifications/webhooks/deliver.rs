@@ -210,10 +210,6 @@ impl Handler for Deliverer {
         }
         .boxed()
     }
-
-    fn gap<'a>(&'a self, _: &'a Received, _: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
-        std::future::ready(Ok(OnGap::Handle)).boxed()
-    }
 }
 
 /// Returns the reason why an event of a disabled webhook stays in the stream.

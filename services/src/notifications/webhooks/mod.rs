@@ -27,6 +27,7 @@ use std::time::Duration;
 use holdfast_events::broker::{BrokerError, SharedBroker, StartAt, ledger_stream, newest_lineage};
 use holdfast_events::consumer::{self, Consumer};
 use holdfast_events::wire::Time;
+use holdfast_ledger::entities::ConsumerId;
 use holdfast_ledger::id::UserId;
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -35,6 +36,7 @@ use tokio::time::Instant;
 
 use super::Unordered;
 use super::lookup::trouble;
+use super::progress::{ProgressStore, Tracked, durable};
 use super::sent_log::SentLog;
 use crate::client::Signed;
 use deliver::Deliverer;
@@ -102,6 +104,7 @@ pub(super) struct Webhooks {
     api: Signed,
     broker: SharedBroker,
     sent: SentLog,
+    progress: Arc<ProgressStore>,
     responses: LastResponses,
     gone: GoneReceivers,
     sellers: Sellers,
@@ -118,10 +121,16 @@ struct Running {
 }
 
 impl Webhooks {
-    pub(super) fn new(api: Signed, broker: SharedBroker, sent: SentLog, private: PrivateTargets) -> Webhooks {
+    pub(super) fn new(
+        api: Signed,
+        broker: SharedBroker,
+        sent: SentLog,
+        progress: Arc<ProgressStore>,
+        private: PrivateTargets,
+    ) -> Webhooks {
         let (responses, gone) = (LastResponses::default(), GoneReceivers::default());
         let clients = [false, true].map(target::client);
-        Webhooks { api, broker, sent, responses, gone, sellers: Sellers::default(), clients, private }
+        Webhooks { api, broker, sent, progress, responses, gone, sellers: Sellers::default(), clients, private }
     }
 
     /// Posts events until `stop` becomes true, then stops the consumers of the webhooks.
@@ -186,10 +195,10 @@ impl Webhooks {
     }
 
     fn start(&self, endpoint: Endpoint) -> Running {
-        if endpoint.disabled {
+        let Some(id) = consumer_id(&endpoint.id).filter(|_| !endpoint.disabled) else {
             return Running { endpoint, consumer: None };
-        }
-        let mut settings = consumer::Settings::new(durable(&endpoint.id), None);
+        };
+        let mut settings = consumer::Settings::new(durable(id), None);
         settings.start = StartAt::Since(endpoint.reads_back(now_ms()));
         settings.batch_max = BATCH_MAX;
         settings.handle_timeout = HANDLE_TIMEOUT;
@@ -212,7 +221,12 @@ impl Webhooks {
             letters: AtomicU64::new(0),
         };
         let inbox = consumer::shared(Unordered::default());
-        let consumer = Arc::new(Consumer::new(self.broker.clone(), settings, inbox, deliverer));
+        let consumer = Arc::new(Consumer::new(
+            self.broker.clone(),
+            settings,
+            inbox,
+            Tracked(self.progress.tracker(id), deliverer),
+        ));
         let (stop, stopped) = watch::channel(false);
         let task = tokio::spawn(async move { consumer.run(stopped).await });
         Running { endpoint, consumer: Some((stop, task)) }
@@ -221,7 +235,7 @@ impl Webhooks {
     /// Deletes the consumer of a webhook that was removed.
     async fn forget(&self, id: &str) -> Result<(), BrokerError> {
         let connection = self.broker.connect().await?;
-        if let Some(lineage) = newest_lineage(&*connection).await? {
+        if let Some((lineage, id)) = newest_lineage(&*connection).await?.zip(consumer_id(id)) {
             connection.forget(&ledger_stream(lineage), &durable(id)).await?;
         }
         Ok(())
@@ -237,8 +251,8 @@ impl Running {
     }
 }
 
-fn durable(id: &str) -> String {
-    format!("webhook-{id}")
+fn consumer_id(webhook: &str) -> Option<ConsumerId> {
+    webhook.parse().ok().map(ConsumerId::Webhook)
 }
 
 /// Milliseconds since the Unix epoch.

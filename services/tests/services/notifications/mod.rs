@@ -4,6 +4,7 @@ mod alerts;
 mod mails;
 mod notices;
 mod organisers;
+mod progress;
 mod receipts;
 mod refunds;
 mod resent;

@@ -60,6 +60,7 @@ operator DELETE /operator/service-keys/service-$n
 system propose {"RaiseVersion": {"to": 1}} -> /rejected=invalid
 system propose {"RaiseLineage": {"lineage": 0}} -> /rejected=invalid
 system propose "RecordPaymentsElsewhere"
+notifications propose {"RecordProgress": {"lineage": 65535, "reports": [], "tagged": []}} -> /rejected=invalid
 payments propose {"RecordProviderRate": {"payments_per_s": 1000}}
 payments propose {"RecordReconciled": {"lineage": 0}} -> /rejected=*
 payments propose {"RecordLostCharge": {"intent_id": "pi_$n", "order": "$nothing", "amount_minor": 900, "currency": "USD"}}

@@ -10,14 +10,17 @@ mod broker;
 mod cancellation;
 mod pile;
 mod relay;
+mod replaced;
 mod steps;
 mod table;
 mod workers;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use holdfast_cli::client::Client;
+use holdfast_cli::testbed::cluster::Plan;
 use holdfast_cli::testbed::deployment::{Deployment, DeploymentPlan, Worker};
 use holdfast_cli::testbed::stream_audit::{self, Scan};
 use holdfast_cli::testbed::tools;
@@ -104,6 +107,10 @@ const USUAL: Setting =
 
 impl Drill {
     async fn start(setting: Setting) -> Drill {
+        Drill::of_build(program(), setting).await
+    }
+
+    async fn of_build(build: PathBuf, setting: Setting) -> Drill {
         let dir = TestDir::new();
         let stripe = Stripe::start(dir.path()).await;
         let mail = SmtpServer::start(dir.path(), setting.mails_refused, setting.mails_dropped).await;
@@ -122,7 +129,7 @@ impl Drill {
             "0",
         ]);
         let plan = DeploymentPlan {
-            nodes: plan(dir.path(), setting.nodes),
+            nodes: Plan { program: build, ..plan(dir.path(), setting.nodes) },
             broker: tools::find(setting.server, &program()).expect("the test tools"),
             payments: (0, Vec::new()),
             notifications: (0, Vec::new()),

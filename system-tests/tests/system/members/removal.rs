@@ -1,10 +1,11 @@
 //! A member drains before it is removed, and can be named by its address.
 
 use holdfast_cli::testbed::cluster::Cluster;
+use holdfast_cli::testbed::guard::Guarded;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{done, has_problem, id, readyz, refused, until, voters};
-use crate::support::{TestDir, WAIT, holdfast_beside, http, plan, text};
+use crate::support::{TestDir, WAIT, holdfast_beside, http, plan, program, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_fails_its_readiness_check_and_still_serves_before_its_removal() {
@@ -47,4 +48,31 @@ async fn a_stopping_voter_is_shown_and_is_neither_a_spare_nor_a_successor() {
     .await;
     refused(&cluster, other, &["transfer", &stopping_id.to_string()], "draining");
     refused(&cluster, other, &["remove", &other_id.to_string()], "quorum_lost");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_comes_back_empty_or_removed_gets_true_advice() {
+    let dir = TestDir::new();
+    let mut cluster = Cluster::start(plan(dir.path(), 3)).await.expect("the cluster forms");
+    let [first, second, third] = [0, 1, 2].map(|at| cluster.members[at].operator.to_string());
+    let lost = id(&cluster, 2).await.to_string();
+    cluster.kill(2);
+    let (http, peer) = (cluster.members[2].http.to_string(), cluster.members[2].peer.to_string());
+    let data = dir.path().join("empty").display().to_string();
+    let serve = ["serve", "--data", &data, "--http", &http, "--peer", &peer, "--operator", &third];
+    let _empty = Guarded::start(&program(), &program(), serve, &[], &dir.path().join("empty.log")).expect("it starts");
+    until("the status names the empty node", async || {
+        let status = holdfast_beside(&["cluster", "status", "--operator", &first]).await;
+        text(&status.stdout).contains(&format!("--in-place-of {lost}"))
+    })
+    .await;
+    done(&cluster, 0, &["add", &third, "--in-place-of", &lost]);
+    until("it votes", async || done(&cluster, 0, &["status"])["before"]["faults_tolerated_now"] == 1).await;
+
+    done(&cluster, 0, &["remove", &id(&cluster, 1).await.to_string()]);
+    until("the rejection names the removal", async || {
+        let added = holdfast_beside(&["cluster", "add", &second, "--operator", &first]).await;
+        text(&added.stderr).contains("was removed from this cluster")
+    })
+    .await;
 }

@@ -11,7 +11,7 @@ use rcgen::{
 use serde_json::Value;
 
 use super::pod::Pod;
-use super::site::Site;
+use super::site::{Job, Site};
 use crate::deployment::of_kind;
 use crate::support::text;
 
@@ -31,18 +31,19 @@ impl Site {
         }
     }
 
-    /// Runs a job to its end, which must be a good one.
+    /// Runs a job to its end.
     fn run_job(&mut self, job: &Value) {
         let name = job["metadata"]["name"].as_str().expect("a name");
         let directory = self.directory.join(format!("job-{name}"));
+        let _ = fs::remove_file(directory.join("log"));
         let plan = self.plan(job, name, &directory).expect("its secrets exist");
         let address = self.network.attach(name);
         let pod = Pod::start(plan, address, &directory, &self.network.names);
         let log = pod.log.clone();
         let code = pod.ended();
         self.network.detach(name);
-        assert_eq!(code, Some(0), "{name}: {}", text(&fs::read(&log).expect("its output")));
-        self.jobs.insert(name.into(), log);
+        let log = text(&fs::read(&log).expect("its output"));
+        self.jobs.insert(name.into(), Job { is_complete: code == Some(0), log });
     }
 }
 

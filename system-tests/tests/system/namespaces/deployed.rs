@@ -85,7 +85,7 @@ impl Deployed {
             }
         }
         self.site.wait_until_ready().await;
-        assert_eq!(self.site.pods.len(), 9, "three nodes, a broker, an operator, two copies of each service");
+        assert_eq!(self.site.pods.len(), 11, "three nodes, three brokers, an operator, two copies of each service");
         for pod in self.site.pods.values() {
             assert!(pod.is_confined(), "{}", pod.plan.name);
         }
@@ -193,7 +193,7 @@ impl Deployed {
     }
 
     /// Returns the member that runs in a pod.
-    fn member(&self, pod: &str) -> Option<Value> {
+    pub fn member(&self, pod: &str) -> Option<Value> {
         let address = format!("{pod}.holdfast:4000");
         self.members().into_iter().find(|member| member["peer_addr"] == address.as_str())
     }
@@ -327,9 +327,7 @@ impl Deployed {
         let charges = self.bank.charges().await;
         assert!(charges.iter().all(|charge| charge.captured && charge.captures == 1), "{charges:?}");
         assert_eq!(charges.len(), self.sold, "one charge for each ticket");
-        let reconcile = ["/usr/local/bin/holdfast", "payments", "reconcile"];
-        let of_service = ["--api", "http://holdfast-ready", "--key", "/secrets/payments-key"];
-        let compared = self.site.pods["payments-0"].exec(&[&reconcile[..], &of_service].concat());
+        let compared = self.site.pods["payments-0"].exec(&["holdfast", "payments", "reconcile"]);
         let output = format!("{}{}", text(&compared.stdout), text(&compared.stderr));
         assert_eq!(compared.status.code(), Some(0), "the bank and the ledger differ: {output}");
         let log = fs::read(&self.site.pods["operator-0"].log).map(|log| text(&log)).expect("the operator's log");

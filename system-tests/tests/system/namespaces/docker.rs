@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::wait::until;
 use serde_json::{Value, json};
 
 use super::deployed::commands;
@@ -139,14 +140,37 @@ impl Docker {
         match words[..] {
             // The program of the tests takes the place of the image's.
             ["docker", "build", ..] => {}
-            ["docker", "run", "--publish", "3000:3000", "--volume", volume, "holdfast"] => {
+            ["docker", "exec", "shop", ref command @ ..] => {
+                let shop = &self.running["shop"];
+                until("it is ready", async || shop.exec(&["holdfast", "health"]).status.success()).await;
+                let output = shop.exec(command);
+                assert!(output.status.success(), "{line}: {}", text(&output.stderr));
+            }
+            ["docker", "compose", "-f", "deploy/compose.yaml", "stop", node] => {
+                self.wait_for_voters().await;
+                self.running.remove(node).expect("it runs").stop().await;
+                self.network.detach(node);
+                // The guide stops a node only when its data is corrupt.
+                fs::remove_dir_all(self.mount(node, "/data").from.join("log")).expect("lost");
+            }
+            ["docker", "compose", "-f", "deploy/compose.yaml", "start", node] => self.up(node, 3000).await,
+            ["docker", "compose", "-f", _, "run", "--rm", "--volume", volume, "operator", ref command @ ..] => {
+                let (before, volume) =
+                    (self.services.clone(), volume.strip_prefix("holdfast_").expect("of this project"));
+                self.services["operator"]["volumes"].as_array_mut().expect("volumes").push(volume.into());
+                let (code, output) = self.run("operator", command);
+                assert_eq!(code, Some(0), "{line}: {output}");
+                self.services = before;
+            }
+            ["docker", "run", "--detach", "--name", "shop", "--publish", "3000:3000", ref rest @ .., "holdfast"] => {
+                let volumes: Vec<_> = rest.iter().filter(|word| **word != "--volume").collect();
                 let image = fs::read_to_string(deploy().join("Dockerfile")).expect("the Dockerfile");
                 let command = image.lines().find_map(|line| line.strip_prefix("CMD ")).expect("its command");
                 let command: Vec<String> = serde_json::from_str(command).expect("a list of words");
                 let command: Vec<&str> = command.iter().map(String::as_str).collect();
-                let container = self.start("alone", &json!({ "image": "holdfast", "volumes": [volume] }), &command);
-                self.running.insert("alone".into(), container);
-                self.wait_until_healthy("alone", 3000, true).await;
+                let container = self.start("shop", &json!({ "image": "holdfast", "volumes": volumes }), &command);
+                self.running.insert("shop".into(), container);
+                self.wait_until_healthy("shop", 3000, true).await;
             }
             ["docker", "compose", "-f", "deploy/compose.yaml", "up", "--detach"] => {
                 for (name, port) in [("nats", 4222), ("node-1", 3000), ("node-2", 3000), ("node-3", 3000)] {

@@ -12,6 +12,7 @@ mod docker;
 mod first_sale;
 mod front;
 mod inside;
+mod kubectl;
 mod machines;
 mod network;
 mod plan;
@@ -41,6 +42,8 @@ async fn manifests_form_a_cluster_in_namespaces() {
     deployed.cut_the_leader_off().await;
     deployed.renew_certificates(1).await;
     deployed.update().await;
+    deployed.grow_and_shrink().await;
+    // The same pod can be added again.
     deployed.grow_and_shrink().await;
     deployed.delete_and_apply_again().await;
     deployed.end().await;

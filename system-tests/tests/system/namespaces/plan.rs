@@ -60,6 +60,7 @@ impl Site {
             ]
         });
         let mut variables: Vec<(String, String)> = told.collect();
+        variables.push(("KUBERNETES_SERVICE_HOST".into(), "kubernetes.invalid".into()));
         for source in container["envFrom"].as_array().into_iter().flatten() {
             let secret = &source["secretRef"];
             match self.secrets.get(secret["name"].as_str().expect("a name")) {

@@ -42,6 +42,7 @@ for device in null zero random urandom; do : >"$root/dev/$device"; mount --bind 
 mount --bind -o ro "$names" "$root/names"
 ln -s /names/hosts "$root/etc/hosts"
 echo 'hosts: files' >"$root/etc/nsswitch.conf"
+echo 'multi on' >"$root/etc/host.conf"
 while [ "$1" != -- ]; do
   if [ -d "$1" ]; then mkdir -p "$root$2"; else mkdir -p "$root${2%/*}"; : >"$root$2"; fi
   mount --bind -o "$3" "$1" "$root$2"
@@ -149,6 +150,10 @@ impl Pod {
         passes(&self.plan.container, probe, self.address).await
     }
 
+    pub fn has_exited(&self) -> bool {
+        fs::read_to_string(format!("/proc/{}/stat", self.child.id())).is_ok_and(|stat| stat.contains(") Z "))
+    }
+
     pub fn is_ready(&self) -> bool {
         self.ready.load(Ordering::Relaxed)
     }
@@ -167,6 +172,9 @@ impl Pod {
 
     /// Ends the pod as the manifest demands: the hook before its end, SIGTERM, and time to stop. Returns its exit code.
     pub async fn stop(mut self) -> Option<i32> {
+        if self.has_exited() {
+            return self.ended();
+        }
         // Services leave it out from here on, even if its probe still succeeds.
         self.watch.abort();
         self.ready.store(false, Ordering::Relaxed);

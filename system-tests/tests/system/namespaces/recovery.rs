@@ -1,5 +1,5 @@
-//! The parts of the guide for Kubernetes that few clusters need: a public certificate, a broker of older manifests, and
-//! certificates by cert-manager. The last one is the restore after the loss of all claims.
+//! The parts of the guide for Kubernetes that few clusters need: other certificates, older manifests, and the repairs
+//! after the loss of a broker, of a disk and of all claims.
 
 use std::fs;
 use std::path::Path;
@@ -69,13 +69,59 @@ impl Deployed {
         assert_eq!(response.status(), 200);
     }
 
-    /// Runs the command for clusters of older manifests. The broker continues, and belongs to the set that is applied
-    /// next.
+    /// Runs the command for clusters of older manifests.
     async fn replace_the_set_of_the_broker(&mut self) {
-        let before = self.site.pods["nats-0"].address;
         self.follow(&command_with("delete statefulset nats")).await;
         self.follow(APPLY).await;
-        assert_eq!(self.site.pods["nats-0"].address, before, "it is the same pod");
+        self.site.wait_until_ready().await;
+    }
+
+    async fn lose_a_broker(&mut self) {
+        self.site.stop("nats-0").await;
+        self.sell("by two brokers").await;
+        self.site.reconcile().await;
+    }
+
+    async fn output_of(&mut self, line: &str) -> String {
+        let output = self.site.kubectl(line, &self.desk).await.expect("an output");
+        text(&output.stdout) + &text(&output.stderr)
+    }
+
+    /// Follows the advice of a crashed pod, of the status, and of the guide.
+    async fn replace_a_corrupt_disk(&mut self) {
+        let id = self.member("holdfast-2").expect("a member")["node_id"].to_string();
+        self.site.stop("holdfast-2").await;
+        fs::remove_dir_all(self.site.claim("data", "holdfast-2").join("log")).expect("lost");
+        self.site.reconcile().await;
+        self.site.wait("it crashes", async |site| site.pods["holdfast-2"].has_exited()).await;
+        let log = text(&fs::read(&self.site.pods["holdfast-2"].log).expect("its log"));
+        assert!(log.contains("delete its claim and then the pod"), "{log}");
+        assert_eq!(
+            self.output_of("kubectl -n holdfast exec holdfast-2 -- holdfast version").await,
+            "container not found"
+        );
+        for line in commands_to("replace a corrupt or lost disk").iter().map(|line| line.replace("ID", &id)) {
+            if let Some((exec, command)) = line.split_once(" -- ") {
+                self.site
+                    .wait("it is missed", async |_| self.member("holdfast-2").is_some_and(|it| it["live"] == false))
+                    .await;
+                let status = self.output_of(&format!("{exec} -- holdfast cluster status")).await;
+                assert!(status.contains(command) && !status.contains("again"), "{status}");
+            }
+            self.follow(&line).await;
+        }
+        self.wait_for_voters(3).await;
+        self.sell("with the new disk").await;
+    }
+
+    /// Runs the steps of release 0.3.0, which do not wait for the pods, and then wait for a job that has failed.
+    async fn restore_too_early(&mut self) {
+        self.follow(APPLY).await;
+        let block = &commands("## Kubernetes")[3];
+        self.follow_block(&block.lines().filter(|line| !line.contains(" wait ")).collect::<Vec<_>>().join("\n")).await;
+        let waited = self.output_of("kubectl -n holdfast wait --for=condition=Complete job/restore --timeout=1h").await;
+        assert!(waited.contains("timed out"), "{waited}");
+        assert!(self.site.jobs["restore"].log.contains("another process is using this directory"));
     }
 
     async fn lose_all_claims(&mut self) {
@@ -83,6 +129,7 @@ impl Deployed {
         for line in commands_to("delete everything but the ledger") {
             self.follow(&line).await;
         }
+        self.site.finish_terminating().await;
         for entry in fs::read_dir(&self.site.directory).expect("a directory").flatten() {
             if entry.file_name().to_string_lossy().starts_with("claim-") {
                 fs::remove_dir_all(entry.path()).expect("lost");
@@ -96,9 +143,11 @@ impl Deployed {
         self.follow(APPLY).await;
         let blocks = commands("## Kubernetes");
         self.follow_block(&blocks[3]).await;
-        let log = text(&fs::read(&self.site.jobs["restore"]).expect("its log"));
+        let log = self.site.jobs["restore"].log.clone();
         let (_, id) = log.split_once("--cluster-id ").expect("the id of the new cluster");
         self.follow_block(&blocks[4].replace(" ID\n", &format!(" {}\n", &id[..32]))).await;
+        assert!(!self.site.has_ingress, "visitors wait for the comparison");
+        self.follow(APPLY).await;
         for (new, old) in OPERATORS {
             fs::copy(self.desk.join(new), self.desk.join(old)).expect("copied");
         }
@@ -119,7 +168,10 @@ async fn the_guide_restores_a_cluster_whose_claims_are_lost() {
     deployed.serve_the_public(directory).await;
     deployed.replace_the_set_of_the_broker().await;
     deployed.renew_certificates(2).await;
+    deployed.lose_a_broker().await;
+    deployed.replace_a_corrupt_disk().await;
     deployed.lose_all_claims().await;
+    deployed.restore_too_early().await;
     deployed.restore().await;
     deployed.end().await;
 }

@@ -1,5 +1,5 @@
 //! The part of Kubernetes that these tests need: pods with their volumes, services that lead to the ready ones, and
-//! network policies. It knows the commands of `kubectl` in the deployment's manual.
+//! network policies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -27,16 +27,26 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 /// The pods behind each service, and whether they are ready.
 type Endpoints = Arc<Mutex<BTreeMap<String, Vec<(SocketAddr, Arc<AtomicBool>)>>>>;
 
+/// A job that has ended.
+pub struct Job {
+    pub is_complete: bool,
+    pub log: String,
+}
+
 pub struct Site {
     pub network: Network,
     pub pods: BTreeMap<String, Pod>,
+    /// Pods that are no longer wanted, and still run.
+    pub terminating: BTreeMap<String, Pod>,
+    /// The pods whose claims go once they have ended.
+    pub deleted_claims: BTreeSet<String>,
+    pub has_ingress: bool,
     pub directory: PathBuf,
     pub documents: Vec<Value>,
     /// By the names of Deployments and StatefulSets; empty before `kubectl apply`.
-    replicas: BTreeMap<String, u64>,
+    pub replicas: BTreeMap<String, u64>,
     pub secrets: BTreeMap<String, BTreeMap<String, Vec<u8>>>,
-    /// The jobs that have done their work, each with its log.
-    pub jobs: BTreeMap<String, PathBuf>,
+    pub jobs: BTreeMap<String, Job>,
     /// The services with their own address.
     pub services: BTreeMap<String, Ipv4Addr>,
     endpoints: Endpoints,
@@ -50,6 +60,9 @@ impl Site {
         Site {
             network: Network::new(directory),
             pods: BTreeMap::new(),
+            terminating: BTreeMap::new(),
+            deleted_claims: BTreeSet::new(),
+            has_ingress: false,
             directory: directory.to_path_buf(),
             documents,
             replicas: BTreeMap::new(),
@@ -71,57 +84,6 @@ impl Site {
         address
     }
 
-    /// Runs a line of the manual that begins with `kubectl`. Files are in `dir`. Returns the result of a command in
-    /// a pod.
-    pub async fn kubectl(&mut self, line: &str, dir: &Path) -> Option<Output> {
-        let line = line.split(" #").next().unwrap_or_default();
-        if let Some((pod, command)) = line.split_once(" -- ") {
-            assert_eq!(pod, "kubectl -n holdfast exec deployment/operator", "no other pod is known here");
-            let words: Vec<&str> = command.split_whitespace().collect();
-            return Some(self.pods["operator-0"].exec(&words));
-        }
-        // A secret that may exist already is written as a manifest and applied.
-        let line = line.strip_suffix(" --dry-run=client -o yaml | kubectl apply -f -").unwrap_or(line);
-        let words: Vec<&str> =
-            line.split_whitespace().skip(1).filter(|word| !matches!(*word, "-n" | "holdfast")).collect();
-        match words[..] {
-            ["apply", "-f", "deploy/kubernetes/namespace.yaml"] => {}
-            ["apply", "-k", "deploy/kubernetes/overlays/production"] => self.apply().await,
-            ["delete", "-k", "deploy/kubernetes/overlays/production"] => self.delete().await,
-            ["rollout", "status", "deployment/operator"] => {
-                self.wait("the operator's pod runs", async |site| site.pods["operator-0"].is_ready()).await;
-            }
-            ["create", "secret", "generic", name, ref data @ ..] => {
-                self.put_secret(name, data.iter().map(|word| datum(word, dir)).collect());
-            }
-            ["create", "secret", "tls", name, cert, key] => {
-                let file = |flag: &str, word: &str| {
-                    let path = word.strip_prefix(flag).expect("its flags in this order");
-                    fs::read(dir.join(path)).expect("a file that was made before")
-                };
-                let pair = [("tls.crt", file("--cert=", cert)), ("tls.key", file("--key=", key))];
-                self.put_secret(name, pair.map(|(name, content)| (name.to_string(), content)).into_iter().collect());
-            }
-            ["delete", "statefulset", set, "--cascade=orphan"] => {
-                // Its pods stay, and belong to the set that is applied next.
-                self.replicas.remove(set);
-                return None;
-            }
-            ["delete", "job", job, "--ignore-not-found"] => drop(self.jobs.remove(job)),
-            ["rollout", "restart", "deployment/operator"] => assert_eq!(self.stop("operator-0").await, Some(0)),
-            ["wait", "--for=condition=Complete", job, _] | ["logs", job] => {
-                assert!(job.strip_prefix("job/").is_some_and(|name| self.jobs.contains_key(name)), "{job} has ended");
-            }
-            ["scale", "statefulset", count] => {
-                let count = count.strip_prefix("--replicas=").and_then(|count| count.parse().ok());
-                self.replicas.insert("holdfast".into(), count.expect("a number"));
-            }
-            _ => panic!("not known here: {line}"),
-        }
-        self.reconcile().await;
-        None
-    }
-
     /// Keeps a secret, and writes it into the pods that have it, as the kubelet does.
     pub fn put_secret(&mut self, secret: &str, data: BTreeMap<String, Vec<u8>>) {
         let mounted = self.pods.values().flat_map(|pod| &pod.plan.secrets).filter(|(name, _)| name == secret);
@@ -133,7 +95,8 @@ impl Site {
         self.secrets.insert(secret.into(), data);
     }
 
-    async fn apply(&mut self) {
+    pub async fn apply(&mut self) {
+        self.has_ingress = true;
         for service in of_kind(&self.documents, "Service") {
             let name = name_of(service);
             if service["spec"]["clusterIP"] != "None" && !self.services.contains_key(&name) {
@@ -149,27 +112,20 @@ impl Site {
         }
     }
 
-    /// Ends all pods. Secrets and claims are not in the overlay, so they stay. Services keep their addresses here.
-    async fn delete(&mut self) {
-        self.replicas.clear();
-        for (pod, code) in self.stop_all().await {
-            assert!(pod.starts_with("nats") || code == Some(0), "{pod}: {code:?}");
-            self.network.detach(&pod);
-        }
-        self.connect();
-    }
-
     fn workloads(&self) -> Vec<Value> {
         let all = self.documents.iter().filter(|document| document["spec"]["template"].is_object());
         all.cloned().collect()
     }
 
-    /// Starts the missing pods whose secrets exist, and ends surplus ones.
+    /// Starts the missing pods whose secrets exist, and lets surplus ones terminate.
     pub async fn reconcile(&mut self) {
         for workload in self.workloads() {
             let name = name_of(&workload);
             for number in 0..self.replicas.get(&name).copied().unwrap_or(0) {
                 let pod = format!("{name}-{number}");
+                if self.terminating.contains_key(&pod) {
+                    self.finish_terminating().await;
+                }
                 if !self.pods.contains_key(&pod) {
                     self.start(&workload, pod);
                 }
@@ -181,12 +137,13 @@ impl Site {
         };
         let surplus: Vec<String> = self.pods.keys().filter(|pod| !wanted(pod)).cloned().collect();
         for pod in surplus {
-            assert_eq!(self.stop(&pod).await, Some(0), "{pod}");
+            self.terminating.extend(self.pods.remove_entry(&pod));
         }
-        self.wait("every pod is alive", async |site| {
+        self.connect();
+        self.wait("every pod is alive or has crashed", async |site| {
             let mut alive = true;
             for pod in site.pods.values() {
-                alive &= pod.passes("livenessProbe").await;
+                alive &= pod.has_exited() || pod.passes("livenessProbe").await;
             }
             alive
         })
@@ -199,7 +156,27 @@ impl Site {
         let code = pod.stop().await;
         self.network.detach(name);
         self.connect();
+        self.release_claims();
         code
+    }
+
+    /// Waits until the terminating pods have ended.
+    pub async fn finish_terminating(&mut self) {
+        let pods = std::mem::take(&mut self.terminating);
+        for (pod, code) in join_all(pods.into_iter().map(async |(name, pod)| (name, pod.stop().await))).await {
+            assert!(pod.starts_with("nats") || code == Some(0), "{pod}: {code:?}");
+            self.network.detach(&pod);
+        }
+        self.release_claims();
+    }
+
+    fn release_claims(&mut self) {
+        for pod in self.deleted_claims.clone() {
+            if !self.pods.contains_key(&pod) && !self.terminating.contains_key(&pod) {
+                fs::remove_dir_all(self.claim("data", &pod)).expect("the claim exists");
+                self.deleted_claims.remove(&pod);
+            }
+        }
     }
 
     /// Ends all pods at once, and returns their exit codes.
@@ -307,18 +284,6 @@ async fn forward(listener: TcpListener, service: String, endpoints: Endpoints) {
             }
         });
     }
-}
-
-/// Reads a word such as `--from-file=key=file`, and returns the key and its value.
-fn datum(word: &str, dir: &Path) -> (String, Vec<u8>) {
-    let (kind, datum) = word.split_once('=').expect("a kind");
-    let (key, value) = datum.split_once('=').unwrap_or((datum, datum));
-    let content = match kind {
-        "--from-file" => fs::read(dir.join(value)).expect("a file that was made before"),
-        "--from-literal" => value.as_bytes().to_vec(),
-        _ => panic!("not known here: {word}"),
-    };
-    (key.into(), content)
 }
 
 fn name_of(document: &Value) -> String {
