@@ -98,3 +98,8 @@ pub fn has_price_meanings(version: Version) -> bool {
 pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
     Feature::TaggedFields.enabled(command.properties().needs)
 }
+
+/// Without them, a request's language is ignored.
+pub fn has_languages(version: Version) -> bool {
+    Feature::Languages.enabled(version)
+}

@@ -18,6 +18,7 @@ mod data_dir;
 pub mod failure;
 mod fonts;
 mod hex;
+mod languages;
 mod log_queue;
 pub mod node;
 mod operator_client;

@@ -2,30 +2,39 @@
 
 use std::fmt::Display;
 
-/// Formats digits such as `1250.00` with their currency and the given separators: `$1,250.00`, `5,000 JPY`.
-pub fn money(digits: &str, currency: &str, group: char, decimal: char) -> String {
-    let number = match digits.split_once('.') {
-        Some((whole, decimals)) => format!("{}{decimal}{decimals}", in_groups(whole, group)),
-        None => in_groups(digits, group),
+use holdfast_language::Locale;
+use holdfast_language::t;
+
+/// Formats digits such as `1250.00` with their currency: `$1,250.00`, `5,000 JPY`.
+pub fn money(digits: &str, currency: &str) -> String {
+    let number = Locale::current().numbers.format(digits);
+    let symbol = match currency {
+        "USD" => "$",
+        "EUR" => "€",
+        "GBP" => "£",
+        _ => return format!("{number}\u{a0}{currency}"),
     };
-    match currency {
-        "USD" => format!("${number}"),
-        "EUR" => format!("€{number}"),
-        "GBP" => format!("£{number}"),
-        _ => format!("{number}\u{a0}{currency}"),
-    }
+    t!("money", symbol, number)
 }
 
-/// Formats digits in groups of three: `1,250`.
-pub fn in_groups(digits: &str, separator: char) -> String {
-    let mut grouped = String::with_capacity(digits.len() + 8);
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            grouped.push(separator);
-        }
-        grouped.push(digit);
+/// Joins items as `A and B`.
+pub fn list(items: Vec<String>) -> String {
+    items.into_iter().reduce(|first, next| t!("event-first-and-next", first, next)).unwrap_or_default()
+}
+
+/// Formats a place as `Section 12, row 4, seat 7` or `Balcony, row A, seats 1–2`. `seats` has their labels and number.
+pub fn seats(section: Option<&str>, row: Option<&str>, seats: Option<(&str, usize)>) -> String {
+    let is_name = |section: &str| section.chars().filter(|character| character.is_alphabetic()).count() > 2;
+    let section = section.map(|section| if is_name(section) { section.into() } else { t!("place-section", section) });
+    match (section, row, seats) {
+        (section, None, None) => section.unwrap_or_default(),
+        (Some(section), Some(row), Some((seats, count))) => t!("place-section-row-seats", section, row, seats, count),
+        (Some(section), Some(row), None) => t!("place-section-row", section, row),
+        (Some(section), None, Some((seats, count))) => t!("place-section-seats", section, seats, count),
+        (None, Some(row), Some((seats, count))) => t!("place-row-seats", row, seats, count),
+        (None, Some(row), None) => t!("place-row", row),
+        (None, None, Some((seats, count))) => t!("place-seats", seats, count),
     }
-    grouped
 }
 
 /// Returns a venue with its city, unless it names that already: `Town Hall, Leeds`. Either may be empty.
@@ -59,9 +68,9 @@ pub enum RefundDeadline {
 /// Returns the deadline for refunds, and in a further line the organiser's own rule.
 pub fn refund_terms(deadline: &RefundDeadline, rule: &str) -> String {
     let deadline = match deadline {
-        RefundDeadline::Passed => "This event has no refunds.".into(),
-        RefundDeadline::At(end) => format!("You can request a refund until {end}."),
-        RefundDeadline::None if rule.is_empty() => "The organiser decides each refund request.".into(),
+        RefundDeadline::Passed => t!("event-no-refunds").into(),
+        RefundDeadline::At(end) => t!("event-can-request-refund-until", end),
+        RefundDeadline::None if rule.is_empty() => t!("event-organiser-decides-each-refund").into(),
         RefundDeadline::None => String::new(),
     };
     format!("{deadline}\n{rule}").trim().to_string()
@@ -83,8 +92,8 @@ impl ShowNotes {
     /// `doors` is a time of day at the venue.
     pub fn new(doors: Option<&str>, organiser: &str, deadline: &RefundDeadline, rule: &str) -> ShowNotes {
         ShowNotes {
-            doors: doors.map(|clock| format!("Doors open {clock}")).unwrap_or_default(),
-            seller: if organiser.is_empty() { String::new() } else { format!("Presented by {organiser}") },
+            doors: doors.map(|clock| t!("event-doors-open-clock", clock)).unwrap_or_default(),
+            seller: if organiser.is_empty() { String::new() } else { t!("event-presented-by-organiser", organiser) },
             refund_rule: refund_terms(deadline, rule),
             is_daily: false,
         }
@@ -102,8 +111,8 @@ impl ShowNotes {
     pub fn ending(mut self, end: &str) -> ShowNotes {
         match (self.doors.is_empty(), end.is_empty()) {
             (_, true) => {}
-            (true, false) => self.doors = format!("Ends {end}"),
-            (false, false) => self.doors.push_str(&format!(", ends {end}")),
+            (true, false) => self.doors = t!("ends-end", end),
+            (false, false) => self.doors = t!("event-doors-ends-end", doors = self.doors, end),
         }
         self
     }
@@ -116,16 +125,17 @@ impl ShowNotes {
 
 /// Returns what a ticket's title adds to its event and its place: `Reduced` for `Hamlet, Stalls (Reduced)` in the
 /// section `Stalls`. Rows or a price after the section's name add nothing either, as in `Stalls A-F`.
-pub fn ticket_kind<'a>(title: &'a str, event: &str, section: Option<&str>, place: &str) -> &'a str {
+pub fn ticket_kind<'a>(title: &'a str, event: &str, [section, row, seat]: [Option<&str>; 3]) -> &'a str {
     let kind = title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title);
+    let place = seats(section, row, seat.map(|seat| (seat, 1)));
     if event.contains(kind) || place.to_lowercase().contains(&kind.to_lowercase()) {
         return "";
     }
     let Some(rest) = section.and_then(|section| kind.strip_prefix(section)) else { return kind };
     let (rows, price_name) = rest.strip_suffix(')').and_then(|rest| rest.split_once(" (")).unwrap_or((rest, ""));
-    let is_own_row = |row: &str| place.split(", ").any(|part| part.strip_prefix("row ") == Some(row));
+
     let is_price = |words: &str| words.strip_prefix("at ").is_some_and(|price| price.parse::<f64>().is_ok());
-    let adds_nothing = |words: &str| is_row_range(words) || is_own_row(words) || is_price(words);
+    let adds_nothing = |words: &str| is_row_range(words) || row == Some(words) || is_price(words);
     if rows.is_empty() || rows.strip_prefix(' ').is_some_and(adds_nothing) { price_name } else { kind }
 }
 
@@ -138,7 +148,7 @@ fn is_row_range(text: &str) -> bool {
 /// Returns whether the name of a category says that it has wheelchair spaces.
 pub fn names_wheelchair_spaces(category: &str) -> bool {
     let name = category.to_lowercase();
-    ["wheelchair", "accessible"].iter().any(|word| name.contains(word))
+    ["wheelchair", "accessible", "rollstuhl", "ruedas"].iter().any(|word| name.contains(word))
 }
 
 /// Returns the identity of an organised show's calendar entry. Calendars have stored it, so it never changes.
@@ -152,8 +162,9 @@ pub fn calendar_id_of_ticket(order: impl Display, ticket: impl Display) -> Strin
 }
 
 /// What the buyer of a loose ticket reads next to its code.
-pub const SELLERS_CODE: &str =
-    "This code is from the seller, not from the event's organiser. It admits only where the seller scans it.";
+pub fn sellers_code() -> &'static str {
+    t!("event-code-from-seller-not")
+}
 
 /// Tells a seller how the shop pays them, or that it does not.
 pub fn payout_terms(is_enabled: bool, fee_percent: &str, delay_days: u32) -> String {

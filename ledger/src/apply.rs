@@ -58,7 +58,9 @@ impl<S: Write> Entry<'_, S> {
             }
             return Ok(outcome);
         }
+        self.note_language(&submitted.actor)?;
         let settled = settle(commands::run(self, &caller, &submitted.command))?;
+        self.keep_language(&settled)?;
         self.review_touched()?;
         let settled = self.hide_draft(&caller, &submitted.command, settled)?;
         self.audit(&caller, &submitted.command, &settled)?;

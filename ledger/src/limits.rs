@@ -281,3 +281,6 @@ pub const PAYOUT_ACCOUNTS_MAX: u32 = 5;
 
 /// The runs of finished events in a consumer's progress, and also its sent emails. A report has twice as many in all.
 pub const PROGRESS_ITEMS_MAX: usize = 1_024;
+
+/// The languages that a shop can turn on.
+pub const LANGUAGES_MAX: usize = 32;

@@ -178,6 +178,8 @@ features! {
     NameCorrections = 8,
     /// The ledger records how far emails and webhooks are done.
     ConsumerProgress = 8,
+    /// A shop has languages, and users, orders and receipts remember theirs.
+    Languages = 8,
 }
 
 impl Feature {

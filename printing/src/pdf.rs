@@ -3,6 +3,8 @@
 //! All content is in the upper 792 points, so the page also prints on US Letter. Lines are centred, which suits both
 //! directions of writing.
 
+use holdfast_language::t;
+
 use crate::Code;
 pub use crate::document::Logo;
 use crate::document::{BLACK, Document, GREY, MARGIN, PAGE_WIDTH, PdfError, Rgb, WIDTH};
@@ -65,9 +67,12 @@ fn write(shop: Shop<'_>, tickets: &[Ticket], fonts: &Fonts) -> Result<Vec<u8>, P
         let mut sheet = PageWriter::new(&mut document, fonts);
         sheet.head(shop);
         sheet.ticket(ticket);
-        sheet.foot(ticket, (tickets.len() > 1).then(|| format!("Ticket {} of {}", at + 1, tickets.len())));
+        sheet.foot(
+            ticket,
+            (tickets.len() > 1).then(|| t!("pdf-ticket-number-of-count", number = at + 1, count = tickets.len())),
+        );
     }
-    document.finish(&tickets.first().map_or("Tickets".into(), |ticket| format!("Tickets: {}", ticket.show)))
+    document.finish(&tickets.first().map_or(t!("tickets").into(), |ticket| t!("tickets-show", show = ticket.show)))
 }
 
 /// A page that is filled from the top.
@@ -114,24 +119,25 @@ impl<'a> PageWriter<'a> {
         self.y += 8.0;
         self.document.code(&ticket.code, (PAGE_WIDTH - CODE_SIDE) / 2.0, self.y, CODE_SIDE);
         self.y += CODE_SIDE + 8.0;
-        self.place(&[("SECTION", &ticket.section), ("ROW", &ticket.row), ("SEAT", &ticket.seat)]);
+        let [section, row, seat] = [t!("section"), t!("row"), t!("seat")].map(str::to_uppercase);
+        self.place(&[(&section, &ticket.section), (&row, &ticket.row), (&seat, &ticket.seat)]);
         self.line(&ticket.kind, bold(16.0, 30.0), BLACK, 12.0);
     }
 
     fn foot(&mut self, ticket: &Ticket, position: Option<String>) {
         self.rule(GREY, 0.5);
         self.y += 12.0;
-        let facts = [position.unwrap_or_default(), format!("Order {}", ticket.order_number), ticket.price.clone()];
+        let facts =
+            [position.unwrap_or_default(), t!("order-number", number = ticket.order_number), ticket.price.clone()];
         let facts: Vec<String> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
         self.line(&facts.join(" · "), regular(12.0, 16.0), BLACK, 6.0);
         self.line(&ticket.seller, regular(12.0, 16.0), BLACK, 6.0);
-        let times = if ticket.is_daily { "once a day" } else { "once" };
-        let advice =
-            format!("Show this code at the door, on paper or on a screen. It admits {times}, so do not share it.");
-        self.line(&advice, regular(10.0, 14.0), GREY, 2.0);
+        let times = if ticket.is_daily { t!("pdf-admits-once-day-do") } else { t!("pdf-admits-once-do-not") };
+        let advice = [t!("pdf-show-code-at-door"), times].join(" ");
+        self.line(&advice, regular(10.0, 27.0), GREY, 2.0);
         self.line(&ticket.refund_rule, regular(10.0, 56.0), GREY, 2.0);
         if self.lacks_glyphs {
-            let note = format!("{MISSING} marks a character that the shop's fonts lack. The ticket is valid.");
+            let note = t!("pdf-marks-character-shop-fonts", mark = MISSING);
             self.line(&note, regular(10.0, 14.0), GREY, 0.0);
         }
     }

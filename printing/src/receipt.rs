@@ -4,6 +4,9 @@
 
 use std::sync::Arc;
 
+use holdfast_language::Locale;
+use holdfast_language::t;
+
 use crate::document::{BLACK, Document, GREY, MARGIN, PdfError, Rgb, WIDTH};
 use crate::fonts::Fonts;
 use crate::runs::MISSING;
@@ -17,6 +20,8 @@ const COLUMN: f32 = 92.0;
 /// One receipt or credit note, with formatted amounts and times.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Receipt {
+    /// The organiser's language when it was issued.
+    pub locale: Locale,
     pub is_credit_note: bool,
     /// `A-000042`
     pub label: String,
@@ -58,54 +63,80 @@ pub struct Line {
 }
 
 impl Receipt {
+    pub fn file_name(&self) -> String {
+        let title = self.title();
+        let words: Vec<&str> =
+            title.split(|it: char| !it.is_ascii_alphanumeric()).filter(|it| !it.is_empty()).collect();
+        words.join("-") + ".pdf"
+    }
+
+    pub fn tax_headings(&self) -> [&'static str; 4] {
+        self.locale.with(|| [t!("tax-rate"), t!("net"), t!("tax"), t!("gross")])
+    }
+
+    pub fn total_heading(&self) -> &'static str {
+        self.locale.with(|| t!("total"))
+    }
+
+    pub fn rate_label(&self, line: &Line) -> String {
+        self.locale.with(|| t!("receipt-tax-rate-rate", rate = line.rate))
+    }
+
     /// `Credit note A-000042`
     pub fn title(&self) -> String {
-        format!("{} {}", if self.is_credit_note { "Credit note" } else { "Receipt" }, self.label)
+        self.locale
+            .with(|| format!("{} {}", if self.is_credit_note { t!("credit-note") } else { t!("receipt") }, self.label))
     }
 
     /// Returns the lines that name the seller.
     pub fn seller_lines(&self) -> Vec<&str> {
-        let [name, legal_name, address] = &self.seller;
-        let names = [name.as_str(), if legal_name == name { "" } else { legal_name.as_str() }];
-        let lines = names.into_iter().chain(address.lines()).filter(|line| !line.trim().is_empty());
-        let lines: Vec<&str> = lines.collect();
-        if lines.is_empty() { vec!["The seller has erased their account."] } else { lines }
+        self.locale.with(|| {
+            let [name, legal_name, address] = &self.seller;
+            let names = [name.as_str(), if legal_name == name { "" } else { legal_name.as_str() }];
+            let lines = names.into_iter().chain(address.lines()).filter(|line| !line.trim().is_empty());
+            let lines: Vec<&str> = lines.collect();
+            if lines.is_empty() { vec![t!("receipt-seller-erased-their-account")] } else { lines }
+        })
     }
 
     /// Returns the labels and values below the seller.
     pub fn facts(&self) -> Vec<(&'static str, &str)> {
-        let method = match self.method.as_str() {
-            "card" => "Card",
-            "cash" => "Cash",
-            "terminal" => "Card terminal",
-            "invoice" => "Invoice",
-            "manual" => "Paid in another way",
-            other => other,
-        };
-        let facts = [
-            ("Tax number", self.tax_number.as_str()),
-            ("Customer", self.customer.as_str()),
-            ("Date", self.date.as_str()),
-            ("Order", self.order_number.as_str()),
-            ("Method", method),
-            ("Corrects receipt", self.corrects.as_str()),
-            ("Cancels credit note", self.cancels.as_str()),
-        ];
-        facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+        self.locale.with(|| {
+            let method = match self.method.as_str() {
+                "card" => t!("card"),
+                "cash" => t!("cash"),
+                "terminal" => t!("card-terminal"),
+                "invoice" => t!("invoice"),
+                "manual" => t!("order-paid-in-another-way"),
+                other => other,
+            };
+            let facts = [
+                (t!("tax-number"), self.tax_number.as_str()),
+                (t!("customer"), self.customer.as_str()),
+                (t!("date"), self.date.as_str()),
+                (t!("order"), self.order_number.as_str()),
+                (t!("method"), method),
+                (t!("corrects-receipt"), self.corrects.as_str()),
+                (t!("receipt-cancels-credit-note"), self.cancels.as_str()),
+            ];
+            facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
+        })
     }
 
     /// Returns the sentences that explain the document.
     pub fn note(&self) -> String {
-        let cause = match self.cause.as_str() {
-            "" if self.has_tax => "All prices include tax.",
-            "" => "No tax is charged.",
-            "chargeback" => "The buyer's bank has taken this amount back.",
-            "not_captured" => "The payment was never collected, so the sale is cancelled.",
-            "resale" => "The ticket was resold, and this amount is refunded.",
-            "reversal" => "A refund of this amount did not take place. This cancels its credit note.",
-            _ => "This amount is refunded.",
-        };
-        format!("{cause} {}", self.tax_note).trim_end().to_string()
+        self.locale.with(|| {
+            let cause = match self.cause.as_str() {
+                "" if self.has_tax => t!("receipt-all-prices-include-tax"),
+                "" => t!("receipt-no-tax-is-charged"),
+                "chargeback" => t!("receipt-buyer-bank-taken-amount"),
+                "not_captured" => t!("receipt-payment-never-collected-sale"),
+                "resale" => t!("receipt-ticket-resold-amount-refunded"),
+                "reversal" => t!("receipt-refund-amount-did-not"),
+                _ => t!("receipt-this-amount-is-refunded"),
+            };
+            format!("{cause} {}", self.tax_note).trim_end().to_string()
+        })
     }
 }
 
@@ -119,11 +150,11 @@ pub fn pdf(receipts: &[Receipt]) -> Result<Vec<u8>, PdfError> {
 
 fn write(receipts: &[Receipt], fonts: &Fonts) -> Result<Vec<u8>, PdfError> {
     let mut document = Document::default();
-    for marks in receipts.iter().flat_map(|receipt| Layout::of(receipt, fonts).pages) {
+    for marks in receipts.iter().flat_map(|receipt| receipt.locale.with(|| Layout::of(receipt, fonts)).pages) {
         document.add_page();
         marks.iter().for_each(|mark| mark.draw(&mut document));
     }
-    document.finish(&receipts.first().map_or("Receipts".into(), Receipt::title))
+    document.finish(&receipts.first().map_or(t!("receipts").into(), Receipt::title))
 }
 
 /// A paragraph in a row.
@@ -171,20 +202,21 @@ impl<'a> Layout<'a> {
         let mut layout =
             Layout { fonts, title: receipt.title(), pages: vec![Vec::new()], y: MARGIN, lacks_glyphs: false };
         layout.head(receipt);
-        layout.columns("Tickets", &["Tax rate", "Amount"], true);
+        layout.columns(t!("tickets"), &[t!("tax-rate"), t!("amount")], true);
         for line in &receipt.lines {
             layout.ticket(line);
         }
         layout.y += 18.0;
-        layout.columns("Tax rate", &["Net", "Tax", "Gross"], true);
+        let [rate, amounts @ ..] = receipt.tax_headings();
+        layout.columns(rate, &amounts, true);
         for [rate, amounts @ ..] in &receipt.rates {
             layout.columns(rate, &amounts.each_ref().map(String::as_str), false);
         }
-        layout.columns("Total", &receipt.total.each_ref().map(String::as_str), true);
+        layout.columns(receipt.total_heading(), &receipt.total.each_ref().map(String::as_str), true);
         layout.y += 14.0;
         layout.line(&receipt.note(), style(10.0, false, WIDTH, 6.0), GREY, 2.0);
         if layout.lacks_glyphs {
-            let note = format!("{MISSING} marks a character that the shop's fonts lack.");
+            let note = t!("receipt-marks-character-shop-fonts", mark = MISSING);
             layout.line(&note, style(10.0, false, WIDTH, 1.0), GREY, 0.0);
         }
         layout
@@ -251,7 +283,7 @@ impl<'a> Layout<'a> {
         if self.y + height > BOTTOM {
             self.pages.push(Vec::new());
             self.y = MARGIN;
-            let heading = format!("{}, page {}", self.title, self.pages.len());
+            let heading = t!("receipt-title-page-page", title = self.title, page = self.pages.len());
             self.line(&heading, style(10.0, false, WIDTH, 1.0), GREY, 14.0);
         }
         for cell in cells {
@@ -275,6 +307,7 @@ mod tests {
         let text = || "Wide 東 שלום ".repeat(20);
         let line = Line { title: text(), details: text(), rate: "7.7 %".into(), gross: "€1,000,000.00".into() };
         let receipt = Receipt {
+            locale: holdfast_language::Locale::english(),
             is_credit_note: false,
             label: "A-000001".into(),
             seller: [text(), text(), text()],

@@ -14,6 +14,7 @@ pub mod network;
 pub mod node;
 pub mod old_cluster;
 pub mod people;
+pub mod pseudo;
 pub mod refunds;
 pub mod room;
 pub mod shows;

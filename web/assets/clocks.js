@@ -1,5 +1,7 @@
 // Spoken news, times in the visitor's zone, and countdowns on the server's clock.
 
+import { t } from "./texts.js";
+
 /**
  * @typedef {object} Countdown
  * @property {HTMLElement} face
@@ -26,7 +28,7 @@ export function say(text) {
 /** Writes times in the visitor's zone, in the form of the rest of the page. Its language names that form. */
 export function localTimes() {
   const { lang } = document.documentElement;
-  const hour = lang === "en-GB" ? "2-digit" : "numeric";
+  const hour = ["en-US", "en-AU"].includes(lang) ? "numeric" : "2-digit";
   /** @type {Record<string, Intl.DateTimeFormatOptions>} */
   const shapes = {
     day: { weekday: "short", day: "numeric", month: "short" },
@@ -59,7 +61,7 @@ export function startCountdowns() {
 function timeLeft(seconds) {
   const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
   const padded = (/** @type {number} */ part) => String(part).padStart(2, "0");
-  if (hours >= 48) return `${Math.floor(hours / 24)} days`;
+  if (hours >= 48) return t("count-days", { count: Math.floor(hours / 24) });
   return `${hours ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}`;
 }
 
@@ -75,7 +77,7 @@ export function tick(over) {
     face.closest(".countdown")?.classList.toggle("soon", left <= 60);
     if ("says" in face.dataset && left < countdown.spokenS) {
       const isSpoken = SPOKEN_S.includes(left) || (left > 0 && left <= 300 && left % 60 === 0);
-      if (isSpoken) say(left >= 60 ? `${left / 60} minutes left to pay` : `${left} seconds left to pay`);
+      if (isSpoken) say(left >= 60 ? t("order-count-minutes-left-pay", { count: left / 60 }) : t("order-count-seconds-left-pay", { count: left }));
       countdown.spokenS = left;
     }
     if (left === 0 && !countdown.isOver) {

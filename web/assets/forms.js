@@ -2,6 +2,7 @@
 
 import { say } from "./clocks.js";
 import { followBank, isAway, keepDone, leadsAway, load, refresh, show } from "./live.js";
+import { t } from "./texts.js";
 
 /** A form that takes longer than this says so, in milliseconds. */
 const BUSY_AFTER_MS = 150;
@@ -24,7 +25,7 @@ function showBusy(form, button) {
     spinner.setAttribute("aria-hidden", "true");
     if (form.dataset.busy) button?.replaceChildren(form.dataset.busy);
     button?.prepend(spinner);
-    say(form.dataset.busy ?? "One moment");
+    say(form.dataset.busy ?? t("one-moment"));
   }, BUSY_AFTER_MS);
   return () => {
     clearTimeout(later);
@@ -42,7 +43,7 @@ function showUnsent(form, page) {
   const words = [...(page?.querySelectorAll(".failure h1, .failure .lead") ?? [])].map((element) => element.textContent);
   const note = form.querySelector("[data-unsent]") ?? form.appendChild(document.createElement("p"));
   for (const [name, value] of [["class", "error"], ["role", "alert"], ["data-unsent", ""]]) note.setAttribute(name, value);
-  note.textContent = words.join(". ") || "No answer came. What you typed is still here: send it again in a moment. It is never done twice.";
+  note.textContent = words.join(". ") || t("order-no-answer-came-what");
 }
 
 /**
@@ -136,12 +137,12 @@ export function cardForm(form) {
   /** @type {any} */
   const { Stripe } = window;
   if (!Stripe) {
-    if (document.readyState === "complete") tell("Our payment provider's card form does not load. Try again in a moment.");
+    if (document.readyState === "complete") tell(t("order-payment-provider-card-form-does"));
     else addEventListener("load", () => cardForm(form), { once: true });
     return;
   }
   const { card, amount, currency } = form.dataset;
-  const provider = Stripe(card);
+  const provider = Stripe(card, { locale: document.documentElement.lang.split("-")[0] });
   const elements = provider.elements({
     mode: "payment",
     amount: Number(amount),
@@ -168,7 +169,7 @@ export function cardForm(form) {
       if (error) return tell(error.message);
       token.value = paymentMethod.id;
     } catch {
-      return tell("Our payment provider does not answer. Nothing was charged: try again in a moment.");
+      return tell(t("order-payment-provider-does-not"));
     }
     form.removeAttribute("aria-busy");
     // Not before this submission is over: a form that is being sent cannot be sent.

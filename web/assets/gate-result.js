@@ -1,6 +1,7 @@
 // Shows the result of a scan: on the whole screen, with a sound.
 
 import { door } from "./gate-store.js";
+import { seatsLabel, t } from "./texts.js";
 
 /**
  * @typedef {import("./gate-store.js").Ticket} Ticket
@@ -20,7 +21,7 @@ const template = (id) => /** @type {HTMLTemplateElement} */ (document.getElement
  * @param {string | number} time
  * @param {Intl.DateTimeFormatOptions} parts
  */
-const atVenue = (time, parts) => new Date(time).toLocaleString(navigator.language, { ...parts, timeZone: door()?.timeZone });
+const atVenue = (time, parts) => new Date(time).toLocaleString(document.documentElement.lang, { ...parts, timeZone: door()?.timeZone });
 /** @param {string | number} time */
 export const clock = (time) => atVenue(time, { hour: "numeric", minute: "2-digit" });
 /** @param {string} time */
@@ -31,7 +32,7 @@ const day = (time) => atVenue(time, { weekday: "short", day: "numeric", month: "
  * @param {Ticket} ticket
  */
 export function place({ section, row, seat, category, title }) {
-  const words = [section, row && `row ${row}`, seat && `seat ${seat}`].filter(Boolean).join(", ") || (category ?? title);
+  const words = seatsLabel(section, row, seat ? [seat] : []) || (category ?? title);
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
@@ -48,7 +49,7 @@ export const price = ({ priceName = "", category }) => (priceName === category ?
 function details(ticket) {
   const kind = ticket.category ?? ticket.title;
   const isKnown = place(ticket).toLowerCase().includes(kind.toLowerCase());
-  return [ticket.name, !isKnown && kind, `Order\u00a0${ticket.orderNumber}`].filter(Boolean).join(" · ");
+  return [ticket.name, !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
 }
 
 /**
@@ -57,12 +58,12 @@ function details(ticket) {
  * @returns {Screen}
  */
 export function screenOf({ admitted, reason, ticket, eventName, startsAt }) {
-  if (admitted) return { tone: "good", heading: "Come in", ticket };
+  if (admitted) return { tone: "good", heading: t("come-in"), ticket };
   const words = /** @type {HTMLElement | null} */ (template("gate-words").querySelector(`[data-reason="${reason}"]`));
-  let [heading, explanation] = [words?.dataset.heading ?? "Not valid", words?.textContent ?? ""];
-  if (reason === "admitted" && ticket?.admittedAt) heading += ` at ${[clock(ticket.admittedAt), ticket.gate].filter(Boolean).join(", ")}`;
-  if (reason === "other_day" && startsAt) heading += `: ${day(startsAt)}`;
-  if (reason === "other_show" && eventName && startsAt) explanation = `This is for ${eventName}, ${day(startsAt)}, ${clock(startsAt)}. ${explanation}`;
+  let [heading, explanation] = [words?.dataset.heading ?? t("not-valid"), words?.textContent ?? ""];
+  if (reason === "admitted" && ticket?.admittedAt) heading = t("door-already-in-at-entry", { entry: [clock(ticket.admittedAt), ticket.gate].filter(Boolean).join(", ") });
+  if (reason === "other_day" && startsAt) heading = t("door-for-another-day-day", { day: day(startsAt) });
+  if (reason === "other_show" && eventName && startsAt) explanation = t("door-not-used-up-used-up", { name: eventName, day: day(startsAt), clock: clock(startsAt) });
   return { tone: "bad", heading, explanation, ticket };
 }
 

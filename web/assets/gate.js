@@ -7,6 +7,7 @@ import { readCode } from "./gate-codes.js";
 import { allowSound, clock, dismiss, place, price, screenOf, show } from "./gate-result.js";
 import { canWorkOffline, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
 import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
+import { t } from "./texts.js";
 
 /**
  * @typedef {import("./gate-store.js").Code} Code
@@ -22,24 +23,24 @@ const FOUND_MAX = 100;
 /** This tab's key for whether the camera was on. */
 const CAMERA = "gate-camera";
 /** @type {Screen} */
-const REVOKED = { tone: "bad", heading: "This link was revoked", explanation: "Ask the organiser for a new one." };
+const REVOKED = { tone: "bad", heading: t("door-this-link-was-revoked"), explanation: t("door-ask-organiser-new-one") };
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
-/** @param {number} count @param {string} noun */
-const counted = (count, noun) => `${count.toLocaleString()} ${noun}${count === 1 ? "" : "s"}`;
+/** @param {string} message Of the API, which speaks only English. */
+const rejection = (message) => (document.documentElement.lang.startsWith("en") ? message : t("failure-not-possible-at-moment"));
 const nowMs = () => Date.now() + (door()?.aheadMs ?? 0);
 
 /** Returns the tone and the words of the status line. */
 function status() {
   const waiting = unsent().length;
-  const queue = waiting > 0 ? ` ${counted(waiting, "scan")} not uploaded yet.` : "";
-  const loaded = `list of ${counted(list.tickets.size, "ticket")} from ${clock(list.loadedMs + nowMs() - Date.now())}`;
+  const queue = waiting > 0 ? ` ${t("door-count-scans-not-uploaded", { count: waiting })}` : "";
+  const loaded = { count: list.tickets.size, clock: clock(list.loadedMs + nowMs() - Date.now()) };
   if (connection.isRevoked) return ["bad", `${REVOKED.heading}.${queue}`];
-  if (!connection.isOnline) return ["wait", list.loadedMs ? `No network. Checking against the ${loaded}.${queue}` : "No network, and no list."];
-  if (!isSecureContext) return ["off", "This page needs a network: working offline needs HTTPS."];
-  if (!canWorkOffline) return ["wait", "This page needs a network: this browser cannot check codes offline. Update it, or use another phone."];
-  return ["off", list.loadedMs && connection.isPageSaved ? `Works offline too, with the ${loaded}.${queue}` : `Loading the list…${queue}`];
+  if (!connection.isOnline) return ["wait", list.loadedMs ? t("door-no-network-checking-against", loaded) + queue : t("door-no-network-no-list")];
+  if (!isSecureContext) return ["off", t("door-page-needs-network-working")];
+  if (!canWorkOffline) return ["wait", t("door-page-needs-network-browser")];
+  return ["off", list.loadedMs && connection.isPageSaved ? t("door-works-offline-too-list", loaded) + queue : t("door-loading-the-list") + queue];
 }
 
 /** Shows the count, with this gate's scans that are not uploaded, and the status line. */
@@ -47,7 +48,7 @@ function render() {
   const known = door();
   const pending = unsent().reduce((sum, entry) => sum + (entry.action.scannedAt ? 1 : -1), 0);
   for (const count of known ? document.querySelectorAll(".gate-count") : []) {
-    count.textContent = `${Math.max(0, (known?.admitted ?? 0) + pending).toLocaleString()} of ${known?.expected.toLocaleString()} in`;
+    count.textContent = t("door-admitted-of-expected-in", { admitted: Math.max(0, (known?.admitted ?? 0) + pending), expected: known?.expected ?? 0 });
   }
   const [tone, textContent] = status();
   Object.assign(element("gate-status"), { className: `box ${tone}`, textContent, hidden: false });
@@ -71,7 +72,7 @@ let syncing = Promise.resolve();
 /** Uploads the journal, and reads the counts and any new conflicts. */
 function sync() {
   const round = async () => {
-    await upload((explanation) => show({ tone: "bad", heading: "Not undone", explanation }));
+    await upload((explanation) => show({ tone: "bad", heading: t("not-undone"), explanation: rejection(explanation) }));
     await readDoor();
     const isCurrent = String(door()?.conflicts ?? 0) === element("gate-conflicts").dataset.count;
     if (connection.isOnline && !isCurrent) replace("gate-conflicts", await fetchPage());
@@ -91,8 +92,8 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
   const [known, ticket] = [door(), listed(ticketId)];
   if (known?.cancelled) return { admitted: false, reason: "cancelled" };
   if (!known || ticket?.orderId !== orderId || ticket.issue < issue) {
-    const explanation = "It is for another event, is no longer valid, or is newer than the list. Only a scan with a network can tell.";
-    return { tone: "bad", heading: "Not on the list", explanation };
+    const explanation = t("door-another-event-no-longer");
+    return { tone: "bad", heading: t("door-not-on-the-list"), explanation };
   }
   if (ticket.issue > issue) return { admitted: false, reason: "transferred", ticket };
   if (ticket.admittedAt) return { admitted: false, reason: "admitted", ticket };
@@ -115,7 +116,7 @@ async function decide(shown, scanId, anyDay) {
   const isQueued = unsent().some((entry) => entry.action.ticketId === code?.ticketId);
   if (!list.loadedMs || (connection.isOnline && !isQueued)) {
     const response = await request("scans", { ...shown, scanId, anyDay }, SCAN_TIMEOUT_MS);
-    if (response && !response.ok) return { tone: "bad", heading: "Not checked", explanation: response.body.errors[0].message };
+    if (response && !response.ok) return { tone: "bad", heading: t("not-checked"), explanation: rejection(response.body.errors[0].message) };
     if (response) {
       const { ticketId, admittedAt, orderId, issue } = response.body.ticket ?? {};
       if (response.body.admitted && canWorkOffline) record({ scanId, ticketId, orderId, issue, scannedAt: admittedAt }, Date.now());
@@ -126,7 +127,7 @@ async function decide(shown, scanId, anyDay) {
   }
   const known = door();
   if (connection.isRevoked) return REVOKED;
-  if (!known || !list.loadedMs) return { heading: "No response", explanation: "Scan the ticket again: it will not count twice." };
+  if (!known || !list.loadedMs) return { heading: t("no-response"), explanation: t("door-scan-ticket-again-will") };
   if (!code) return { admitted: false, reason: "malformed" };
   if (await code.isSigned(known)) return admitOffline(code, scanId, anyDay);
   // The key of a sold ticket's code is newer than the list, or a restore has lost it.
@@ -149,15 +150,15 @@ async function scan(shown, anyDay = false) {
   const key = JSON.stringify(shown);
   const scanId = undecided.get(key) ?? newId();
   undecided.set(key, scanId);
-  show({ heading: "Checking…" });
+  show({ heading: t("checking") });
   element("gate-guests").replaceChildren();
-  const result = await decide(shown, scanId, anyDay).catch((error) => ({ heading: "This browser cannot check offline", explanation: String(error) }));
+  const result = await decide(shown, scanId, anyDay).catch((error) => ({ heading: t("door-browser-cannot-check-offline"), explanation: String(error) }));
   if ("admitted" in result) {
     undecided.delete(key);
     const screen = screenOf(result);
     const ticketId = result.ticket?.ticketId;
-    if (result.admitted && ticketId) screen.action = ["Undo", () => undo(ticketId, scanId)];
-    if (result.reason === "other_day") screen.action = ["Admit today anyway", () => enqueue({ shown, anyDay: true })];
+    if (result.admitted && ticketId) screen.action = [t("undo"), () => undo(ticketId, scanId)];
+    if (result.reason === "other_day") screen.action = [t("door-admit-today-anyway"), () => enqueue({ shown, anyDay: true })];
     show(screen);
     if (result.admitted) sync();
   } else {
@@ -182,7 +183,7 @@ function enqueue({ shown, anyDay }) {
 function undo(ticketId, scanId) {
   record({ ticketId, scanId });
   element("gate-guests").replaceChildren();
-  show({ heading: "Undone", explanation: "The ticket can be scanned again.", ticket: listed(ticketId) });
+  show({ heading: t("undone"), explanation: t("door-ticket-can-scanned-again"), ticket: listed(ticketId) });
   render();
   sync();
 }
@@ -207,7 +208,7 @@ async function lookUp(search) {
   const tickets = [...list.tickets.values()].filter((ticket) => ticket.orderNumber.replace(/^0*/, "") === number || isNamed(nameWords(ticket.name ?? "")));
   const rows = tickets.slice(0, FOUND_MAX).map((ticket) => {
     const { ticketId, orderId, issue } = ticket;
-    const action = listed(ticketId)?.admittedAt ? "Already in" : "Let in";
+    const action = listed(ticketId)?.admittedAt ? t("already-in") : t("let-in");
     const textContent = `${action}: ${[ticket.name, place(ticket), price(ticket)].filter(Boolean).join(" · ")}`;
     const button = Object.assign(document.createElement("button"), { className: "button plain wide", textContent });
     button.addEventListener("click", () => enqueue({ shown: { ticketId, orderId, issue } }));
@@ -215,8 +216,8 @@ async function lookUp(search) {
     row.append(button);
     return row;
   });
-  const more = tickets.length > FOUND_MAX ? "There are more. Type more of the name." : "";
-  element("gate-guests").replaceChildren(...rows, rows.length > 0 ? more : "Nobody found. Without a network, only names and order numbers can be looked up.");
+  const more = tickets.length > FOUND_MAX ? t("door-there-more-type-more") : "";
+  element("gate-guests").replaceChildren(...rows, rows.length > 0 ? more : t("door-nobody-found-without-network"));
 }
 
 /** @param {SubmitEvent} event */

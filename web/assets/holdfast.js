@@ -34,6 +34,7 @@ import { describeChoice } from "./picker.js";
 import { startSeats } from "./seats.js";
 import { keepStyle } from "./styles.js";
 import { fitMaps } from "./zoom.js";
+import { t } from "./texts.js";
 
 /** A tick that comes this late shows that the computer has slept, in milliseconds. Ticks of hidden tabs are late, too, but ask for nothing. */
 const ASLEEP_MS = 10_000;
@@ -61,8 +62,8 @@ async function press(event) {
   }
   if (button.dataset.copy) {
     await navigator.clipboard.writeText(document.getElementById(button.dataset.copy)?.textContent ?? "");
-    button.textContent = "Copied";
-    say("Copied");
+    button.textContent = t("copied");
+    say(t("copied"));
   }
 }
 

@@ -4,6 +4,7 @@
 
 import { say } from "./clocks.js";
 import { exchange, keepFocus } from "./exchange.js";
+import { t } from "./texts.js";
 
 /** The first pause after a failure. It doubles with each further one. */
 const PAUSE_MS = 2_000;
@@ -309,11 +310,11 @@ function connect() {
 
 /** @type {Record<string, [string, string]>} */
 const STATES = {
-  available: ["good", "Available"],
-  locked: ["wait", "Held by a buyer"],
-  offered: ["wait", "Kept for the next in line"],
-  sold: ["off", "Sold"],
-  withdrawn: ["off", "Off sale"],
+  available: ["good", t("available")],
+  locked: ["wait", t("page-held-by-a-buyer")],
+  offered: ["wait", t("ticket-kept-next-in-line")],
+  sold: ["off", t("sold")],
+  withdrawn: ["off", t("off-sale")],
 };
 
 /**
@@ -330,7 +331,7 @@ function showAvailability(seen) {
   card.classList.toggle("gone", seen.status !== "available");
   const price = card.querySelector("[data-price]");
   if (price && ["USD", "EUR", "GBP"].includes(seen.currency)) {
-    price.textContent = Intl.NumberFormat("en-US", { style: "currency", currency: seen.currency }).format(seen.price);
+    price.textContent = Intl.NumberFormat(document.documentElement.lang, { style: "currency", currencyDisplay: "narrowSymbol", currency: seen.currency }).format(seen.price);
   }
 }
 

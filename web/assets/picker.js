@@ -10,6 +10,7 @@
 //     #total                 the number of tickets and their sum, or the data-total of the chosen radio button
 
 import { keepTabStop, seatData, seatInputs, seatName } from "./seats.js";
+import { seatsLabel, t } from "./texts.js";
 
 /** The best seats are requested once a number has stayed for this long, in milliseconds. */
 const BEST_DELAY_MS = 300;
@@ -30,10 +31,10 @@ const partyOf = (offer) => numberInputs(offer).reduce((sum, input) => sum + coun
  * @param {number} minor
  */
 function formatSum(form, minor) {
-  const [around, group, decimal, decimals] = (form.dataset.money ?? "").split("|");
+  const [around, group, decimal, decimals, groupedFrom] = (form.dataset.money ?? "").split("|");
   const digits = String(minor).padStart(Number(decimals) + 1, "0");
   const point = digits.length - Number(decimals);
-  const whole = digits.slice(0, point).replace(/\B(?=(\d{3})+$)/g, group);
+  const whole = digits.slice(0, point).replace(/\B(?=(\d{3})+$)/g, point < Number(groupedFrom) ? "" : group);
   return around.replace("#", () => (point < digits.length ? whole + decimal + digits.slice(point) : whole));
 }
 
@@ -49,7 +50,7 @@ function seatLine(form, seat, ticket) {
   const prices = /** @type {HTMLTemplateElement | null} */ (form.querySelector(`[data-prices="${seatData(seat, "category")}"]`));
   const choice = prices && document.importNode(prices.content, true).querySelector("select");
   choice?.setAttribute("name", `price-${ticket}`);
-  choice?.setAttribute("aria-label", `Price of ${seatName(seat)}`);
+  choice?.setAttribute("aria-label", t("event-price-of-seat", { seat: seatName(seat) }));
   const name = Object.assign(document.createElement("bdi"), { textContent: seatName(seat) });
   line.append(name, " ", choice ?? formatSum(form, Number(seatData(seat, "minor"))));
   return line;
@@ -84,7 +85,7 @@ function totalWords(form) {
     for (let at = 0; at < countOf(input); at++) minor += Number(steps[at] || seatData(input, "minor")) - Number(replaced);
     if (!replaced) tickets += countOf(input);
   }
-  return `${tickets} ticket${tickets === 1 ? "" : "s"}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
+  return `${t("count-tickets", { count: tickets })}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
 }
 
 /**
@@ -98,8 +99,7 @@ async function nameBestSeats(offer) {
   const all = response?.ok ? await response.json() : [];
   if (quantity !== partyOf(offer)) return;
   const best = all.find((/** @type {{categoryId: string}} */ other) => other.categoryId === seatData(offer, "offer"));
-  const seats = best && `seat${quantity === 1 ? "" : "s"} ${best.seats.join(", ")}`;
-  place.textContent = [best?.section, best?.row && `row ${best.row}`, seats].filter(Boolean).join(", ");
+  place.textContent = best ? seatsLabel(best.section, best.row, best.seats) : "";
   place.setAttribute("data-best", String(quantity));
   place.nextElementSibling?.setAttribute("value", best?.ticketIds.join(" ") ?? "");
   describeChoice();

@@ -9,6 +9,7 @@
 
 import { say } from "./clocks.js";
 import { isAway, load } from "./live.js";
+import { t } from "./texts.js";
 
 /**
  * @typedef {object} RoomStatus
@@ -79,7 +80,7 @@ function showRoomPhase(page, phase) {
 function showRoomPosition(room, ahead) {
   const { lang } = document.documentElement;
   const minutes = Math.ceil(ahead / room.pace / 60);
-  const wait = minutes > 1 ? `${minutes.toLocaleString(lang)} min` : "Under a minute";
+  const wait = minutes > 1 ? t("count-min", { count: minutes }) : t("room-under-a-minute");
   for (const [id, text] of Object.entries({ ahead: ahead.toLocaleString(lang), wait, free: room.free.toLocaleString(lang) })) {
     document.getElementById(`room-${id}`)?.replaceChildren(text);
   }

@@ -5,6 +5,8 @@
 //     [data-label]           one that was ticked on another page; [data-off]: one that is not on sale to this visitor
 //   [data-free=URL]          seats whose state is polled; data-plan identifies them
 
+import { seatsLabel, t } from "./texts.js";
+
 /** The time between polls, and its limit after failures, in milliseconds. */
 const POLL_MS = 3_000;
 const POLL_MS_MAX = 60_000;
@@ -32,7 +34,7 @@ export const seatData = (seat, name) => seat.closest(`[data-${name}]`)?.getAttri
  */
 export function seatName(seat) {
   const [row, label] = [seatData(seat, "row"), seat.dataset.label ?? seat.closest("g")?.textContent];
-  return [seatData(seat, "section"), row && `row ${row}`, `seat ${label}`].filter(Boolean).join(", ");
+  return seatsLabel(seatData(seat, "section"), row, [label ?? ""]);
 }
 
 /** Leaves one seat in the order of Tab, so that the map is one stop. Arrow keys reach the others. */
@@ -71,7 +73,7 @@ function showFreeSeats(free) {
   for (const [at, seat] of seats.entries()) seat.disabled = free[at] === "0" || "off" in seat.dataset;
   for (const seat of lost) seat.checked = false;
   if (!lost.length) return keepTabStop();
-  const textContent = `Another buyer has just taken ${lost.map(seatName).join(" and ")}.`;
+  const textContent = t("event-another-buyer-just-taken", { seats: lost.map(seatName).reduce((first, next) => t("event-first-and-next", { first, next })) });
   Object.assign(document.getElementById("seat-lost") ?? {}, { textContent, hidden: false });
   document.getElementById("seat-lost")?.scrollIntoView({ block: "nearest" });
   lost[0].form?.dispatchEvent(new Event("change", { bubbles: true }));

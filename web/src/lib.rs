@@ -26,4 +26,6 @@ mod shop;
 mod ui;
 mod wallet;
 
+// Templates name them by this path.
+use holdfast_language::{message, text as t};
 pub use router::router;

@@ -1,5 +1,7 @@
 //! The routes of all pages, and the middleware around them.
 
+use std::collections::BTreeSet;
+
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::middleware::from_fn_with_state;
@@ -23,14 +25,17 @@ pub fn router(app: App) -> Router {
 /// Returns the pages, in front of the API that they are clients of. They also handle browsers' requests for unknown
 /// paths.
 fn around(api: Router, app: App) -> Router {
+    let of_sellers = seller::routes();
+    let mut back_office: BTreeSet<_> = of_sellers.pages().collect();
     let routes = PageRoutes::default()
         .merge(shop::routes())
         .merge(wallet::routes())
-        .merge(seller::routes())
+        .merge(of_sellers)
         .merge(door::routes())
         .merge(account::routes())
         .merge(operator::routes());
-    let pages = Pages::new(api.clone(), app.clone(), routes.form_pages());
+    back_office.extend(routes.pages().filter(|page| page.starts_with("/sell") || page.starts_with("/operator")));
+    let pages = Pages::new(api.clone(), app.clone(), routes.form_pages(), back_office);
     let routes = routes
         .finish(&pages)
         .method_not_allowed_fallback(no_method)

@@ -33,6 +33,7 @@ pub mod declared;
 pub mod gate_token;
 pub mod holder;
 pub mod idempotency;
+pub mod language;
 pub mod no_body;
 pub mod paging;
 pub mod pass_holder;

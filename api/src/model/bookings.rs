@@ -23,6 +23,9 @@ pub struct ReceiptView {
     pub number: u64,
     /// Series and number as they are printed: `A-000042`.
     pub label: String,
+    /// The language in which it was issued. Absent: English.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
     #[schema(value_type = Time)]

@@ -123,6 +123,9 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub from_waiting_list: bool,
+    /// The language of its emails. Absent: the shop's default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
     /// The refunds of tickets and amounts, oldest first. Below cluster version 7, refunds made directly at the payment
     /// provider appear only in `refunded`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

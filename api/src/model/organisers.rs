@@ -26,6 +26,9 @@ pub struct ProfileView {
     pub tax_number: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_note: Option<String>,
+    /// The language of receipts. Absent: the shop's default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
     /// Whether `contactEmail` is confirmed. Only then do buyers see it, and do replies to emails go to it.

@@ -4,8 +4,8 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Branding, BrandingChange};
-use holdfast_ledger::limits::SHOP_NAME_CHARS_MAX;
+use holdfast_ledger::entities::{Branding, BrandingChange, Language};
+use holdfast_ledger::limits::{LANGUAGES_MAX, SHOP_NAME_CHARS_MAX};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
@@ -18,7 +18,7 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need};
 use crate::extract::roles::Operator;
-use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency};
+use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
 use crate::model::organisers::SellersName;
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
@@ -54,6 +54,9 @@ struct BrandingView {
     /// Present if only approved accounts sell in the shop.
     #[serde(skip_serializing_if = "Option::is_none")]
     sellers: Option<SellersName>,
+    /// The languages that are turned on, the default first. Absent: English.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    languages: Option<Vec<String>>,
 }
 
 /// The shop's colour, corrected to a contrast of at least 4.5:1.
@@ -83,7 +86,7 @@ fn respond(seen: Reading<(Branding, SellersName)>) -> Response {
     json(StatusCode::OK, &view(seen.value), seen.index)
 }
 
-fn view((Branding { version, name, colour, logo }, sellers): (Branding, SellersName)) -> BrandingView {
+fn view((Branding { version, name, colour, logo, tagged }, sellers): (Branding, SellersName)) -> BrandingView {
     let colour = colour.map(Colour);
     BrandingView {
         name: name.unwrap_or(DEFAULT_NAME.into()),
@@ -95,6 +98,7 @@ fn view((Branding { version, name, colour, logo }, sellers): (Branding, SellersN
             width: logo.width,
             height: logo.height,
         }),
+        languages: tagged.languages.map(|all| all.into_iter().map(Into::into).collect()),
         sellers: Some(sellers).filter(|sellers| *sellers == SellersName::Approved),
     }
 }
@@ -142,7 +146,7 @@ async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Res
     Ok((headers, picture.ok_or_else(|| ApiError::not_found("file_not_found"))?.0).into_response())
 }
 
-/// The shop's name and colour. A missing member restores the default.
+/// The shop's name, colour and languages. `null` restores a member's default.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = BrandingChange)]
 struct BrandingBody<'a> {
@@ -153,13 +157,17 @@ struct BrandingBody<'a> {
     #[serde(borrow, default)]
     #[schema(value_type = Option<String>)]
     colour: Raw<'a>,
+    /// Language tags, such as `["de", "en"]`. The first is the default. Requires cluster version 8.
+    #[serde(borrow, default)]
+    #[schema(value_type = Option<Vec<String>>)]
+    languages: Raw<'a>,
 }
 
 impl Members for BrandingBody<'_> {
-    const KNOWN: &'static [&'static str] = &["name", "colour"];
+    const KNOWN: &'static [&'static str] = &["name", "colour", "languages"];
 }
 
-/// `PUT /api/operator/branding`: sets the shop's name and colour.
+/// `PUT /api/operator/branding`: sets the shop's name, colour and languages.
 #[utoipa::path(
     put, path = "/api/operator/branding", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam), request_body = BrandingBody,
@@ -171,7 +179,8 @@ async fn set(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let body = body.over::<BrandingBody, _>(&view(app.read(Consistency::Linearizable, read).await?.value));
+    let saved = view(app.read(Consistency::Linearizable, read).await?.value);
+    let body = body.over::<BrandingBody, _>(&saved);
     let new = {
         let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
         let name = filled(given.name)
@@ -179,9 +188,26 @@ async fn set(
             .filter(|name| name != DEFAULT_NAME);
         let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
         let colour = errors.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
-        errors.settle(Some(BrandingChange::NameAndColour { name, colour: colour.map(|colour| colour.0) }))?
+        let expected = "Must be at most 32 languages that are built in or have a file in --languages, such as de or en";
+        let languages = errors.optional(given.languages, read_languages, "languages", expected).unwrap_or_default();
+        let colour = colour.map(|colour| colour.0);
+        errors.settle(Some(match languages.is_empty() && saved.languages.is_none() {
+            true => BrandingChange::NameAndColour { name, colour },
+            false => BrandingChange::WithLanguages { name, colour, languages },
+        }))?
     };
     change(&app, operator, &headers, new).await
+}
+
+fn read_languages(raw: Raw<'_>) -> Option<Vec<Language>> {
+    let mut languages = Vec::new();
+    for tag in serde_json::from_str::<Vec<String>>(raw?.get()).ok().filter(|tags| tags.len() <= LANGUAGES_MAX)? {
+        let language = language::installed(&tag)?;
+        if !languages.contains(&language) {
+            languages.push(language);
+        }
+    }
+    Some(languages)
 }
 
 /// `PUT /api/operator/branding/logo`: sets the logo from a file of up to 5 MiB and 25 megapixels.

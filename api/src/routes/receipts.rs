@@ -116,6 +116,7 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             BookingKind::Reversal(_) => (ReceiptKind::Receipt, Some(CauseView::Reversal)),
         };
         let first = bookings.iter().find(|sale| sale.seller == booking.seller).and_then(|sale| sale.receipt);
+        let seller = query::issuer(state, booking)?;
         let issuer = |Issuer { name, legal_name, address, tax_number, tagged }| IssuerView {
             name,
             legal_name,
@@ -136,7 +137,8 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             order_id: order,
             issued_at: rfc3339(booking.booked_ms),
             seller_id: booking.seller,
-            seller: query::issuer(state, booking)?.map(issuer),
+            language: seller.as_ref().and_then(|it| it.tagged.language).map(Into::into),
+            seller: seller.map(issuer),
             method: booking.method.into(),
             cause,
             corrects: first.filter(|first| *first != number).map(|first| first.to_string()),

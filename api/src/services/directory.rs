@@ -57,6 +57,9 @@ struct ContactView {
     /// The URL that opens a guest's orders. Present for a guest who has given an address.
     #[serde(skip_serializing_if = "Option::is_none")]
     guest_link: Option<String>,
+    /// The language that the user has used last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    language: Option<String>,
     /// Present if the user gets one summary a day of the sales after this time, in place of an email for each.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -92,6 +95,7 @@ pub async fn contact(
         verified: user.verified,
         banned: user.banned,
         erased: user.erased,
+        language: user.tagged.language.map(Into::into),
         guest_link,
         sales_summary_since,
     };

@@ -5,6 +5,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::entities::{BrandingChange, Language};
+use holdfast_ledger::query;
+use holdfast_raft::node::{Consistency, Node};
+use holdfast_raft::response::Unavailable;
 
 use crate::addresses::{self, LISTEN, ListenAddress};
 use crate::client::{ApiRequest, Client};
@@ -33,6 +38,9 @@ pub struct DevArgs {
     /// URL at which visitors reach the pages, if that is not --http
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
+    /// Directory with Fluent files, such as fr.ftl, that add languages or change texts
+    #[arg(long, env = "HOLDFAST_LANGUAGES", value_name = "DIR")]
+    pub languages: Option<PathBuf>,
 }
 
 /// Runs a single-node cluster: bootstraps it in a new directory, or resumes it in an existing one.
@@ -44,18 +52,19 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         operator: Some(args.operator.or_else(addresses::free_by_old_variable).unwrap_or(any_port.clone())),
         peer: Some(any_port),
         public_url: args.public_url,
+        languages: args.languages,
         bootstrap: Some(true),
         voters_target: Some(1),
         ..Settings::default()
     };
     let settings = Resolved { http, bus: EventBroker::Inside, ..settings.resolve()? };
     let email = settings.data.join(MAIL);
-    node::run(settings, false, |addresses| {
+    node::run(settings, false, |addresses, node| {
         announce!("Holdfast is ready: {}", addresses.url);
         announce!("Mails: {}", email.display());
         announce!("Operators: http://{}  ·  Ctrl-C stops it, the data stays.", addresses.operator);
         match args.sample_shows {
-            true => drop(tokio::spawn(add_samples(addresses.url.clone()))),
+            true => drop(tokio::spawn(add_samples(addresses.url.clone(), node.clone()))),
             false => announce!(
                 "For something to buy, start it with --sample-shows, or in a container with \
                  --env HOLDFAST_SAMPLE_SHOWS=true."
@@ -65,14 +74,32 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
     .await
 }
 
-async fn add_samples(url: String) {
+async fn add_samples(url: String, node: Node) {
     match publish_samples(url).await {
         Ok(Some((email, password))) => {
+            if let Err(error) = turn_on_languages(&node).await {
+                say_aside!("--sample-shows: the shop stays English: {error}");
+            }
             announce!("Sample shows are on sale. Their organiser: {email}, password {password}")
         }
         Ok(None) => announce!("There are shows already, so no samples are added."),
         Err(failure) => say_aside!("--sample-shows: {failure}"),
     }
+}
+
+/// Gives a shop that has no languages the built-in ones.
+async fn turn_on_languages(node: &Node) -> Result<(), Unavailable> {
+    let branding = node.read(Consistency::Stale, query::branding).await?;
+    if branding.languages().is_empty() {
+        let languages = ["en", "de", "es"].into_iter().filter_map(Language::parse).collect();
+        let command = Command::SetBranding(BrandingChange::WithLanguages {
+            name: branding.name,
+            colour: branding.colour,
+            languages,
+        });
+        node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    }
+    Ok(())
 }
 
 /// Returns the organiser's email address and password, or `None` if there are shows already.

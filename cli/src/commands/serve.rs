@@ -40,7 +40,7 @@ pub async fn run(args: ServeArgs) -> Result<(), Failure> {
     let stop_with_stdin = args.stop_with_stdin;
     let settings = args.settings()?.resolve()?;
     let scheme = if settings.tls.is_some() { "https" } else { "http" };
-    node::run(settings, stop_with_stdin, |addresses| {
+    node::run(settings, stop_with_stdin, |addresses, _| {
         announce!("ready: {}  operator: {scheme}://{}", addresses.url, addresses.operator);
     })
     .await

@@ -61,9 +61,14 @@ pub struct Addresses {
 
 /// Runs a node until a signal, the end of standard input if `stop_with_stdin`, or a fault of its storage. Calls
 /// `announce` once it serves.
-pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnce(&Addresses)) -> Result<(), Failure> {
+pub async fn run(
+    settings: Resolved,
+    stop_with_stdin: bool,
+    announce: impl FnOnce(&Addresses, &Node),
+) -> Result<(), Failure> {
     let files = OpenFiles::claim();
     crate::fonts::install(&settings.fonts)?;
+    crate::languages::install(settings.languages.as_deref());
     let broker = settings.bus.broker()?;
     let (dir, leftovers) = Leftovers::take(&settings.data)?;
     // Loading the certificates already reports their expiry time.
@@ -98,7 +103,7 @@ pub async fn run(settings: Resolved, stop_with_stdin: bool, announce: impl FnOnc
     let operators = running.serve_operators(operator, tls.clone(), &relay_task, recorder.clone());
     let collectors = metrics.map(|listener| running.serve_metrics(listener, &relay_task, recorder));
     let serves = |addresses: &Addresses| {
-        announce(addresses);
+        announce(addresses, &running.node);
         starting.abort();
         service_manager::ready("serving");
     };

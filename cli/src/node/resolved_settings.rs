@@ -62,6 +62,8 @@ pub struct Resolved {
     pub privacy_url: Option<String>,
     /// Files and directories with further fonts for PDFs.
     pub fonts: Vec<PathBuf>,
+    /// The directory with the operator's catalogues.
+    pub languages: Option<PathBuf>,
     pub bootstrap: bool,
     pub join: Vec<String>,
     pub join_token: Option<String>,

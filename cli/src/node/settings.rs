@@ -131,6 +131,9 @@ pub struct Settings {
     /// Font files or directories for scripts that the PDF's built-in font lacks; the system's fonts come after them
     #[arg(long, env = "HOLDFAST_FONTS", value_delimiter = ',', value_name = "PATH")]
     pub fonts: Option<Vec<PathBuf>>,
+    /// Directory with Fluent files, such as fr.ftl, that add languages or change texts
+    #[arg(long, env = "HOLDFAST_LANGUAGES", value_name = "DIR")]
+    pub languages: Option<PathBuf>,
 
     /// Bootstrap a new cluster with this node alone; ignored if the directory belongs to a cluster. Without this and
     /// --join, a new node waits for `holdfast cluster init` or `add`
@@ -306,6 +309,7 @@ impl Settings {
             terms_url: self.terms_url.or(below.terms_url),
             privacy_url: self.privacy_url.or(below.privacy_url),
             fonts: self.fonts.or(below.fonts),
+            languages: self.languages.or(below.languages),
             bootstrap: self.bootstrap.or(below.bootstrap),
             join: self.join.or(below.join),
             learner: self.learner.or(below.learner),
@@ -377,6 +381,7 @@ impl Settings {
             terms_url: self.terms_url.map(contact("--terms-url", contacts::page)).transpose()?,
             privacy_url: self.privacy_url.map(contact("--privacy-url", contacts::page)).transpose()?,
             fonts: self.fonts.unwrap_or_default(),
+            languages: self.languages,
             bootstrap: self.bootstrap.unwrap_or(false),
             join: self.join.unwrap_or_default(),
             join_token: self.join_token,

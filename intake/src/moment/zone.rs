@@ -1,5 +1,7 @@
 //! Time zones of venues, by the names of the IANA database.
 
+use holdfast_language::t;
+use holdfast_language::{DateStyle, LocalTime, Locale};
 use jiff::civil::DateTime;
 use jiff::tz::{Offset, TimeZone};
 use jiff::{Timestamp, tz};
@@ -140,6 +142,34 @@ impl Zone {
             None if !["UTC", "GMT", "Etc/UTC"].contains(&name) => format!("{} time", self.city()),
             _ => "UTC".to_string(),
         }
+    }
+
+    /// Like [`Zone::words`], in the reader's language.
+    pub fn in_language(&self) -> String {
+        let words = self.words();
+        if words.starts_with("UTC") { words } else { t!("zone", city = self.city()) }
+    }
+
+    /// Returns what a calendar and a clock in this zone show at a time in milliseconds since the Unix epoch.
+    pub fn local(&self, ms: u64) -> Option<LocalTime> {
+        let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?.to_zoned_datetime(self.0.clone());
+        Some(LocalTime {
+            year: at.year().into(),
+            month: at.month() as u8,
+            day: at.day() as u8,
+            hour: at.hour() as u8,
+            minute: at.minute() as u8,
+        })
+    }
+
+    /// Like [`Zone::show`], in the reader's language.
+    pub fn show_in_language(&self, ms: u64) -> Option<Shown> {
+        let (locale, local) = (Locale::current(), self.local(ms)?);
+        Some(Shown {
+            day: locale.date(DateStyle::Full, local),
+            clock: locale.date(DateStyle::Clock, local),
+            place: self.in_language(),
+        })
     }
 
     /// Converts a time in milliseconds since the Unix epoch to this zone.

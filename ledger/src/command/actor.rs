@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{KeyHolder, Service, SignedIn};
+use crate::entities::{KeyHolder, Language, Service, SignedIn};
 use crate::id::UserId;
 
 /// The caller. Checked when the command is applied: an earlier ban counts.
@@ -21,9 +21,26 @@ pub enum Actor {
         signed_in: SignedIn,
         organiser: UserId,
     },
+    /// A visitor or a session whose request names its language. Since version 8 of the cluster.
+    InLanguage {
+        signed_in: Option<SignedIn>,
+        organiser: Option<UserId>,
+        language: Language,
+    },
 }
 
 impl Actor {
+    /// Adds the language of a request, if it is that of a visitor or a session.
+    pub fn in_language(self, language: Option<Language>) -> Actor {
+        let organiser = match self {
+            Actor::Anonymous | Actor::User(_) => None,
+            Actor::ForOrganiser { organiser, .. } => Some(organiser),
+            _ => return self,
+        };
+        let signed_in = self.signed_in().copied();
+        language.map_or(self, |language| Actor::InLanguage { signed_in, organiser, language })
+    }
+
     /// Returns the signed-in user, if there is one.
     pub fn user(&self) -> Option<UserId> {
         match self {
@@ -36,6 +53,7 @@ impl Actor {
     pub fn signed_in(&self) -> Option<&SignedIn> {
         match self {
             Actor::User(signed_in) | Actor::ForOrganiser { signed_in, .. } => Some(signed_in),
+            Actor::InLanguage { signed_in, .. } => signed_in.as_ref(),
             _ => None,
         }
     }

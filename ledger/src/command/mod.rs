@@ -70,6 +70,7 @@ impl Submitted {
     pub fn needs(&self) -> Version {
         let actor = match self.actor {
             Actor::ApiKey(_) => Feature::ApiKeys.since(),
+            Actor::InLanguage { .. } => Feature::Languages.since(),
             Actor::ForOrganiser { .. } => Feature::NamedOrganisers.since(),
             _ => FIRST,
         };

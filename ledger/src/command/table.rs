@@ -5,7 +5,7 @@
 
 use super::Command;
 use super::properties::{Properties, Target};
-use crate::entities::{AuditAction as Action, AuditSubject as Subject};
+use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange};
 use crate::event_type::EventType;
 use crate::version::{FIRST, Feature, Version};
 
@@ -146,6 +146,9 @@ impl Command {
             ResumeGuest { .. } => since(Feature::Shows),
             ClaimGuest { .. } => since(Feature::Shows).changes(Target::Caller),
             SetShowPolicy(_) => since(Feature::Shows).audited_as(Action::SetShowPolicy, Subject::Cluster),
+            SetBranding(BrandingChange::WithLanguages { .. }) => {
+                since(Feature::Languages).audited_as(Action::SetBranding, Subject::Cluster)
+            }
             SetBranding(_) => since(Feature::Branding).audited_as(Action::SetBranding, Subject::Cluster),
             SetOrganiser { user, .. } => since(Feature::Shows).audited_as(Action::SetOrganiser, Subject::User(*user)),
             OfferTransfer { .. } => since(Feature::Transfers).begins(),

@@ -353,7 +353,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RecordUnpaid { show, order, .. } => box_office::record_unpaid::run(entry, caller, (*show, *order)),
         Command::SettleOverpayment { order, .. } => refunds::settle_overpayment::run(entry, caller, *order),
         Command::PutTaggedProfile { details, tagged } => {
-            organisers::put_profile::run(entry, caller, details, tagged.tax_note.as_deref())
+            organisers::put_profile::run(entry, caller, details, Some(tagged))
         }
         Command::CreateTaggedDate { date, currency, tagged } => {
             shows::create_show::run(entry, caller, date, *currency, tagged)

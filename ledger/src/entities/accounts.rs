@@ -80,6 +80,8 @@ tagged_fields! {
         3 => claimed_at: u64, since Feature::OrderAddresses.since();
         /// Present if the account has changed its address.
         4 => email_changed: (), since Feature::NamedOrganisers.since();
+        /// That of the user's last change.
+        5 => language: super::Language, since Feature::Languages.since();
     }
 }
 

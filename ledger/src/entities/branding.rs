@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Language;
 use super::show::Picture;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// How the shop presents itself on pages and in emails.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,6 +17,21 @@ pub struct Branding {
     /// Red, green and blue, as the operator chose them. `None`: the stylesheet's own accent.
     pub colour: Option<[u8; 3]>,
     pub logo: Option<LogoInfo>,
+    #[serde(skip)]
+    pub tagged: BrandingFields,
+}
+
+tagged_fields! {
+    pub struct BrandingFields {
+        1 => languages: Vec<Language>, since Feature::Languages.since();
+    }
+}
+
+impl Branding {
+    /// Returns the languages that are turned on, the default first. A shop without any is English.
+    pub fn languages(&self) -> &[Language] {
+        self.tagged.languages.as_deref().unwrap_or_default()
+    }
 }
 
 /// What a page has to know about the logo without reading it.
@@ -29,7 +47,20 @@ pub struct LogoInfo {
 /// One change of the branding.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BrandingChange {
-    NameAndColour { name: Option<String>, colour: Option<[u8; 3]> },
-    Logo { picture: Picture, width: u32, height: u32 },
+    NameAndColour {
+        name: Option<String>,
+        colour: Option<[u8; 3]>,
+    },
+    Logo {
+        picture: Picture,
+        width: u32,
+        height: u32,
+    },
     RemoveLogo,
+    /// Since version 8 of the cluster.
+    WithLanguages {
+        name: Option<String>,
+        colour: Option<[u8; 3]>,
+        languages: Vec<Language>,
+    },
 }

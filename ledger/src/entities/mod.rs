@@ -21,6 +21,7 @@ mod deployment;
 mod door;
 mod journal;
 mod keys;
+mod language;
 mod money_back;
 mod order;
 mod organiser;
@@ -77,6 +78,7 @@ pub use journal::{
 pub use keys::{
     ApiKey, ApiKeyFields, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook,
 };
+pub use language::Language;
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
 pub use money_back::{RequestedTicket, TicketAnswer};
 pub use order::{CancelReason, ExchangedTicket, Fence, Order, OrderFields, OrderLine, OrderStatus};

@@ -140,6 +140,8 @@ tagged_fields! {
         1 => exchanged: Vec<ExchangedTicket>, since Feature::Exchanges.since();
         /// One for each ticket that its seller sends, from the sale on.
         2 => deliveries: Vec<Delivery>, since Feature::Payouts.since();
+        /// The one that its buyer used last while the lock was live.
+        3 => language: super::Language, since Feature::Languages.since();
     }
 }
 

@@ -194,6 +194,7 @@ impl<S: Write> Entry<'_, S> {
         assert!(order.status.holds_tickets(), "an order begins with a live lock");
         self.state.mark(Table::OrdersByUser, &keys::pair(order.user.0, id.0))?;
         let mut buyer = self.user_required(order.user)?;
+        order.tagged.language = self.language_of(order.user).or(buyer.tagged.language);
         if let Some(guest) = &mut buyer.guest {
             guest.orders += 1;
             self.set_guest_end(order.user, guest, None)?;
@@ -262,6 +263,9 @@ impl<S: Write> Entry<'_, S> {
         let deliveries = deliveries::index_rows(id, order);
         self.keep_changes_dense(id.0, order.version, &mut order.last_changes)?;
         order.version = self.next_version(id.0, order.version);
+        if was.holds_tickets() {
+            order.tagged.language = self.language_of(payer).or(order.tagged.language);
+        }
         change(order);
         if payer != order.user {
             self.state.put(Table::Orders, id.as_bytes(), order)?;

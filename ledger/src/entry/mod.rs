@@ -25,7 +25,7 @@ pub(crate) mod transfers;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::command::{Actor, Service};
-use crate::entities::{ApiKey, KeyHolder, Principal, Roles, Session, SignedIn, User, Workplace};
+use crate::entities::{ApiKey, KeyHolder, Language, Principal, Roles, Session, SignedIn, User, Workplace};
 use crate::id::{Id, OrderId, SessionId, UserId};
 use crate::outcome::{Outcome, Refusal, Reply, Settled};
 use crate::state::{Meta, State};
@@ -168,6 +168,8 @@ pub(crate) struct Entry<'a, S> {
     pub cached: ShowRows,
     /// Whether the current command's caller was allowed to act as a member of staff. The audit resets it.
     pub acts_as_staff: bool,
+    /// The current command's user and language, if its request names one that the shop has.
+    pub reader: Option<(Option<UserId>, Language)>,
     /// The sold orders that have changed, and whose sellers' balances have not followed yet.
     pub touched: BTreeSet<OrderId>,
     /// The ledger time of the entry before this one.
@@ -185,6 +187,7 @@ impl<'a, S: Write> Entry<'a, S> {
             users: BTreeMap::new(),
             cached: ShowRows::new(),
             acts_as_staff: false,
+            reader: None,
             touched: BTreeSet::new(),
             previous_ms,
         }
@@ -274,6 +277,14 @@ impl<'a, S: Write> Entry<'a, S> {
             }
             Actor::ForOrganiser { signed_in, organiser } => {
                 self.check_signed_in(signed_in, Workplace::Named(*organiser))
+            }
+            Actor::InLanguage { .. } if !self.has(Feature::Languages) => {
+                Err(Refusal::VersionTooLow { needs: Feature::Languages.since(), version: self.state.meta.version }
+                    .into())
+            }
+            Actor::InLanguage { signed_in: None, .. } => Ok(Caller::Anonymous),
+            Actor::InLanguage { signed_in: Some(signed_in), organiser, .. } => {
+                self.check_signed_in(signed_in, organiser.map_or(Workplace::Chosen, Workplace::Named))
             }
             Actor::ApiKey(holder) => self.check_key_holder(holder),
         }

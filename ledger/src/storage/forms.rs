@@ -5,10 +5,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::entities::{
-    Admission, ApiKey, AuditRow, Bootstrap, Change, Deployment, IdempotencyRecord, Issuer, LostCharge, NodeKey, Order,
-    OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas, RefundChannel, RefundRequest,
-    RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show, StaffMember, Stock,
-    Ticket, User, WaitingParty, Webhook,
+    Admission, ApiKey, AuditRow, Bootstrap, Branding, Change, Deployment, IdempotencyRecord, Issuer, LostCharge,
+    NodeKey, Order, OrderRefund, Organiser, Payment, Personal, Picture, Place, Profile, Quotas, RefundChannel,
+    RefundRequest, RefundSum, Request, Room, Sale, SaleRefund, Segment, SegmentSeats, ServiceKey, Session, Show,
+    StaffMember, Stock, Ticket, User, WaitingParty, Webhook,
 };
 use crate::event::Event;
 use crate::id::{PlaceId, RefundId, TicketId, UserId};
@@ -131,7 +131,7 @@ of_one_form!(crate::entities::SectionNames, crate::entities::VenuePicture);
 of_one_form!(crate::entities::Resale, crate::entities::Transfer);
 of_one_form!(crate::entities::SalesSummary, crate::entities::SummaryChoice);
 of_one_form!(u32, Vec<u8>);
-of_one_form!(crate::entities::Branding);
+
 of_one_form!(crate::entities::Membership);
 of_one_form!(crate::entities::OrganiserEmails, crate::entities::Sellers, crate::entities::TestEmail);
 of_one_form!(crate::entities::Booking, RefundSum);
@@ -202,7 +202,7 @@ of_several_forms! {
 }
 as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
-with_tagged_fields!(ApiKey, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -5,8 +5,8 @@ use holdfast_ledger::command::{
     PriceTerms, PricedCategory, Seen, Service, Submitted, Wanted, WantedSeat,
 };
 use holdfast_ledger::entities::{
-    ConsumerId, Dispute, Fence, KeyHolder, LostChargeStatus, Operation, Picture, Policy, PriceRules, Progress,
-    Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate, TicketDetails, Timing,
+    ConsumerId, Dispute, Fence, KeyHolder, Language, LostChargeStatus, Operation, Picture, Policy, PriceRules,
+    Progress, Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate, TicketDetails, Timing,
 };
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{
@@ -753,12 +753,17 @@ fn about_organisers() -> BoxedStrategy<Command> {
 }
 
 fn about_branding() -> BoxedStrategy<Command> {
-    use holdfast_ledger::entities::BrandingChange::{Logo, NameAndColour, RemoveLogo};
+    use holdfast_ledger::entities::BrandingChange::{Logo, NameAndColour, RemoveLogo, WithLanguages};
     let picture = vec(any::<u8>(), 0..3).prop_map(Picture);
     prop_oneof![
         (maybe(text()), maybe(any::<[u8; 3]>())).prop_map(|(name, colour)| NameAndColour { name, colour }),
         (picture, small(), small()).prop_map(|(picture, width, height)| Logo { picture, width, height }),
         Just(RemoveLogo),
+        vec(Just(Language::parse("de").unwrap()), 0..2).prop_map(|languages| WithLanguages {
+            name: None,
+            colour: None,
+            languages
+        }),
     ]
     .prop_map(Command::SetBranding)
     .boxed()
@@ -886,7 +891,7 @@ fn about_journals() -> BoxedStrategy<Command> {
         (order(), none()).prop_map(|(order, tagged)| Command::SettleOverpayment { order, tagged }),
         (name(), maybe(text())).prop_map(|(name, tax_note)| Command::PutTaggedProfile {
             details: Box::new(ProfileDetails { name, ..Default::default() }),
-            tagged: ProfileFields { tax_note }
+            tagged: ProfileFields { tax_note, language: None }
         }),
     ]
     .boxed()

@@ -47,7 +47,7 @@ impl Attachments {
         let receipts: Vec<_> = content.receipts.iter().map(|receipt| receipt.printed()).collect();
         if let Some(first) = receipts.first() {
             match receipt::pdf(&receipts) {
-                Ok(file) => files.receipts = Some((format!("{}.pdf", first.title().replace(' ', "-")), file)),
+                Ok(file) => files.receipts = Some((first.file_name(), file)),
                 Err(error) => tracing::warn!("email {} lacks its receipt: {error}", content.name),
             }
         }
@@ -72,7 +72,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let (venue, ShowNotes { doors, seller, refund_rule, is_daily }) = described(content, details);
     let refund_rule =
-        if details.delivery.is_some() { holdfast_intake::display::SELLERS_CODE.into() } else { refund_rule };
+        if details.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: details.event().into(),
         starts: text(&details.starts_in_full()),

@@ -3,6 +3,7 @@
 use std::sync::{Mutex, MutexGuard};
 
 use holdfast_events::consumer::HandlerError;
+use holdfast_language::Locale;
 use serde::Deserialize;
 
 use super::lookup::found;
@@ -16,6 +17,8 @@ const COLOUR: &str = "#4430c4";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Brand {
+    /// The shop's default language.
+    pub(super) locale: Locale,
     pub(super) name: String,
     /// `#rrggbb`. White text on it is readable.
     pub(super) colour: String,
@@ -32,6 +35,8 @@ pub(super) struct LogoView {
 
 #[derive(Deserialize)]
 struct BrandingView {
+    #[serde(default)]
+    languages: Vec<String>,
     name: String,
     accent: Option<AccentView>,
     logo: Option<LogoView>,
@@ -55,12 +60,13 @@ impl BrandCache {
         }
         // A node of an older build has no such route.
         let view = found(api.get::<BrandingView>("/api/branding?consistency=stale").await)?;
+        let locale = Locale::of(view.as_ref().and_then(|view| view.languages.first()).map_or("", String::as_str));
         let (name, accent, logo) = view.map_or((NAME.into(), None, None), |view| (view.name, view.accent, view.logo));
         let logo = match logo {
             Some(logo) => found(api.file(&logo.url).await)?.map(|file| (logo, file[..].into())),
             None => None,
         };
-        let brand = Brand { name, logo, colour: accent.map_or(COLOUR.into(), |accent| accent.light) };
+        let brand = Brand { locale, name, logo, colour: accent.map_or(COLOUR.into(), |accent| accent.light) };
         *self.lock() = Some((now_s, brand.clone()));
         Ok(brand)
     }

@@ -7,6 +7,8 @@ use std::collections::BTreeMap;
 
 use holdfast_events::order_number::order_number;
 use holdfast_intake::display::ShowNotes;
+use holdfast_language::Locale;
+use holdfast_language::t;
 use holdfast_ledger::id::{Id, OrderId, ShowId, TicketId, UserId};
 
 use super::format::Details;
@@ -15,7 +17,7 @@ use super::passes::{CalendarKey, Pass};
 use super::receipts::Receipt;
 use super::shows::ShowFacts;
 
-pub(super) const BUYER: &str = "You receive this because you ordered tickets with this address.";
+pub(super) const BUYER: &str = "email-ordered-tickets-address";
 pub(super) const SELLER: &str = "You receive this because you sell tickets with this address.";
 
 /// The kind of an email.
@@ -144,6 +146,8 @@ pub(super) struct Link {
 /// One email, without its recipient.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct EmailContent {
+    /// The language in which it was begun.
+    pub(super) locale: Locale,
     pub(super) template: Template,
     /// Template, entity and version. The recipient's id follows if one event has several recipients.
     pub(super) name: String,
@@ -202,6 +206,7 @@ pub(super) struct About<'a> {
 impl EmailContent {
     pub(super) fn new(template: Template, about: About<'_>, subject: String, reason: &'static str) -> EmailContent {
         EmailContent {
+            locale: Locale::current(),
             template,
             name: format!("{}.{}.{}", template.name, about.entity, about.version),
             time_ms: about.time_ms,
@@ -254,7 +259,9 @@ impl EmailContent {
         }
         (self.is_free, self.groups) = (purchase.is_free, purchase.groups);
         match purchase.order {
-            Some(order) => self.line("Total", purchase.total).line("Order number", order_number(&order.to_string())),
+            Some(order) => self
+                .line(t!("total"), purchase.total)
+                .line(t!("order-number-order-number"), order_number(&order.to_string())),
             None => self,
         }
     }
@@ -284,7 +291,7 @@ impl EmailContent {
     /// Returns the email for a guest, who cannot sign in: its link goes through `guest_link`.
     pub(super) fn for_guest(self, guest_link: &str) -> EmailContent {
         let Some(Link { label, private_path: Some(path), .. }) = self.link.clone() else { return self };
-        self.says("The link below opens your tickets without a password. Keep this email, and do not pass it on.")
+        self.says(t!("email-link-below-opens-tickets"))
             .leads(label, format!("{guest_link}&next={}", path.replace('/', "%2F")))
     }
 

@@ -67,10 +67,10 @@ impl Delivery {
             return Ok(());
         }
         let content = match &contact.guest_link {
-            Some(link) => content.clone().for_guest(link),
+            Some(link) => content.locale.with(|| content.clone().for_guest(link)),
             None => content.clone(),
         };
-        self.post(sending, &content, &contact.email.unwrap_or_default(), contact.verified).await
+        content.locale.scope(self.post(sending, &content, &contact.email.unwrap_or_default(), contact.verified)).await
     }
 
     /// Sends the email to an address that may have no account, once and within the daily limit.
@@ -80,7 +80,7 @@ impl Delivery {
         if !matches!(content.template.limit, Limit::Always(_)) {
             content.template.limit = Limit::Always(content.template.name);
         }
-        self.post(sending, &content, address, false).await
+        content.locale.scope(self.post(sending, &content, address, false)).await
     }
 
     /// Records that an order's confirmation is not sent. A cluster below version 7 cannot, and rejects the request.

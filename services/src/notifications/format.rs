@@ -3,6 +3,7 @@
 use holdfast_events::wire::{Price, Time};
 use holdfast_intake::display;
 use holdfast_intake::moment::{Shown, Zone};
+use holdfast_language::t;
 use holdfast_ledger::id::ShowId;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
@@ -42,26 +43,18 @@ impl Details {
 
     /// Returns the place as the pages write it: `Section 12, row 4, seat 7` or `Balcony, row A, seat 1`.
     pub(super) fn place(&self) -> String {
-        let is_name = |section: &&String| section.chars().filter(|character| character.is_alphabetic()).count() > 2;
-        let named = self.section.as_ref().filter(is_name);
-        let numbered = if named.is_some() { &None } else { &self.section };
-        let mut parts: Vec<String> = named.cloned().into_iter().collect();
-        for (label, value) in [("Section", numbered), ("Row", &self.row), ("Seat", &self.seat)] {
-            let label = if parts.is_empty() { label.into() } else { label.to_lowercase() };
-            parts.extend(value.as_ref().map(|value| format!("{label} {value}")));
-        }
-        parts.join(", ")
+        display::seats(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref().map(|seat| (seat, 1)))
     }
 
     /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
     pub(super) fn kind(&self) -> &str {
-        display::ticket_kind(&self.title, self.event(), self.section.as_deref(), &self.place())
+        display::ticket_kind(&self.title, self.event(), [&self.section, &self.row, &self.seat].map(Option::as_deref))
     }
 
     /// Returns what tells the ticket apart from others of its show.
     pub(super) fn short_name(&self) -> String {
         match (self.place(), self.kind()) {
-            (place, "") if place.is_empty() => "Ticket".into(),
+            (place, "") if place.is_empty() => t!("ticket").into(),
             (place, "") => place,
             (place, kind) if place.is_empty() => kind.into(),
             (place, kind) => format!("{place} · {kind}"),
@@ -77,7 +70,7 @@ impl Details {
     /// not known.
     pub(super) fn event_and_day(&self) -> String {
         let event = self.event();
-        let day = self.zone().zip(self.starts_at).and_then(|(zone, starts)| zone.show(starts.ms));
+        let day = self.zone().zip(self.starts_at).and_then(|(zone, starts)| zone.show_in_language(starts.ms));
         day.map_or_else(|| event.into(), |shown| format!("{event}, {}", shown.day))
     }
 
@@ -100,7 +93,7 @@ impl Details {
 
     /// Returns the start in the venue's time zone, or in UTC if that is unknown.
     pub(super) fn starts(&self) -> Option<Shown> {
-        self.zone().unwrap_or_else(Zone::utc).show(self.starts_at?.ms)
+        self.zone().unwrap_or_else(Zone::utc).show_in_language(self.starts_at?.ms)
     }
 
     /// Returns the zone that the seller chose, or that of the city in the venue's name, as on the pages.
@@ -115,24 +108,23 @@ impl Details {
 /// Formats a duration in whole units, rounded down: `15 minutes`.
 pub(super) fn duration(ms: u64) -> String {
     let seconds = ms / 1_000;
-    let (count, unit) = match seconds {
-        0..=119 => (seconds, "second"),
-        120..=7_199 => (seconds / 60, "minute"),
-        7_200..=172_799 => (seconds / 3_600, "hour"),
-        _ => (seconds / 86_400, "day"),
-    };
-    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+    match seconds {
+        0..=119 => t!("count-seconds", count = seconds),
+        120..=7_199 => t!("count-minutes", count = seconds / 60),
+        7_200..=172_799 => t!("count-hours", count = seconds / 3_600),
+        _ => t!("count-days", count = seconds / 86_400),
+    }
 }
 
 /// Formats an amount as the pages do: `$1,250.00`, `5,000 JPY`. One with more decimals than its currency keeps them.
 pub(super) fn money(amount: Price, currency: Currency) -> String {
     let digits = amount.minor(currency).map_or_else(|| amount.to_string(), |minor| currency.display(minor).to_string());
-    display::money(&digits, currency.code(), ',', '.')
+    display::money(&digits, currency.code())
 }
 
 /// Like [`money`], but `Free` for 0.
 pub(super) fn price(amount: Price, currency: Currency) -> String {
-    if amount.minor(currency) == Some(0) { "Free".into() } else { money(amount, currency) }
+    if amount.minor(currency) == Some(0) { t!("free").into() } else { money(amount, currency) }
 }
 
 #[cfg(test)]

@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use holdfast_events::consumer::{HandlerError, Received};
 use holdfast_events::wire::Body;
+use holdfast_language::Locale;
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
+use serde::Deserialize;
 
 use super::content::{About, EmailContent, Purchase};
 use super::delivery::Delivery;
@@ -49,6 +51,25 @@ impl Mailer {
         let event = &received.message.envelope;
         let origin = Origin { lineage: event.lineage, seq: event.seq, index: event.index };
         About { entity: event.entity, version: event.version, time_ms: event.time_ms, origin, site: &self.public_url }
+    }
+
+    /// Returns the language that the ledger has for an order or a user, or else the shop's default.
+    pub(super) async fn locale(&self, language: &Option<String>) -> Result<Locale, HandlerError> {
+        match language {
+            Some(tag) => Ok(Locale::of(tag)),
+            None => Ok(self.delivery.brand.get(&self.api).await?.locale),
+        }
+    }
+
+    /// Returns the language of the order, or without one, the language that the user has used last.
+    pub(super) async fn locale_of(&self, user: UserId, order: Option<OrderId>) -> Result<Locale, HandlerError> {
+        #[derive(Deserialize)]
+        struct WithLanguage {
+            language: Option<String>,
+        }
+        let path =
+            order.map_or(format!("/api/services/users/{user}/contact"), |id| format!("/api/services/orders/{id}"));
+        self.locale(&found(self.api.get::<WithLanguage>(&path).await)?.and_then(|view| view.language)).await
     }
 
     /// Returns a mailer that has read all that an order's confirmation needs, in one request. If the node has no such
@@ -117,7 +138,8 @@ impl Mailer {
         content: impl Fn(&Order) -> EmailContent + Send,
     ) -> Result<(), HandlerError> {
         let Some(order) = self.order(order).await? else { return Ok(()) };
-        self.send(order.buyer, &content(&order)).await
+        let content = self.locale(&order.language).await?.with(|| content(&order));
+        self.send(order.buyer, &content).await
     }
 
     pub(super) async fn tell_sellers(

@@ -9,6 +9,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use askama::Template as _;
 use base64::Engine as _;
 use bytes::Bytes;
+use holdfast_language::t;
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::pdf;
 use lettre::address::Envelope;
@@ -116,19 +117,23 @@ impl Rendering<'_> {
     /// Returns the note about the codes of loose tickets, if the email has one.
     fn sellers_code(&self) -> Option<&'static str> {
         let mut passes = self.content.passes.iter().flatten();
-        passes.any(|pass| pass.details.delivery.is_some()).then_some(holdfast_intake::display::SELLERS_CODE)
+        passes.any(|pass| pass.details.delivery.is_some()).then_some(holdfast_intake::display::sellers_code())
     }
 
     /// Returns how often a code admits.
     fn admissions(&self) -> &'static str {
-        if self.content.groups.iter().any(|group| group.notes.is_daily) { "once a day" } else { "once" }
+        if self.content.groups.iter().any(|group| group.notes.is_daily) {
+            t!("pdf-admits-once-day-do")
+        } else {
+            t!("pdf-admits-once-do-not")
+        }
     }
 
     /// Returns the sentence about the attachments.
     fn attached(&self) -> Option<&'static str> {
         self.files.pdf.as_ref().map(|_| match self.files.calendar {
-            Some(_) => "A PDF to print and a calendar file are attached.",
-            None => "A PDF to print is attached.",
+            Some(_) => t!("email-pdf-print-calendar-file"),
+            None => t!("email-pdf-print-attached"),
         })
     }
 
@@ -225,7 +230,10 @@ impl Email {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
             let (own_content, own_brand, from) = (content.clone(), brand.clone(), sender.mailbox.email.to_string());
             // After a panic of the PDF library, which is logged, the email still links to the tickets.
-            let made = tokio::task::spawn_blocking(move || Attachments::of(&own_content, &own_brand, &from)).await;
+            let made = tokio::task::spawn_blocking(
+                content.locale.bind(move || Attachments::of(&own_content, &own_brand, &from)),
+            )
+            .await;
             files = made.unwrap_or_default();
         }
         let domain = sender.mailbox.email.domain();

@@ -44,7 +44,7 @@ use self::progress::{ProgressStore, Tracked};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
-use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, InboxError, Key, OnGap, Received};
+use holdfast_events::consumer::{self, Consumer, Handler, HandlerError, Inbox, InboxError, Key, Received};
 use holdfast_events::wire;
 use holdfast_ledger::entities::ConsumerId;
 use holdfast_ledger::event::EventType;

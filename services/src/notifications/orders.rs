@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_events::wire::{Price, Time};
+use holdfast_language::t;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
@@ -27,6 +28,7 @@ struct OrderView {
     #[serde(default)]
     from_waiting_list: bool,
     method: Option<String>,
+    language: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -69,6 +71,7 @@ pub(super) struct TicketView {
 pub(super) struct Order {
     pub(super) id: OrderId,
     pub(super) buyer: UserId,
+    pub(super) language: Option<String>,
     /// The ledger has placed it for a party on a waiting list.
     pub(super) is_from_waiting_list: bool,
     /// It comes from the box office, and has no payment.
@@ -106,9 +109,9 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
         }
     }
     let event = match (first, groups.len()) {
-        (None, _) => "your order".to_string(),
+        (None, _) => t!("your-order").to_string(),
         (Some(event), 1) => event,
-        (Some(event), shows) => format!("{event}, and {} more", shows - 1),
+        (Some(event), shows) => t!("email-event-and-count-more", event, count = shows - 1),
     };
     Purchase { order: None, event, groups, total: String::new(), is_free: false }
 }
@@ -225,7 +228,17 @@ impl Order {
         }
         let refusal = refund_request.and_then(|request| request.answer_reason);
         let (is_from_waiting_list, is_issued) = (view.from_waiting_list, view.method.is_some());
-        Ok(Some(Order { id, buyer, is_from_waiting_list, is_issued, currency, total, tickets, refusal }))
+        Ok(Some(Order {
+            id,
+            buyer,
+            language: view.language,
+            is_from_waiting_list,
+            is_issued,
+            currency,
+            total,
+            tickets,
+            refusal,
+        }))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use holdfast_events::consumer::HandlerError;
 use holdfast_events::wire::{Price, Time};
+use holdfast_language::t;
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
@@ -17,6 +18,8 @@ use crate::client::Signed;
 #[cfg_attr(madsim, allow(dead_code, reason = "the simulator's emails have no attachments"))]
 pub(super) struct Receipt {
     kind: String,
+    #[serde(default)]
+    language: String,
     label: String,
     order_id: OrderId,
     issued_at: Time,
@@ -80,26 +83,37 @@ impl Receipt {
         let Seller { name, legal_name, address, tax_number, tax_note } = &self.seller;
         let seller = [if legal_name.is_empty() { name } else { legal_name }, address].map(|text| text.lines());
         let seller: Vec<&str> = seller.into_iter().flatten().filter(|line| !line.is_empty()).collect();
-        let mut content = content.line(if self.is_credit_note() { "Credit note" } else { "Receipt" }, &self.label);
+        let mut content =
+            content.line(if self.is_credit_note() { t!("credit-note") } else { t!("receipt") }, &self.label);
         for (title, value) in
-            [("Seller", seller.join(", ")), ("Tax number", tax_number.clone()), ("Note", tax_note.clone())]
+            [(t!("seller"), seller.join(", ")), (t!("tax-number"), tax_number.clone()), (t!("note"), tax_note.clone())]
         {
             content = if value.is_empty() { content } else { content.line(title, value) };
         }
         self.rates.iter().fold(content, |content, rate| {
             let [net, tax] = [rate.net, rate.tax].map(|amount| money(amount, self.currency));
-            content.line(format!("Net at {} %", rate.tax_rate), net).line(format!("Tax at {} %", rate.tax_rate), tax)
+            let rate = content.locale.numbers.format(&rate.tax_rate);
+            content.line(t!("email-net-at-rate", rate), net).line(t!("email-tax-at-rate", rate), tax)
         })
     }
 
     /// Formats the document for its PDF. Its date is in the time zone of its first ticket's venue.
     #[cfg(not(madsim))]
     pub(super) fn printed(&self) -> holdfast_printing::receipt::Receipt {
+        holdfast_language::Locale::of(&self.language).with(|| self.in_current_language())
+    }
+
+    #[cfg(not(madsim))]
+    fn in_current_language(&self) -> holdfast_printing::receipt::Receipt {
+        use holdfast_language::Locale;
         use holdfast_printing::receipt;
 
-        let (shown, percent) = (|amount: Price| money(amount, self.currency), |rate: &str| format!("{rate}\u{a0}%"));
+        let (shown, percent) = (
+            |amount: Price| money(amount, self.currency),
+            |rate: &str| Locale::current().numbers.format(rate) + "\u{a0}%",
+        );
         let line = |ReceiptLine { details, resale, tax_rate, gross }: &ReceiptLine| {
-            let resale = resale.then(|| "Resale".to_string());
+            let resale = resale.then(|| t!("resale").to_string());
             // The title of a loose ticket need not name its event.
             let event = details.event_name.clone().filter(|name| !details.title.starts_with(name.as_str()));
             let parts = [details.starts_in_full(), event, details.venue.clone(), Some(details.place()), resale];
@@ -111,6 +125,7 @@ impl Receipt {
         let rate = |rate: &RateSum| [percent(&rate.tax_rate), shown(rate.net), shown(rate.tax), shown(rate.gross)];
         let Seller { name, legal_name, address, tax_number, tax_note } = self.seller.clone();
         receipt::Receipt {
+            locale: Locale::current(),
             is_credit_note: self.is_credit_note(),
             label: self.label.clone(),
             seller: [name, legal_name, address],

@@ -4,6 +4,7 @@
 use askama::Template;
 use axum::extract::{Path, Query, State};
 use axum::response::{IntoResponse, Response};
+use holdfast_language::t;
 use http::request::Parts;
 use http::{Uri, header};
 use serde::Deserialize;
@@ -62,11 +63,11 @@ pub async fn sign_in(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     }
     let mut sign = SignPage::new(&visit, &link.next, false, None);
     sign.notice = match link.done.as_str() {
-        "reset" => "Your new password is set. Sign in with it.",
-        "joined" => "Your orders are in your account now. Sign in to see them.",
-        "erased" => "Your account is erased.",
-        "guest-erased" => "Your address is erased.",
-        "everywhere" => "You are signed out on every device.",
+        "reset" => t!("account-new-password-set-sign"),
+        "joined" => t!("account-orders-in-account-now"),
+        "erased" => t!("account-your-account-is-erased"),
+        "guest-erased" => t!("account-your-address-is-erased"),
+        "everywhere" => t!("account-signed-out-on-every"),
         _ => "",
     };
     ok(&sign)

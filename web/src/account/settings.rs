@@ -5,6 +5,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::users::{AccountView, KeyView, SessionView};
+use holdfast_language::t;
 use http::{StatusCode, Uri};
 use serde::de::IgnoredAny;
 use serde_json::json;
@@ -22,11 +23,13 @@ type Me = AccountView<'static>;
 type Session = SessionView;
 
 /// The scopes of an API key, and what each allows.
-const SCOPES: [(&str, &str); 3] = [
-    ("read", "See your tickets, orders and sales"),
-    ("sell", "Put tickets on sale and change them"),
-    ("buy", "Order tickets and pay for them"),
-];
+fn scopes() -> [(&'static str, &'static str); 3] {
+    [
+        ("read", t!("account-see-tickets-orders-sales")),
+        ("sell", t!("account-put-tickets-on-sale")),
+        ("buy", t!("account-order-tickets-pay-them")),
+    ]
+}
 
 type Key = KeyView<'static>;
 
@@ -38,7 +41,7 @@ trait KeyExt {
 impl KeyExt for Key {
     fn allows(&self) -> String {
         let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
-        let words = SCOPES.iter().filter(|(scope, _)| has(scope)).map(|(_, words)| *words);
+        let words = scopes().into_iter().filter(|(scope, _)| has(scope)).map(|(_, words)| words);
         words.collect::<Vec<_>>().join(" · ")
     }
 }
@@ -55,7 +58,7 @@ struct AccountPage {
     keys: Option<Vec<Key>>,
     /// The key that was just created, with its token.
     new_key: Option<Key>,
-    scopes: &'static [(&'static str, &'static str)],
+    scopes: [(&'static str, &'static str); 3],
     notice: &'static str,
     /// The name of the form that was rejected, and its state.
     refused: &'static str,
@@ -70,13 +73,12 @@ impl AccountPage {
     fn organiser_of(&self, key: &Key) -> Option<String> {
         let staff_of = self.chrome.account()?.staff_of();
         let Some(id) = key.organiser_id else {
-            return (!staff_of.is_empty()).then(|| "For the organiser that you have chosen last".into());
+            return (!staff_of.is_empty()).then(|| t!("account-organiser-chosen-last").into());
         };
-        let name = staff_of
-            .iter()
-            .find(|it| it.organiser_id == id)
-            .map_or("an organiser whose staff you have left", |it| &it.name);
-        (id != self.me.id).then(|| format!("For {name}"))
+        let organiser = staff_of.iter().find(|it| it.organiser_id == id);
+        (id != self.me.id).then(|| {
+            organiser.map_or(t!("account-organiser-whose-staff-left").into(), |it| t!("for-name", name = it.name))
+        })
     }
 
     /// Returns the state of one of this page's forms.
@@ -88,11 +90,11 @@ impl AccountPage {
 /// `GET /account`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let notice = match uri.query() {
-        Some("done=email") => "Your address is changed. We have sent a link to confirm it.",
-        Some("done=password") => "Your password is changed. Other devices are signed out.",
-        Some("done=verification") => "A link is on its way to your address.",
-        Some("done=session") => "That device is signed out.",
-        Some("done=key") => "The API key is revoked. Programs that use it are refused from now on.",
+        Some("done=email") => t!("account-address-changed-sent-link"),
+        Some("done=password") => t!("account-password-changed-other-devices"),
+        Some("done=verification") => t!("account-link-on-way-address"),
+        Some("done=session") => t!("account-device-signed-out"),
+        Some("done=key") => t!("account-api-key-revoked-programs"),
         _ => "",
     };
     ok(&found(&visit, notice, "", FormState::default()).await?)
@@ -120,7 +122,7 @@ async fn found(
         sessions,
         keys,
         new_key: None,
-        scopes: &SCOPES,
+        scopes: scopes(),
         notice,
         refused,
         form_state,
@@ -190,10 +192,10 @@ pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError>
     visit.signed_in()?;
     // The API route creates a key without a password, for released clients.
     if form.get("password").is_empty() {
-        let error = PageError::field("password", "required", "Enter your current password");
+        let error = PageError::field("password", "required", t!("account-enter-your-current-password"));
         return settled(&visit, &form, "keys", Err(error)).await;
     }
-    let scopes = SCOPES.iter().map(|(scope, _)| *scope).filter(|scope| !form.get(scope).is_empty());
+    let scopes = scopes().into_iter().map(|(scope, _)| scope).filter(|scope| !form.get(scope).is_empty());
     let body =
         json!({ "name": form.get("name"), "scopes": scopes.collect::<Vec<_>>(), "password": form.raw("password") });
     match visit.api.post("/api/users/me/keys", body).json::<Key>().await {

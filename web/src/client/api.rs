@@ -22,10 +22,11 @@ use tower::ServiceExt;
 use super::error::PageError;
 
 /// The headers of the visitor's request that are forwarded. They identify the visitor.
-const CARRIED: [HeaderName; 6] = [
+const CARRIED: [HeaderName; 7] = [
     header::COOKIE,
     header::USER_AGENT,
     header::ACCEPT_LANGUAGE,
+    header::CONTENT_LANGUAGE,
     REQUEST_ID,
     header::FORWARDED,
     visitor::FORWARDED_FOR,
@@ -209,10 +210,12 @@ impl Api {
 
     /// Returns the value of a cookie that the visitor has sent.
     pub fn cookie(&self, name: &str) -> Option<&str> {
-        let headers = self.carried.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());
-        headers
-            .flat_map(|cookies| cookies.split(';'))
-            .find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
+        cookie(&self.carried, name)
+    }
+
+    /// Returns the one of the shop's languages that the page is in; `None` for a page that is always English.
+    pub fn language(&self) -> Option<&str> {
+        self.carried.get(header::CONTENT_LANGUAGE)?.to_str().ok()
     }
 
     /// Adds a cookie of the page's own.
@@ -296,6 +299,11 @@ pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Re
         }
         response => (response, false),
     }
+}
+
+pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    let headers = headers.get_all(header::COOKIE).into_iter().filter_map(|value| value.to_str().ok());
+    headers.flat_map(|cookies| cookies.split(';')).find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
 /// Encodes `text` as one segment of a path or one value of a query.

@@ -2,6 +2,8 @@
 
 use axum::response::{IntoResponse, Response};
 use holdfast_api::ApiError;
+use holdfast_language::t;
+use holdfast_language::{Locale, find};
 use http::StatusCode;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -37,7 +39,10 @@ impl PageError {
     pub fn read(status: StatusCode, retry_after_s: Option<u64>, body: &[u8]) -> PageError {
         let members: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
         let errors = members.get("errors").cloned().unwrap_or_default();
-        let field_errors = serde_json::from_value(errors).unwrap_or_default();
+        let mut field_errors: Vec<FieldError> = serde_json::from_value(errors).unwrap_or_default();
+        for error in &mut field_errors {
+            error.message = translated(&error.code, &error.field, &error.message).into();
+        }
         let request_id = members.get("requestId").and_then(Value::as_str).unwrap_or_default().to_string();
         let error = PageError { status, field_errors, retry_after_s, request_id, members };
         // The API has two statuses for this code, and pages treat them alike.
@@ -82,16 +87,14 @@ impl PageError {
 
     /// Returns the error of a form whose token is out of date.
     pub fn out_of_date() -> PageError {
-        let message = "This page was open for too long, or you signed in or out since. Nothing was done. What you typed is still \
-                       here: look it over and send it again.";
+        let message = t!("failure-page-open-too-long");
         PageError::new(StatusCode::FORBIDDEN, OUT_OF_DATE, message)
     }
 
     /// Returns the same error for a browser that sent no cookie. It has lost its cookies, for example by a restart, or
     /// it blocks them.
     pub fn without_cookies() -> PageError {
-        let message = "Your browser sent no cookie with this form, so we cannot tell that it comes from you. Nothing was done. Send \
-                       it again. If that does not help, allow cookies for this site in your browser's settings.";
+        let message = t!("failure-browser-sent-no-cookie");
         PageError::new(StatusCode::FORBIDDEN, OUT_OF_DATE, message)
     }
 
@@ -107,6 +110,11 @@ impl PageError {
         let mut error = PageError::bad(code, message);
         error.field_errors[0].field = field.into();
         error
+    }
+
+    /// Returns a 400 about a field that cannot be read. The reader's `message` is English.
+    pub fn unread(field: &str, code: &str, message: &str) -> PageError {
+        PageError::field(field, code, translated(code, field, message))
     }
 
     /// Returns a 400 without a field.
@@ -168,7 +176,7 @@ impl PageError {
 
 impl From<&ApiError> for PageError {
     fn from(fault: &ApiError) -> PageError {
-        PageError::new(fault.status(), fault.first().code, &fault.first().message)
+        PageError::new(fault.status(), fault.first().code, translated(fault.first().code, "", &fault.first().message))
     }
 }
 
@@ -179,4 +187,14 @@ impl IntoResponse for PageError {
         response.extensions_mut().insert(self);
         response
     }
+}
+
+/// Returns an English message of the API in the page's language, by its code and its field. An English page keeps it,
+/// because it can be more exact.
+pub fn translated<'a>(code: &str, field: &str, message: &'a str) -> &'a str {
+    if Locale::current().is_english() {
+        return message;
+    }
+    let ids = [format!("error-{code}-{field}"), format!("error-{code}"), format!("refusal-{code}")];
+    ids.iter().find_map(|id| find(id)).unwrap_or(t!("failure-not-possible-at-moment"))
 }

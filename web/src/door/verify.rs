@@ -10,6 +10,7 @@ use axum::extract::Query;
 use axum::response::Response;
 use holdfast_api::for_pages::{Rejection, entry_window};
 use holdfast_events::wire::time::rfc3339;
+use holdfast_language::t;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::json;
@@ -98,20 +99,20 @@ impl Verdict {
     /// Returns the reason why the ticket is not valid.
     fn label(&self) -> &'static str {
         match self.reason {
-            Some(Rejection::Refunded) => "It was bought, and the money was given back since.",
-            Some(Rejection::Forged) => "It was changed, or made elsewhere.",
-            Some(Rejection::UnknownKey) => "Its key is unknown. Its holder can open the ticket again for a new code.",
-            Some(Rejection::UnknownOrder | Rejection::NotComplete) => "No paid order belongs to it.",
-            Some(Rejection::Admitted) => "It was already used.",
-            Some(Rejection::Cancelled) => "The event is cancelled.",
-            Some(Rejection::Transferred) => "It was given to somebody else, who has a new code.",
-            Some(Rejection::Listed) => "It is listed for resale. Its holder can withdraw the listing.",
-            Some(Rejection::Exchanged) => "It was exchanged, and the buyer has another ticket.",
-            Some(Rejection::Resold) => "It was resold, and its buyer has a new code.",
+            Some(Rejection::Refunded) => t!("door-bought-money-given-back"),
+            Some(Rejection::Forged) => t!("door-changed-or-made-elsewhere"),
+            Some(Rejection::UnknownKey) => t!("door-key-unknown-holder-can"),
+            Some(Rejection::UnknownOrder | Rejection::NotComplete) => t!("door-no-paid-order-belongs"),
+            Some(Rejection::Admitted) => t!("door-it-was-already-used"),
+            Some(Rejection::Cancelled) => t!("door-the-event-is-cancelled"),
+            Some(Rejection::Transferred) => t!("door-given-somebody-else-who"),
+            Some(Rejection::Listed) => t!("door-listed-resale-holder-can"),
+            Some(Rejection::Exchanged) => t!("door-exchanged-buyer-another-ticket"),
+            Some(Rejection::Resold) => t!("door-resold-buyer-new-code"),
             // Only a gate gives the last four reasons.
             Some(Rejection::Malformed | Rejection::OtherShow | Rejection::OtherSeller)
             | Some(Rejection::OtherDay | Rejection::Undone)
-            | None => "This is no ticket of ours. Make sure that the text is complete.",
+            | None => t!("door-no-ticket-ours-make"),
         }
     }
 }
@@ -286,7 +287,7 @@ pub async fn undo(visit: Visit, form: Form) -> Result<Response, PageError> {
     let mut shown = VerifyPage::new(&visit, "", &form).await?;
     let path = format!("/api/tickets/{}/admit", encoded(form.get("ticket")));
     match visit.api.delete(path).once(form.get("key")).send().await {
-        Ok(_) => shown.notice = "Undone. The ticket can be scanned again.",
+        Ok(_) => shown.notice = t!("door-undone-ticket-can-scanned"),
         Err(error) if error.is_correctable() => {
             shown.alert = error.message().into();
             return page(error.status, &shown);

@@ -37,8 +37,11 @@ impl BrandingPage {
     async fn read(visit: &Visit, uri: &Uri) -> Result<BrandingPage, PageError> {
         let (chrome, desk) = OperatorLayout::new(visit, "branding", uri)?;
         let saved: Saved = visit.api.get("/api/branding").json().await?;
-        let form_state =
-            FormState::of(&[("name", &saved.brand.name), ("colour", saved.colour.as_deref().unwrap_or_default())]);
+        let form_state = FormState::of(&[
+            ("name", &saved.brand.name),
+            ("colour", saved.colour.as_deref().unwrap_or_default()),
+            ("languages", &saved.brand.languages.join(", ")),
+        ]);
         Ok(BrandingPage { chrome, desk, saved, form_state })
     }
 
@@ -62,7 +65,8 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
             visit.api.put_file(format!("{PATH}/logo"), logo).send().await?;
         }
         let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
-        let body = json!({ "name": given("name"), "colour": given("colour") });
+        let languages: Vec<&str> = form.get("languages").split([',', ';', ' ']).filter(|tag| !tag.is_empty()).collect();
+        let body = json!({ "name": given("name"), "colour": given("colour"), "languages": languages });
         visit.api.put(PATH, body).send().await
     };
     let saved = saved.await;
@@ -70,7 +74,7 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
     match saved {
         Ok(_) => done("/operator/branding", "saved"),
         Err(error) if error.is_correctable() => {
-            let form_state = form.only(&["name", "colour"]).refused(&error);
+            let form_state = form.only(&["name", "colour", "languages"]).refused(&error);
             page(error.status, &BrandingPage { form_state, ..BrandingPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),

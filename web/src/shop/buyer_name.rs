@@ -2,6 +2,7 @@
 
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_language::t;
 use serde_json::json;
 
 use crate::client::api::encoded;
@@ -17,7 +18,7 @@ pub async fn save(visit: &Visit, order: &str, form: &Form) -> Result<(), PageErr
         return Ok(());
     }
     if form.get(FIELD).is_empty() {
-        return Err(PageError::field(FIELD, "required", "Enter your name"));
+        return Err(PageError::field(FIELD, "required", t!("order-enter-your-name")));
     }
     let path = format!("/api/orders/{}/name", encoded(order));
     visit.api.put(path, json!({ "name": form.get(FIELD) })).uncounted().send().await.map(drop)

@@ -1,6 +1,9 @@
 //! What a buyer sees next to the total before paying: the event once, the seats in one line, the seller and the refund
 //! rule.
 
+use holdfast_language::t;
+use holdfast_language::{Message, message};
+
 use crate::ui::money;
 use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_label};
 use crate::ui::visit::Visit;
@@ -19,7 +22,7 @@ pub struct Checkout {
     pub card: Option<Card>,
     /// Empty unless all tickets are for one event.
     pub items: Vec<Item>,
-    pub seller: String,
+    pub sold_by: Message,
     /// The profile of the show's organiser.
     pub profile: Option<holdfast_api::model::organisers::SellerView>,
     pub is_cancelled: bool,
@@ -36,17 +39,18 @@ impl Checkout {
         let organised = show.as_ref().filter(|show| show.is_organised());
         let refund_rule = match organised {
             Some(show) => show.refund_label(visit.now_ms()),
-            None => "You can request a refund after the purchase. The seller decides.".into(),
+            None => t!("order-can-request-refund-after").into(),
         };
+        let named = |name: &str| message("order-sold-by-name").with("name", name).tag("name", "<bdi>");
         let checkout = Checkout {
             card: show.as_ref().map(Card::of),
             items: if has_one_event { items(order) } else { Vec::new() },
-            seller: match organised {
-                _ if order.tickets.iter().all(|line| line.resale) => "a private reseller".into(),
-                Some(Show { seller: Some(profile), .. }) => profile.name.clone(),
-                Some(show) if !show.organiser_name.is_empty() => show.organiser_name.clone(),
-                Some(_) => "the organiser".into(),
-                None => "a private seller, not by the event’s organiser".into(),
+            sold_by: match organised {
+                _ if order.tickets.iter().all(|line| line.resale) => message("order-sold-by-private-reseller"),
+                Some(Show { seller: Some(profile), .. }) => named(&profile.name),
+                Some(show) if !show.organiser_name.is_empty() => named(&show.organiser_name),
+                Some(_) => message("order-sold-by-the-organiser"),
+                None => message("order-sold-by-private-seller"),
             },
             profile: organised.and_then(|show| show.seller.clone()),
             asks_name: organised.is_some_and(|show| show.asks_name),

@@ -5,6 +5,7 @@ use askama::Template;
 use axum::extract::Query;
 use axum::response::Response;
 use holdfast_intake::moment;
+use holdfast_language::t;
 use http::Uri;
 use serde::Deserialize;
 
@@ -20,7 +21,6 @@ use crate::client::error::PageError;
 use crate::ui::cache::Cached;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::FormState;
-use crate::ui::money::Count;
 use crate::ui::views::{Card, Ticket};
 use crate::ui::visit::Visit;
 
@@ -86,10 +86,10 @@ impl Search {
             ms.and_then(moment::rfc3339).is_some_and(|time| time.get(..10) == Some(day))
         };
         if let Some((field, _)) = [from, until].into_iter().find(|(_, day)| !day.is_empty() && !is_day(day)) {
-            return Err(PageError::field(field, "invalid", "Write a day such as 2027-07-25"));
+            return Err(PageError::field(field, "invalid", t!("home-write-day-such-as")));
         }
         if !last.is_empty() && last < first {
-            return Err(PageError::field("until", "invalid", "The last day is before the first"));
+            return Err(PageError::field("until", "invalid", t!("home-last-day-before-first")));
         }
         Ok(())
     }
@@ -145,15 +145,12 @@ impl HomePage {
 
     /// `4 events for “cubs”`
     fn heading(&self) -> String {
-        let events = match self.results.shows.filter(|_| self.results.tickets.is_empty()) {
-            _ if !self.search.is_filtered() => return "What’s on".into(),
-            Some(0) | None => "Results".into(),
-            Some(1) => "1 event".into(),
-            Some(count) => format!("{} events", Count(count as u64)),
-        };
-        match self.search.q.trim() {
-            "" => events,
-            words => format!("{events} for “{words}”"),
+        match (self.results.shows.filter(|count| *count > 0 && self.results.tickets.is_empty()), self.search.q.trim()) {
+            _ if !self.search.is_filtered() => t!("home-what-s-on").into(),
+            (None, "") => t!("results").into(),
+            (None, words) => t!("home-results-for-words", words),
+            (Some(count), "") => t!("count-events", count),
+            (Some(count), words) => t!("home-count-events-for-words", count, words),
         }
     }
 }

@@ -1,5 +1,7 @@
 //! What the page of an order says about cancelled and moved shows. `order_changes.html` renders it.
 
+use holdfast_language::t;
+
 use crate::ui::views::{Order, OrderExt, SeatExt};
 
 pub trait OrderChangesExt {
@@ -15,10 +17,10 @@ impl OrderChangesExt for Order {
         let others = Vec::from_iter(self.tickets.iter().filter(|line| !line.show_cancelled));
         Some(match (&cancelled.seat.event_name, cancelled.seat.starts()) {
             (name, Some(starts)) if others.iter().any(|line| line.seat.event_name == *name) => {
-                format!("The date on {} is cancelled", starts.local)
+                t!("order-date-on-cancelled", time = starts.local)
             }
-            (Some(name), _) if !others.is_empty() => format!("{name} is cancelled"),
-            _ => "This event is cancelled".into(),
+            (Some(name), _) if !others.is_empty() => t!("order-name-is-cancelled", name),
+            _ => t!("order-this-event-is-cancelled").into(),
         })
     }
 

@@ -6,6 +6,7 @@ use axum::response::Response;
 use holdfast_api::app::card_form::CardForm;
 use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
+use holdfast_language::t;
 use holdfast_ledger::id::TicketId;
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
@@ -41,17 +42,19 @@ struct TestCard {
     does: &'static str,
 }
 
-const TEST_CARDS: [TestCard; 5] = [
-    TestCard { token: "tok_visa", name: "Visa •••• 4242", does: "Pays" },
-    TestCard { token: "tok_chargeDeclined", name: "Visa •••• 0002", does: "Is declined" },
-    TestCard {
-        token: "tok_chargeDeclinedInsufficientFunds",
-        name: "Visa •••• 9995",
-        does: "Has too little money on it",
-    },
-    TestCard { token: "tok_3ds", name: "Visa •••• 3155", does: "Asks you to confirm at the bank" },
-    TestCard { token: "tok_slow", name: "Visa •••• 0077", does: "Pays, but the bank takes its time" },
-];
+fn test_cards() -> [TestCard; 5] {
+    [
+        TestCard { token: "tok_visa", name: "Visa •••• 4242", does: t!("pays") },
+        TestCard { token: "tok_chargeDeclined", name: "Visa •••• 0002", does: t!("is-declined") },
+        TestCard {
+            token: "tok_chargeDeclinedInsufficientFunds",
+            name: "Visa •••• 9995",
+            does: t!("order-too-little-money-on"),
+        },
+        TestCard { token: "tok_3ds", name: "Visa •••• 3155", does: t!("order-asks-confirm-at-bank") },
+        TestCard { token: "tok_slow", name: "Visa •••• 0077", does: t!("order-pays-but-bank-takes") },
+    ]
+}
 
 #[derive(Template)]
 #[template(path = "order.html")]
@@ -65,7 +68,7 @@ struct OrderPage {
     form_state: FormState,
     alert: String,
     notice: &'static str,
-    cards: &'static [TestCard],
+    cards: [TestCard; 5],
     /// The provider's own form in their place.
     card_form: Option<CardForm>,
     key: String,
@@ -187,13 +190,13 @@ impl OrderPage {
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let asked = uri.query().unwrap_or_default();
     let notice = match asked {
-        "done=extended" => "You have more time.",
-        "done=cancelled" => "The tickets are released. Nothing was charged.",
-        "done=address" => "The address is corrected, and your tickets are on their way to it.",
-        "done=name" => "Your name is saved.",
-        "done=next-price" => "Not enough tickets were left at the lowest price, so the rest have the next one.",
+        "done=extended" => t!("order-you-have-more-time"),
+        "done=cancelled" => t!("order-tickets-released-nothing-charged"),
+        "done=address" => t!("order-address-corrected-tickets-on"),
+        "done=name" => t!("order-your-name-is-saved"),
+        "done=next-price" => t!("order-not-enough-tickets-were"),
         "done=other-seats" => {
-            "The best seats changed while you chose. We hold the best that are free now, at the same price."
+            t!("order-best-seats-changed-while")
         }
         _ => "",
     };
@@ -224,7 +227,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     let (checkout, refund_rule) = Checkout::of(visit, &order).await;
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
     let name = order.name.as_deref().unwrap_or_default();
-    let form_state = FormState::of(&[("token", TEST_CARDS[0].token), ("email", &email.email), ("name", name)]);
+    let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
     Ok(OrderPage {
         email,
         refund_rule,
@@ -238,7 +241,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         form_state,
         alert: String::new(),
         notice,
-        cards: &TEST_CARDS,
+        cards: test_cards(),
         card_form,
         key: fresh_key(),
         refresh_s,
@@ -311,10 +314,10 @@ async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Re
     let mut order = found(visit, id, "").await?;
     // The visit was opened before the payment stored the address.
     order.form_state =
-        FormState::of(&[("token", TEST_CARDS[0].token), ("email", form.get("email")), ("name", form.get("name"))]);
+        FormState::of(&[("token", test_cards()[0].token), ("email", form.get("email")), ("name", form.get("name"))]);
     if order.decline().is_empty() {
         let code = error.member("declineCode").unwrap_or_default();
-        order.alert = format!("The payment was declined. {}", decline_message(&code));
+        order.alert = [t!("order-the-payment-was-declined"), decline_message(&code)].join(" ");
     }
     shown(error.status, &order)
 }
@@ -326,7 +329,7 @@ pub async fn correct_address(visit: Visit, Path(id): Path<String>, form: Form) -
     let saved: OrderEmail = visit.api.get(&own).json().await?;
     let path = if visit.version.has_order_addresses() { own.as_str() } else { "/api/users/me/email" };
     let corrected = match saved.email.eq_ignore_ascii_case(form.get("email")) {
-        true => Err(PageError::field("email", "invalid", "This is the address that we have. Change it first.")),
+        true => Err(PageError::field("email", "invalid", t!("order-address-change-first"))),
         false => visit.api.put(path, json!({ "email": form.get("email") })).send().await,
     };
     match corrected {

@@ -1,5 +1,6 @@
 //! The form in which a buyer requests a refund.
 
+use holdfast_language::t;
 use serde_json::json;
 
 use crate::client::api::encoded;
@@ -10,7 +11,11 @@ use crate::ui::visit::Visit;
 /// Returns the tickets that are ticked in a form.
 pub fn ticked(form: &Form) -> Result<Vec<&str>, PageError> {
     let ticked: Vec<_> = form.fields().iter().filter(|(name, _)| name == "ticket").map(|(_, id)| id.as_str()).collect();
-    if ticked.is_empty() { Err(PageError::field("ticket", "invalid", "Tick at least one ticket.")) } else { Ok(ticked) }
+    if ticked.is_empty() {
+        Err(PageError::field("ticket", "invalid", t!("order-tick-at-least-one")))
+    } else {
+        Ok(ticked)
+    }
 }
 
 /// Sends a buyer's form. One that offers no choice asks for all tickets that can be refunded.

@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_language::t;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::json;
@@ -82,7 +83,7 @@ async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageErro
     let chosen = form_state.all("offer").filter_map(|offer| offer.split_once(':'));
     let tickets: Vec<_> = chosen.map(|(ticket, price)| json!({ "ticketId": ticket, "price": price })).collect();
     let locked = match tickets.is_empty() {
-        true => Err(PageError::bad("invalid", "Choose at least one ticket.")),
+        true => Err(PageError::bad("invalid", t!("event-choose-at-least-one"))),
         false => visit.api.post("/api/orders", json!({ "tickets": tickets })).once(&key).json::<Order>().await,
     };
     match locked {

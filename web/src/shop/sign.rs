@@ -6,6 +6,7 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_language::t;
 
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
@@ -75,8 +76,8 @@ impl PendingAction {
     /// Returns what follows the sign-in, in words.
     fn then(&self) -> &'static str {
         match self.origin {
-            Origin::Line(_) => "Then you are in line.",
-            Origin::Ticket(_) | Origin::Event { .. } => "Then you continue to the checkout.",
+            Origin::Line(_) => t!("account-then-in-line"),
+            Origin::Ticket(_) | Origin::Event { .. } => t!("account-then-continue-checkout"),
         }
     }
 }

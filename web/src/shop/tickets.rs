@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::tickets::Watching;
+use holdfast_language::t;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::{Value, json};
@@ -58,24 +59,24 @@ impl TicketPage {
     }
 }
 
-const ON_SALE: &str = "Your ticket is on sale.";
+const ON_SALE: &str = "ticket-on-sale";
 
 /// `GET /tickets/{id}`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let notice = match uri.query() {
-        Some("done=created" | "done=relisted") => ON_SALE,
-        Some("done=saved") => "Your changes are saved.",
-        Some("done=joined") => "You are in line.",
-        Some("done=left") => "You have left the line.",
-        Some("done=watching") => "We will email you when the price changes.",
-        Some("done=unwatched") => "You will hear no more of this ticket's price.",
-        Some("done=withdrawn") => "The ticket is off sale, or will be as soon as nobody holds it.",
-        Some("done=price") => "The new price is set.",
+        Some("done=created" | "done=relisted") => t!(ON_SALE),
+        Some("done=saved") => t!("ticket-your-changes-are-saved"),
+        Some("done=joined") => t!("ticket-you-are-in-line"),
+        Some("done=left") => t!("ticket-left-line"),
+        Some("done=watching") => t!("ticket-will-email-when-price"),
+        Some("done=unwatched") => t!("ticket-will-hear-no-more"),
+        Some("done=withdrawn") => t!("ticket-off-sale-or"),
+        Some("done=price") => t!("ticket-new-price-set"),
         _ => "",
     };
     let mut shown = found(&visit, &id, String::new(), notice).await?;
-    if shown.ticket.sale_ended && notice == ON_SALE {
-        shown.notice = "Your ticket is saved.";
+    if shown.ticket.sale_ended && notice == t!(ON_SALE) {
+        shown.notice = t!("ticket-your-ticket-is-saved");
     }
     ok(&shown)
 }

@@ -12,8 +12,11 @@ use axum::body::Body;
 use axum::extract::Path;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use holdfast_language::Locale;
 use http::{StatusCode, header};
 use xxhash_rust::xxh3::xxh3_64;
+
+use super::script_texts::{self, PerLanguage};
 
 /// The parts of the stylesheet. Later ones take precedence.
 #[rustfmt::skip]
@@ -27,6 +30,7 @@ const STYLESHEET: &[&str] = &[
 /// The parts of the script, in the order in which they run. Together they are one module, so no two may declare the
 /// same name.
 const SCRIPT: &[&str] = &[
+    include_str!("../../assets/texts.js"),
     include_str!("../../assets/clocks.js"),
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
@@ -43,6 +47,8 @@ const SCRIPT: &[&str] = &[
 /// The script that is sent in place of another build's, and the placeholder in it for the URL of this build's script.
 const AGAIN: &str = include_str!("../../assets/again.js");
 const OWN: &str = "/assets/own.js";
+/// The expression in `texts.js` that the messages replace.
+const TEXTS: &str = r#"JSON.parse(document.getElementById("texts")?.dataset.json ?? "{}")"#;
 /// The marker in a stylesheet that was sent in place of one of another build.
 const MARK: &str = ":root{--other-build:1}";
 
@@ -78,9 +84,12 @@ pub fn stylesheet() -> &'static Asset {
     ASSET.get_or_init(|| Asset::new(small_css(&STYLESHEET.concat()), "css", CSS))
 }
 
+/// Returns the script with the messages of the current language, so each language has its own URL.
 pub fn script() -> &'static Asset {
-    static ASSET: OnceLock<Asset> = OnceLock::new();
-    ASSET.get_or_init(|| Asset::new(without_comments(SCRIPT), "js", JS))
+    static ASSET: PerLanguage<Asset> = PerLanguage::new();
+    ASSET.current(|| {
+        Asset::new(without_comments(SCRIPT).replace(TEXTS, &script_texts::json(SCRIPT.iter().copied())), "js", JS)
+    })
 }
 
 pub fn icon() -> &'static Asset {
@@ -95,7 +104,8 @@ pub fn routes() -> Router {
 /// Returns the file of this name, or what a page of another build gets in its place.
 fn file(name: &str) -> Response {
     let is_own = |asset: &&Asset| asset.path.strip_prefix("/assets/") == Some(name);
-    if let Some(asset) = [stylesheet(), script(), icon()].into_iter().find(is_own) {
+    let scripts = Locale::tags().filter(|_| name.ends_with(".js")).map(|tag| Locale::of(tag).with(script));
+    if let Some(asset) = [stylesheet(), script(), icon()].into_iter().chain(scripts).find(is_own) {
         return answer(asset.content_type, FOR_EVER, asset.content);
     }
     if name == FONT_NAME {

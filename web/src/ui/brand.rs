@@ -22,6 +22,9 @@ pub struct Brand {
     pub name: String,
     pub logo: Option<Logo>,
     pub accent: Option<Accent>,
+    /// The default first. Empty for a shop that is English.
+    #[serde(default)]
+    pub languages: Vec<String>,
     #[serde(default)]
     pub sellers: holdfast_api::model::organisers::SellersName,
 }
@@ -42,7 +45,13 @@ pub struct Accent {
 
 impl Default for Brand {
     fn default() -> Brand {
-        Brand { name: DEFAULT_SHOP_NAME.into(), logo: None, accent: None, sellers: Default::default() }
+        Brand {
+            name: DEFAULT_SHOP_NAME.into(),
+            logo: None,
+            accent: None,
+            languages: Vec::new(),
+            sellers: Default::default(),
+        }
     }
 }
 

@@ -7,16 +7,19 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use holdfast_api::app::card_form::Policy;
 use holdfast_api::for_pages::csrf;
+use holdfast_language::t;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use http_body_util::{BodyExt, Limited};
 
+use super::brand::Brand;
 use super::contacts::Contacts;
 use super::form::is_secret;
-use super::locale::Locale;
+use super::locale::{self, LanguageLink};
+use super::refusal_message::refusal_message;
 use super::reminders::Reminders;
 use super::state::Pages;
 use super::versions::ClusterVersion;
-use super::visit::{Viewer, Visit, go};
+use super::visit::{Viewer, Visit, go, safe_next};
 use super::{assets, when};
 use crate::client::error::PageError;
 
@@ -82,7 +85,7 @@ impl Chrome {
         self.visit.page().split('?').next().unwrap_or_default()
     }
 
-    pub fn brand(&self) -> &super::brand::Brand {
+    pub fn brand(&self) -> &Brand {
         &self.visit.brand
     }
 
@@ -90,9 +93,11 @@ impl Chrome {
         &self.visit.contacts
     }
 
-    /// Returns the language tag of the page.
-    pub fn language(&self) -> &'static str {
-        Locale::current().language()
+    /// Returns a link for each of the shop's languages, if this page has several.
+    pub fn language_links(&self) -> Vec<LanguageLink<'_>> {
+        let offered = &self.brand().languages;
+        let Some(current) = self.visit.api.language().filter(|_| offered.len() > 1) else { return Vec::new() };
+        offered.iter().map(|tag| LanguageLink::new(safe_next(self.visit.page()), tag, current)).collect()
     }
 
     pub fn is_here(&self, section: &str) -> bool {
@@ -163,8 +168,21 @@ pub fn ok(template: &impl Template) -> Result<Response, PageError> {
 }
 
 /// Turns errors into pages, and adds the headers of every page. This is the pages' outermost middleware.
-pub async fn finish(State(pages): State<Pages>, request: Request, next: Next) -> Response {
-    Locale::of(request.headers()).scope(finished(pages, request, next)).await
+pub async fn finish(State(pages): State<Pages>, mut request: Request, next: Next) -> Response {
+    let brand = Brand::current(&pages).await;
+    let offered = if pages.is_back_office(request.extensions()) { &[][..] } else { &brand.languages };
+    let url = request.uri().path_and_query().filter(|_| request.method().is_safe());
+    if let Some((page, cookie)) = url.and_then(|url| locale::picked(url.as_str(), offered)) {
+        return ([(header::SET_COOKIE, cookie)], go(safe_next(page))).into_response();
+    }
+    let (language, locale) = locale::choose(request.headers(), offered, &pages.cache());
+    // The API gets this header, and the ledger remembers it for emails.
+    match language.and_then(|tag| HeaderValue::from_str(tag).ok()) {
+        Some(tag) => request.headers_mut().insert(header::CONTENT_LANGUAGE, tag),
+        None => request.headers_mut().remove(header::CONTENT_LANGUAGE),
+    };
+    request.extensions_mut().insert(brand);
+    locale.scope(finished(pages, request, next)).await
 }
 
 async fn finished(pages: Pages, request: Request, next: Next) -> Response {
@@ -191,6 +209,7 @@ async fn finished(pages: Pages, request: Request, next: Next) -> Response {
     headers.insert("cross-origin-opener-policy", HeaderValue::from_static(opener));
     // A page shows one visitor's current state, so it must not be cached.
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.append(header::VARY, HeaderValue::from_static("accept-language, cookie"));
     response
 }
 
@@ -279,71 +298,57 @@ fn unsent(visit: &Visit) -> Vec<(&str, &str)> {
 
 /// Returns the status, the heading and the first sentence of an error page.
 fn message(error: &PageError) -> (StatusCode, &'static str, String) {
-    let wait = || error.retry_after_s.map_or("a moment".to_string(), when::duration);
+    let wait = || error.retry_after_s.map_or(t!("a-moment").to_string(), when::duration);
     match (error.status, error.code()) {
-        (_, "form_out_of_date") => (
-            StatusCode::FORBIDDEN,
-            "This form is out of date",
-            error.message().to_string(),
-        ),
-        (_, "cross_site") => (
-            StatusCode::FORBIDDEN,
-            "That came from another site",
-            "Another site asked for this in your name, so we did not do it. If you sent it from a page of this site, its operator has to \
-             name the address that you use with --public-url."
-                .into(),
-        ),
-        (_, "wrong_address") => (StatusCode::FORBIDDEN, "Another address", format!("{}.", error.message())),
-        (StatusCode::UNAUTHORIZED, _) | (_, "not_owner") => (
-            StatusCode::FORBIDDEN,
-            "This belongs to somebody else",
-            "You are signed in, but with another account than the one this page is for.".into(),
-        ),
-        (StatusCode::FORBIDDEN, "banned") => {
-            (StatusCode::FORBIDDEN, "This account is banned", "It can neither buy nor sell.".into())
+        (_, "form_out_of_date") => (StatusCode::FORBIDDEN, t!("failure-form-out-date"), error.message().to_string()),
+        (_, "cross_site") => {
+            (StatusCode::FORBIDDEN, t!("failure-came-from-another-site"), t!("failure-another-site-asked-in").into())
         }
-        (_, "not_on_staff") => (StatusCode::FORBIDDEN, "Not for this account", format!("{}.", error.message())),
+        (_, "wrong_address") => (StatusCode::FORBIDDEN, t!("another-address"), refusal_message(error)),
+        (StatusCode::UNAUTHORIZED, _) | (_, "not_owner") => {
+            (StatusCode::FORBIDDEN, t!("failure-belongs-somebody-else"), t!("failure-signed-in-but-another").into())
+        }
+        (StatusCode::FORBIDDEN, "banned") => {
+            (StatusCode::FORBIDDEN, t!("failure-this-account-is-banned"), t!("failure-can-neither-buy-nor").into())
+        }
+        (_, "not_on_staff") => (StatusCode::FORBIDDEN, t!("failure-not-for-this-account"), refusal_message(error)),
         (_, "seller_not_approved") => (
             StatusCode::FORBIDDEN,
-            "Only approved accounts sell here",
-            "If you organise events at this shop, ask its operator to approve your account.".into(),
+            t!("failure-only-approved-accounts-sell"),
+            t!("failure-if-organise-events-at").into(),
         ),
         (StatusCode::FORBIDDEN, _) => {
-            (StatusCode::FORBIDDEN, "Not for this account", "Your role does not allow this.".into())
+            (StatusCode::FORBIDDEN, t!("failure-not-for-this-account"), t!("failure-role-does-not-allow").into())
         }
-        (StatusCode::NOT_FOUND, _) | (_, "malformed_id") => (
-            StatusCode::NOT_FOUND,
-            "Nothing here",
-            "There is no such page. The address may be mistyped, or what it named is gone.".into(),
-        ),
+        (StatusCode::NOT_FOUND, _) | (_, "malformed_id") => {
+            (StatusCode::NOT_FOUND, t!("nothing-here"), t!("failure-there-no-such-page").into())
+        }
         (StatusCode::TOO_MANY_REQUESTS, "cooling_down") => (
             StatusCode::TOO_MANY_REQUESTS,
-            "Too many of your orders ran out",
-            format!("You can hold tickets again in {}.", wait()),
+            t!("failure-too-many-orders-ran"),
+            t!("failure-can-hold-tickets-again", duration = wait()),
         ),
         (StatusCode::TOO_MANY_REQUESTS, _) => (
             StatusCode::TOO_MANY_REQUESTS,
-            "A little too fast",
-            format!("More requests came from here than we take. Try again in {}.", wait()),
+            t!("failure-a-little-too-fast"),
+            t!("failure-more-requests-came-from", duration = wait()),
         ),
-        (StatusCode::SERVICE_UNAVAILABLE, "outcome_unknown") => (
-            StatusCode::SERVICE_UNAVAILABLE,
-            "We lost sight of your request",
-            "It may have been done or not. Send it once more: it is never done twice.".into(),
-        ),
+        (StatusCode::SERVICE_UNAVAILABLE, "outcome_unknown") => {
+            (StatusCode::SERVICE_UNAVAILABLE, t!("failure-lost-sight-request"), t!("failure-may-been-done-or").into())
+        }
         (StatusCode::SERVICE_UNAVAILABLE, "overloaded") => (
             StatusCode::SERVICE_UNAVAILABLE,
-            "Many people want tickets right now",
-            format!("Nothing was done and nothing is charged. Tickets that you hold stay yours. Try again in {}.", wait()),
+            t!("failure-many-people-want-tickets"),
+            t!("failure-nothing-done-nothing-charged", duration = wait()),
         ),
         (StatusCode::SERVICE_UNAVAILABLE, _) => (
             StatusCode::SERVICE_UNAVAILABLE,
-            "Sales pause for a moment",
-            "Our servers are agreeing on who goes on. Nothing was done and nothing is charged. Tickets that you hold stay yours.".into(),
+            t!("failure-sales-pause-moment"),
+            t!("failure-servers-agreeing-on-who").into(),
         ),
         (status, _) if status.is_server_error() => {
-            (status, "Something of ours broke", "It is not your fault. Nothing was charged by this page.".into())
+            (status, t!("failure-something-of-ours-broke"), t!("failure-not-fault-nothing-charged").into())
         }
-        (status, _) => (status, "That did not work", error.message().to_string()),
+        (status, _) => (status, t!("failure-that-did-not-work"), error.message().to_string()),
     }
 }

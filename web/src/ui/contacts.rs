@@ -2,6 +2,7 @@
 
 use holdfast_api::Settings;
 use holdfast_intake::email;
+use holdfast_language::t;
 
 use crate::client::api::encoded;
 
@@ -37,7 +38,11 @@ impl Contacts {
     pub fn help_with(&self, order_number: &str) -> Option<String> {
         let link = self.help()?;
         let is_mail = link.starts_with("mailto:");
-        Some(if is_mail { format!("{link}?subject=Order%20{}", encoded(order_number)) } else { link })
+        Some(if is_mail {
+            format!("{link}?subject={}", encoded(&t!("order-number", number = order_number)))
+        } else {
+            link
+        })
     }
 
     /// Returns the address of help as people read it; empty if there is none.

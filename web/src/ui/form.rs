@@ -10,6 +10,7 @@ use bytes::Bytes;
 use holdfast_api::for_pages::body::{self, BODY_BYTES_MAX};
 use holdfast_api::for_pages::csrf;
 use holdfast_api::for_pages::session::Identity;
+use holdfast_language::t;
 use http::{HeaderMap, Uri, header};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -110,7 +111,7 @@ impl<const MAX: usize> FromRequest<Pages> for Form<MAX> {
             true => multipart(whole).await,
             false => axum::Form::from_request(whole, &()).await.ok().map(|axum::Form(fields)| fields),
         };
-        let unread = || PageError::bad("malformed_form", "The form could not be read. Go back and send it again.");
+        let unread = || PageError::bad("malformed_form", t!("failure-form-could-not-read"));
         let fields = fields.ok_or_else(unread)?;
         let form = Form(Arc::new(fields));
         if let Ok(organiser) = form.get(super::workplace::FIELD).parse() {

@@ -3,6 +3,7 @@
 use holdfast_api::model::held::HeldView;
 use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
+use holdfast_language::t;
 use holdfast_ledger::id::Id;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
@@ -50,7 +51,11 @@ impl HeldExt for Held {
     }
 
     fn kind(&self) -> &str {
-        display::ticket_kind(&self.title, self.name(), self.seat.section.as_deref(), &self.seat.place())
+        display::ticket_kind(
+            &self.title,
+            self.name(),
+            [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref),
+        )
     }
 
     fn key(&self) -> Id {
@@ -114,7 +119,7 @@ impl Group {
 
     /// `2 tickets`
     pub fn count(&self) -> String {
-        format!("{} ticket{}", self.tickets.len(), if self.tickets.len() == 1 { "" } else { "s" })
+        t!("count-tickets", count = self.tickets.len())
     }
 
     pub fn is_used(&self) -> bool {

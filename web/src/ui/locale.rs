@@ -1,97 +1,105 @@
-//! The visitor's conventions for dates and numbers, from `Accept-Language`. The text of the pages is always English.
+//! Chooses a page's language: by the visitor's cookie, by `Accept-Language`, or else the shop's default.
 //!
-//! The locale belongs to the task that serves the request, so that every time and amount follows it. Values that are
-//! cached for all visitors must therefore hold no formatted text.
+//! An English page writes dates and numbers as the browser's first language does, and any other page as its own.
 
-use http::{HeaderMap, header};
+use holdfast_api::app::bounded_cache::BoundedCache;
+use holdfast_language::{Locale, Numbers};
+use http::{HeaderMap, HeaderValue, header};
 
+use crate::client::api::cookie;
+
+/// The cookie with the language that a visitor has picked.
+const COOKIE: &str = "language";
+/// The parameter of a link that picks one.
+const PARAMETER: &str = "lang=";
+const ACCEPTED_MAX: usize = 20;
+const TAG_BYTES_MAX: usize = 35;
 /// Regions in which people write `Feb 14` and `7:10 pm`.
 const MONTH_FIRST: [&str; 4] = ["ca", "ph", "pr", "us"];
 /// Regions in which people write `14 Feb` and `7:10 pm`.
 const TWELVE_HOURS: [&str; 6] = ["au", "in", "my", "nz", "pk", "sg"];
-/// Languages that write `1.250,00`.
-const POINT_AND_COMMA: [&str; 13] = ["ca", "da", "de", "el", "es", "hr", "id", "it", "nl", "pt", "ro", "sl", "tr"];
-/// Languages that write `1 250,00`.
-const SPACE_AND_COMMA: [&str; 14] =
-    ["bg", "cs", "et", "fi", "fr", "hu", "lt", "lv", "nb", "pl", "ru", "sk", "sv", "uk"];
 
-tokio::task_local! {
-    static CURRENT: Locale;
-}
+/// The conventions for numbers by browsers' tags.
+pub struct NumbersCache(BoundedCache<Numbers>);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Locale {
-    pub is_month_first: bool,
-    pub has_twelve_hours: bool,
-    /// Separates groups of three digits.
-    pub group: char,
-    pub decimal: char,
-}
-
-impl Default for Locale {
-    fn default() -> Locale {
-        Locale { is_month_first: false, has_twelve_hours: false, group: ',', decimal: '.' }
+impl Default for NumbersCache {
+    fn default() -> NumbersCache {
+        NumbersCache(BoundedCache::new(256))
     }
 }
 
-impl Locale {
-    /// Returns the locale of the first language that a request accepts. Browsers list the preferred one first.
-    pub fn of(headers: &HeaderMap) -> Locale {
-        let accepted = headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-        let tag = accepted.split([',', ';']).next().unwrap_or_default().trim().to_ascii_lowercase();
-        let mut parts = tag.split('-');
-        let language = parts.next().unwrap_or_default();
-        let region = parts.find(|part| part.len() == 2).unwrap_or_default();
-        let (group, decimal) = match (language, region) {
-            ("de" | "it", "ch" | "li") => ('’', '.'),
-            ("es", "mx" | "pr" | "us") => (',', '.'),
-            _ if POINT_AND_COMMA.contains(&language) => ('.', ','),
-            _ if SPACE_AND_COMMA.contains(&language) => ('\u{a0}', ','),
-            _ => (',', '.'),
-        };
-        let is_month_first = language != "fr" && MONTH_FIRST.contains(&region);
-        Locale { is_month_first, has_twelve_hours: is_month_first || TWELVE_HOURS.contains(&region), group, decimal }
-    }
+fn language_of(tag: &str) -> &str {
+    tag.split('-').next().unwrap_or_default()
+}
 
-    /// Returns the locale of the request that is being served, or the default outside of one.
-    pub fn current() -> Locale {
-        CURRENT.try_with(|locale| *locale).unwrap_or_default()
-    }
+/// Returns the tags that a request accepts in lower case, the preferred one first (RFC 9110, section 12.5.4).
+fn accepted(headers: &HeaderMap) -> Vec<String> {
+    let Some(list) = headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()) else {
+        return Vec::new();
+    };
+    let weighted = list.split(',').take(ACCEPTED_MAX).filter_map(|item| {
+        let (tag, weight) = item.split_once(';').unwrap_or((item, "q=1"));
+        let weight: f32 = weight.trim().strip_prefix("q=")?.parse().ok()?;
+        (weight > 0.0 && tag.len() <= TAG_BYTES_MAX).then(|| (weight, tag.trim().to_ascii_lowercase()))
+    });
+    let mut weighted: Vec<_> = weighted.collect();
+    weighted.sort_by(|one, other| other.0.total_cmp(&one.0));
+    weighted.into_iter().map(|(_, tag)| tag).collect()
+}
 
-    /// Runs `future` with this as the current locale.
-    pub fn scope<F: Future>(self, future: F) -> impl Future<Output = F::Output> {
-        CURRENT.scope(self, future)
-    }
-
-    /// Returns the tag of an English with these conventions for dates. The pages' script formats times by it.
-    pub fn language(self) -> &'static str {
-        match (self.is_month_first, self.has_twelve_hours) {
-            (true, _) => "en-US",
-            (false, true) => "en-AU",
-            (false, false) => "en-GB",
+/// Returns the one of the `offered` languages that the request gets, and its locale.
+pub fn choose<'a>(headers: &HeaderMap, offered: &'a [String], cache: &NumbersCache) -> (Option<&'a str>, Locale) {
+    let accepted = accepted(headers);
+    let exact = |wanted: &str| offered.iter().find(|tag| tag.eq_ignore_ascii_case(wanted));
+    let similar = |wanted: &str| offered.iter().find(|tag| language_of(tag) == language_of(wanted));
+    let by_browser = || accepted.iter().find_map(|wanted| exact(wanted).or_else(|| similar(wanted)));
+    let chosen = cookie(headers, COOKIE).and_then(exact).or_else(by_browser).or(offered.first()).map(String::as_str);
+    let mut locale = Locale::of(chosen.unwrap_or("en"));
+    let Some(first) = accepted.first() else { return (chosen, locale) };
+    if locale.tag() == "en" {
+        let region = first.split('-').skip(1).find(|part| part.len() == 2).unwrap_or_default();
+        if language_of(first) != "fr" && MONTH_FIRST.contains(&region) {
+            locale = Locale::of("en-US");
+        } else if TWELVE_HOURS.contains(&region) {
+            locale = Locale::of("en-AU");
         }
     }
-
-    /// Formats a time of day that is given as `19:10`.
-    pub fn clock(self, clock: &str) -> String {
-        let parts = clock.split_once(':').and_then(|(hour, minute)| Some((hour.parse::<u8>().ok()?, minute)));
-        match parts.filter(|_| self.has_twelve_hours) {
-            Some((hour, minute)) => {
-                format!("{}:{minute}\u{a0}{}", (hour + 11) % 12 + 1, if hour < 12 { "am" } else { "pm" })
-            }
-            None => clock.to_string(),
-        }
+    if locale.is_english() || language_of(first) == locale.tag() {
+        locale.numbers = cache.0.get(first).unwrap_or_else(|| {
+            let numbers = Numbers::of(first);
+            cache.0.insert(first, numbers);
+            numbers
+        });
     }
+    (chosen, locale)
+}
 
-    /// Formats a date that is given as `Sun 25 Jul 2027`, `Sun 25 Jul` or `25 Jul 2027`.
-    pub fn date(self, date: &str) -> String {
-        let is_number = |part: &str| part.starts_with(|character: char| character.is_ascii_digit());
-        match date.split(' ').collect::<Vec<_>>()[..] {
-            _ if !self.is_month_first => date.to_string(),
-            [weekday, day, month, year] => format!("{weekday}, {month} {day}, {year}"),
-            [day, month, year] if is_number(day) => format!("{month} {day}, {year}"),
-            [weekday, day, month] => format!("{weekday}, {month} {day}"),
-            _ => date.to_string(),
-        }
+/// Returns the page's `lang`, by which its script also formats times.
+pub fn page_tag() -> &'static str {
+    match Locale::current().tag() {
+        "en" => "en-GB",
+        tag => tag,
     }
+}
+
+/// A link that shows a page, and all later ones, in another language.
+pub struct LanguageLink<'a> {
+    pub tag: &'a str,
+    pub name: &'static str,
+    pub href: String,
+    pub is_current: bool,
+}
+
+impl<'a> LanguageLink<'a> {
+    pub fn new(page: &str, tag: &'a str, current: &str) -> LanguageLink<'a> {
+        let href = format!("{page}{}{PARAMETER}{tag}", if page.contains('?') { '&' } else { '?' });
+        LanguageLink { tag, name: Locale::of(tag).name(), href, is_current: tag == current }
+    }
+}
+
+/// If a URL is such a link, returns its page and the cookie to set.
+pub fn picked<'a>(url: &'a str, offered: &[String]) -> Option<(&'a str, HeaderValue)> {
+    let (page, last) = url.rsplit_once(['?', '&'])?;
+    let tag = offered.iter().find(|tag| last.strip_prefix(PARAMETER) == Some(tag))?;
+    Some((page, format!("{COOKIE}={tag}; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax").try_into().ok()?))
 }

@@ -20,6 +20,7 @@ pub mod refusal_message;
 pub mod reminders;
 mod rights;
 pub mod routes;
+pub mod script_texts;
 pub mod state;
 pub mod ticket_actions;
 pub mod time_field;

@@ -5,10 +5,10 @@ use std::fmt;
 
 use holdfast_intake::display;
 use holdfast_intake::price::Price;
+use holdfast_language::t;
+use holdfast_language::{Locale, Numbers};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
-
-use super::locale::Locale;
 
 /// An amount as the API writes it: a JSON number with no more decimals than it needs.
 pub type Amount = holdfast_events::wire::Price;
@@ -49,15 +49,15 @@ pub fn of_minor(minor: u64, currency: &str) -> String {
 
 /// Formats a price like [`of_minor`], and 0 as `Free`.
 pub fn price(minor: u64, currency: &str) -> String {
-    if minor == 0 { "Free".into() } else { of_minor(minor, currency) }
+    if minor == 0 { t!("free").into() } else { of_minor(minor, currency) }
 }
 
-/// Tells the pages' script how to write a sum: the currency around `#`, the separators of groups and decimals, and the
-/// number of decimals, as in `$#|,|.|2`.
+/// Tells the pages' script how to write a sum: the currency around `#`, the separators of groups and decimals, the
+/// number of decimals, and the number of digits from which they are grouped, as in `$#|,|.|2|4`.
 pub fn pattern(currency: &str) -> String {
-    let Locale { group, decimal, .. } = Locale::current();
+    let Numbers { group, decimal, grouped_from } = Locale::current().numbers;
     let decimals = digits(0, currency).split_once('.').map_or(0, |(_, decimals)| decimals.len());
-    format!("{}|{group}|{decimal}|{decimals}", shown("#", currency))
+    format!("{}|{group}|{decimal}|{decimals}|{grouped_from}", shown("#", currency))
 }
 
 /// Formats the lowest and the highest amount of each currency, in its smallest unit: `€5.00 and $20.00 to $62.00`.
@@ -70,9 +70,9 @@ pub fn ranges<'a>(amounts: impl Iterator<Item = (&'a str, u64)>) -> String {
     let mut shown = Vec::with_capacity(bounds.len());
     for (currency, (lowest, highest)) in bounds {
         let (lowest, highest) = (of_minor(lowest, currency), of_minor(highest, currency));
-        shown.push(if lowest == highest { lowest } else { format!("{lowest} to {highest}") });
+        shown.push(if lowest == highest { lowest } else { t!("page-lowest-to-highest", lowest, highest) });
     }
-    shown.join(" and ")
+    display::list(shown)
 }
 
 /// Formats an amount in the currency's smallest unit, as its digits alone: `1250.00`.
@@ -83,8 +83,7 @@ pub fn digits(minor: u64, currency: &str) -> String {
 
 /// Digits with their currency and in groups: `$1,250.00`, `5,000 JPY`.
 pub fn shown(digits: &str, currency: &str) -> String {
-    let Locale { group, decimal, .. } = Locale::current();
-    display::money(digits, currency, group, decimal)
+    display::money(digits, currency)
 }
 
 /// A count that is displayed with digit grouping, unlike an identifier.
@@ -116,7 +115,7 @@ impl Grouped for usize {
 
 impl fmt::Display for Count {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&display::in_groups(&self.0.to_string(), Locale::current().group))
+        f.write_str(&Locale::current().numbers.format(&self.0.to_string()))
     }
 }
 

@@ -4,6 +4,7 @@ use axum::extract::Query;
 use axum::response::{IntoResponse, Response};
 use holdfast_intake::price::{self, Expected, Price};
 use holdfast_intake::spelled;
+use holdfast_language::t;
 use holdfast_ledger::money::Currency;
 use http::Uri;
 use serde::Deserialize;
@@ -20,9 +21,9 @@ pub const SAID: &str = "said";
 pub fn typed(form: &Form, currency: &str) -> Result<Price, PageError> {
     let currency = currency.parse().unwrap_or(Currency::USD);
     let price = price::read(form.get("price"), Expected::chosen(currency));
-    let price = price.map_err(|unread| PageError::field("price", unread.code, &unread.message))?;
+    let price = price.map_err(|unread| PageError::unread("price", unread.code, &unread.message))?;
     if price.minor == 0 {
-        return Err(PageError::field("price", "invalid", "Price must be greater than 0"));
+        return Err(PageError::field("price", "invalid", t!("page-price-must-greater-than")));
     }
     Ok(price)
 }

@@ -6,6 +6,8 @@
 
 use std::sync::Arc;
 
+use holdfast_language::{Message, message};
+
 use super::views::{Order, OrderExt, Place, Seat, SeatExt, Standing, Waiting, WaitingExt};
 use super::when;
 use crate::client::api::Api;
@@ -17,7 +19,8 @@ const REMINDERS_MAX: usize = 3;
 
 /// One thing that waits for the visitor.
 pub struct Reminder {
-    pub lead: String,
+    /// Its variable `name` becomes the link.
+    pub sentence: Message,
     pub name: String,
     /// The page on which the visitor continues.
     pub page: String,
@@ -32,8 +35,8 @@ pub struct Reminder {
 pub struct NextShow {
     pub page: String,
     pub name: String,
-    /// `2 tickets`
-    pub count: String,
+    /// The number of tickets.
+    pub count: usize,
     /// The show's day, in milliseconds since the Unix epoch.
     pub from_ms: u64,
     pub until_ms: u64,
@@ -50,31 +53,32 @@ pub struct Reminders {
 
 impl Reminder {
     fn of_order(order: &Order) -> Option<Reminder> {
-        let lead = if order.from_waiting_list { "Your turn:" } else { "You hold" }.into();
+        let sentence =
+            if order.from_waiting_list { message("page-your-turn-name") } else { message("page-you-hold-name") };
         let name = match order.tickets.as_slice() {
             [line] => named(&line.title, &line.seat),
             _ => order.title(),
         };
         let (page, left_s) = (format!("/orders/{}", order.id), Some(order.expires_in_seconds));
-        order.is_payable().then_some(Reminder { lead, name, page, left_s, is_due: true })
+        order.is_payable().then_some(Reminder { sentence, name, page, left_s, is_due: true })
     }
 
     fn of_place(place: &Place) -> Option<Reminder> {
-        let (lead, left_s) = match place.status {
-            Standing::Offered if place.offer_s() > 0 => ("Your turn:".into(), Some(place.offer_s())),
+        let (sentence, left_s) = match place.status {
+            Standing::Offered if place.offer_s() > 0 => (message("page-your-turn-name"), Some(place.offer_s())),
             Standing::Waiting => {
                 let left_s = place.reserved_for_seconds.filter(|left_s| *left_s > 0);
-                (format!("Number {} in line for", place.position()), left_s)
+                (message("page-number-in-line").with("position", place.position()), left_s)
             }
             Standing::Offered | Standing::Elsewhere => return None,
         };
         let (name, page) = (named(&place.title, &place.seat), format!("/tickets/{}", place.ticket_id));
-        Some(Reminder { lead, name, page, left_s, is_due: place.is_offered() })
+        Some(Reminder { sentence, name, page, left_s, is_due: place.is_offered() })
     }
 
     fn of_party(party: Waiting) -> Reminder {
-        let (lead, page) = ("Waiting for tickets to".into(), format!("/shows/{}", party.show_id));
-        Reminder { lead, name: party.show_name, page, left_s: None, is_due: false }
+        let (sentence, page) = (message("page-waiting-tickets-name"), format!("/shows/{}", party.show_id));
+        Reminder { sentence, name: party.show_name, page, left_s: None, is_due: false }
     }
 
     pub fn countdown(&self) -> String {

@@ -58,6 +58,10 @@ impl PageRoutes {
         PageRoutes { router: wrap(self.router), ..self }
     }
 
+    pub fn pages(&self) -> impl Iterator<Item = &'static str> {
+        self.declared.iter().filter(|it| it.method == Method::GET).map(|it| it.page)
+    }
+
     /// Returns the page of each route.
     pub fn form_pages(&self) -> BTreeMap<String, &'static str> {
         let exists = |page: &str| self.declared.iter().any(|it| it.method == Method::GET && it.route == page);

@@ -1,9 +1,11 @@
 //! What a holder can do with a ticket. `ticket_actions.html` shows it under the ticket's code, for a `ticket`.
 
 use holdfast_api::for_pages::obstacle_message;
+use holdfast_language::t;
 use holdfast_ledger::outcome::Obstacle;
 
 use super::held::Held;
+use crate::client::error::translated;
 
 /// The obstacles that a ticket can have while its holder sees it.
 const OBSTACLES: [Obstacle; 12] = [
@@ -23,9 +25,9 @@ const OBSTACLES: [Obstacle; 12] = [
 
 fn message(code: &str) -> String {
     match OBSTACLES.into_iter().find(|obstacle| obstacle.code() == code) {
-        Some(obstacle) => format!("{}.", obstacle_message(obstacle)),
-        None if code == Obstacle::Transferred.code() => "Only the person who paid for a ticket can resell it.".into(),
-        None => "This is not available yet.".into(),
+        Some(obstacle) => format!("{}.", translated(code, "", obstacle_message(obstacle)).trim_end_matches('.')),
+        None if code == Obstacle::Transferred.code() => t!("transfer-only-person-who-paid").into(),
+        None => t!("transfer-not-available-yet").into(),
     }
 }
 

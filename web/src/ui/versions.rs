@@ -83,6 +83,10 @@ impl ClusterVersion {
         Feature::TaxNotes.enabled(self.0)
     }
 
+    pub fn has_languages(self) -> bool {
+        Feature::Languages.enabled(self.0)
+    }
+
     pub fn has_price_meanings(self) -> bool {
         Feature::PriceMeanings.enabled(self.0)
     }

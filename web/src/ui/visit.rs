@@ -186,7 +186,7 @@ impl Visit {
             viewer,
             unsure,
             form_token: Some(form),
-            brand: Brand::current(pages).await,
+            brand: parts.extensions.get::<Arc<Brand>>().cloned().expect("the outermost layer has read the brand"),
             card_form: pages.app.settings.card_form.clone(),
             reminders,
             version,

@@ -1,12 +1,10 @@
 //! Times as people read them. Times of an event are in the time zone of its venue. All others are shown in UTC, and the
 //! page's script converts them to local time.
 
-use holdfast_events::wire::time::Rfc3339;
+use holdfast_events::wire::time::{Rfc3339, parse_rfc3339};
 use holdfast_intake::moment::{self, Zone};
-
-use super::locale::Locale;
-
-const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+use holdfast_language::t;
+use holdfast_language::{DateStyle, Locale};
 
 /// A time in the time zone of a venue.
 #[derive(Clone)]
@@ -53,20 +51,15 @@ impl MomentExt for Moment {
     }
 
     fn day(&self) -> String {
-        Locale::current().date(&format!(
-            "{} {}",
-            self.iso().get(8..10).unwrap_or_default().trim_start_matches('0'),
-            self.month()
-        ))
+        in_utc(self, DateStyle::DayMonthYear)
     }
 
     fn month(&self) -> String {
-        let month = self.iso().get(5..7).and_then(|month| MONTHS.get(month.parse::<usize>().ok()?.wrapping_sub(1)));
-        format!("{} {}", month.unwrap_or(&"?"), self.iso().get(0..4).unwrap_or_default())
+        in_utc(self, DateStyle::MonthYear)
     }
 
     fn clock(&self) -> String {
-        format!("{} UTC", Locale::current().clock(self.iso().get(11..16).unwrap_or_default()))
+        in_utc(self, DateStyle::Clock) + " UTC"
     }
 
     fn full(&self) -> String {
@@ -85,7 +78,8 @@ impl MomentExt for Moment {
         let named = zone.and_then(|name| Zone::read(name).ok());
         let has_zone = named.is_some();
         let iso = self.iso().to_string();
-        let Some(shown) = self.ms().and_then(|ms| named.unwrap_or_else(Zone::utc).show(ms)) else {
+        let zone = named.unwrap_or_else(Zone::utc);
+        let Some(local) = self.ms().and_then(|ms| zone.local(ms)) else {
             let (text, local, clock) = (self.full(), self.full(), self.clock());
             return VenueTime {
                 iso,
@@ -98,19 +92,24 @@ impl MomentExt for Moment {
             };
         };
         let locale = Locale::current();
-        let (date, time) = (locale.date(&shown.day), locale.clock(&shown.clock));
+        let (date, time) = (locale.date(DateStyle::Full, local), locale.date(DateStyle::Clock, local));
         let clock = if has_zone { time.clone() } else { self.clock() };
-        let part = |at: usize| shown.day.split(' ').nth(at).unwrap_or_default().to_string();
+
         VenueTime {
             iso,
-            text: format!("{date}, {time} {}", shown.place),
+            text: format!("{date}, {time} {}", zone.in_language()),
             local: format!("{date}, {clock}"),
-            month_and_day: (part(2), part(1)),
-            day: locale.date(shown.day.rsplit_once(' ').map_or("", |(day, _)| day)),
+            month_and_day: (locale.date(DateStyle::Month, local), local.day.to_string()),
+            day: locale.date(DateStyle::WithoutYear, local),
             clock,
             has_zone,
         }
     }
+}
+
+fn in_utc(moment: &Moment, style: DateStyle) -> String {
+    let local = parse_rfc3339(moment.iso()).and_then(|ms| Zone::utc().local(ms));
+    local.map(|local| Locale::current().date(style, local)).unwrap_or_default()
 }
 
 /// Returns the name of a venue's time zone: the one that the seller chose, or that of the city in the venue's name.
@@ -121,12 +120,11 @@ pub fn venue_zone(time_zone: Option<&str>, venue: Option<&str>) -> Option<String
 
 /// Formats a duration in words: `45 seconds`, `2 minutes`, `3 hours`.
 pub fn duration(seconds: u64) -> String {
-    let (count, unit) = match seconds {
-        0..=90 => (seconds, "second"),
-        91..=5_400 => (seconds.div_ceil(60), "minute"),
-        _ => (seconds.div_ceil(3_600), "hour"),
-    };
-    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+    match seconds {
+        0..=90 => t!("count-seconds", count = seconds),
+        91..=5_400 => t!("count-minutes", count = seconds.div_ceil(60)),
+        _ => t!("count-hours", count = seconds.div_ceil(3_600)),
+    }
 }
 
 /// Formats the remaining time for a countdown: `14:59`, `3:14:59` or `2 days`. `assets/clocks.js` has the same forms.
@@ -134,7 +132,7 @@ pub fn countdown(seconds: u64) -> String {
     match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {
         (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
         (hours @ 1..48, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
-        (hours, ..) => format!("{} days", hours / 24),
+        (hours, ..) => t!("count-days", count = hours / 24),
     }
 }
 

@@ -129,6 +129,10 @@ impl Browser {
     }
 
     /// Sends a form, and confirms the price if the page asks whether it is right.
+    pub async fn file(&self, path: &str) -> Vec<u8> {
+        self.fetch(network::HTTP.get(format!("{}{path}", self.url))).await.bytes().await.unwrap().into()
+    }
+
     pub async fn post(&self, path: &str, fields: &[(&str, &str)]) -> Page {
         let page = self.post_once(path, fields).await;
         if !page.html.contains("id=\"say-price\"") {

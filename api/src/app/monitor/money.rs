@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use holdfast_intake::display;
+use holdfast_language::Locale;
 use holdfast_ledger::entities::LostChargeStatus;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -57,10 +58,10 @@ fn refunds_held(state: &Ledger) -> Result<Option<String>, StoreError> {
     let refunds = match held.iter().map(|(_, sum)| sum.refunds).sum::<u64>() {
         0 => return Ok(None),
         1 => "1 refund".into(),
-        count => format!("{} refunds", display::in_groups(&count.to_string(), ',')),
+        count => format!("{} refunds", Locale::english().numbers.format(&count.to_string())),
     };
     let sums = held.iter().map(|(currency, sum)| {
-        display::money(&currency.display(sum.amount_minor).to_string(), currency.code(), ',', '.')
+        Locale::english().with(|| display::money(&currency.display(sum.amount_minor).to_string(), currency.code()))
     });
     Ok(Some(format!(
         "Stripe holds {refunds} ({}) until you add money to your balance.",

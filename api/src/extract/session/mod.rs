@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use axum::extract::FromRequestParts;
 use holdfast_ledger::command::{Actor, Service};
-use holdfast_ledger::entities::{ApiKey, KeyHolder, Principal, SignedIn, Workplace};
+use holdfast_ledger::entities::{ApiKey, KeyHolder, Language, Principal, SignedIn, Workplace};
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -46,6 +46,7 @@ pub struct Caller {
     pub by_cookie: bool,
     /// The API key, if the caller used one.
     key: Option<KeyHolder>,
+    language: Option<Language>,
     workplace: Workplace,
     /// `false` for an API key without the scope `sell`, which gets no presale code and no buyer's address.
     pub sees_secrets: bool,
@@ -60,6 +61,7 @@ impl Caller {
             key: None,
             workplace: Workplace::Chosen,
             sees_secrets: true,
+            language: None,
         }
     }
 
@@ -72,15 +74,17 @@ impl Caller {
             key: Some(holder),
             workplace: key.workplace(),
             sees_secrets: key.scopes.sell,
+            language: None,
         }
     }
 
     pub fn actor(&self) -> Actor {
-        match (self.key, self.workplace) {
+        let actor = match (self.key, self.workplace) {
             (Some(holder), _) => Actor::ApiKey(holder),
             (None, Workplace::Named(organiser)) => Actor::ForOrganiser { signed_in: self.signed_in, organiser },
             (None, _) => Actor::User(self.signed_in),
-        }
+        };
+        actor.in_language(self.language)
     }
 
     pub fn principal(&self) -> Principal {
@@ -159,7 +163,9 @@ pub async fn identify(app: &App, parts: &Parts) -> Identity {
         look_up_token(app, token).await.map(|found| found.map(|verified| Caller::new(&verified, by_cookie)))
     };
     match found {
-        Ok(Some(caller)) => caller.for_organiser(&parts.headers).map_or_else(Identity::Unknown, Identity::SignedIn),
+        Ok(Some(caller)) => Caller { language: super::language::of_request(app, &parts.headers), ..caller }
+            .for_organiser(&parts.headers)
+            .map_or_else(Identity::Unknown, Identity::SignedIn),
         Ok(None) => Identity::Anonymous,
         Err(error) => Identity::Unknown(error),
     }

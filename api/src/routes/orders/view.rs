@@ -53,6 +53,7 @@ impl<'a> OrderView<'a> {
             charged_back: false,
             awaits_capture: false,
             from_waiting_list: false,
+            language: order.tagged.language.map(Into::into),
             refunds: Vec::new(),
             refund_request: None,
             expires_in_seconds: left_ms.div_ceil(1_000),

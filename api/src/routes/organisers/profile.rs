@@ -20,7 +20,7 @@ use crate::app::token::Purpose;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, precondition};
+use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
 use crate::model::organisers::ProfileView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
@@ -50,6 +50,10 @@ struct ProfileBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
+    /// The language of receipts, such as `de`. Requires cluster version 8.
+    #[serde(borrow)]
+    #[schema(value_type = Option<String>)]
+    language: Raw<'a>,
     /// Gets a link that confirms it, unless it is the caller's own verified address.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
@@ -64,7 +68,7 @@ struct ProfileBody<'a> {
 
 impl Members for ProfileBody<'_> {
     const KNOWN: &'static [&'static str] =
-        &["name", "legalName", "address", "taxNumber", "taxNote", "contactEmail", "termsUrl", "privacyUrl"];
+        &["name", "legalName", "address", "taxNumber", "taxNote", "language", "contactEmail", "termsUrl", "privacyUrl"];
 }
 
 /// Returns a link as people type it, with its scheme: `example.org/terms` is `https://example.org/terms`.
@@ -103,7 +107,10 @@ impl ProfileBody<'_> {
         }
         let tax_note =
             errors.optional(self.tax_note, fields::text, "taxNote", "Must be a string").map(|note| tidy(&note));
-        errors.settle(Some((details, ProfileFields { tax_note })))
+        let read = |raw| language::installed(&fields::text(raw)?);
+        let language =
+            errors.optional(fields::filled(self.language), read, "language", "Must be a language such as de");
+        errors.settle(Some((details, ProfileFields { tax_note, language })))
     }
 }
 
@@ -121,6 +128,7 @@ fn view((id, profile): (UserId, Option<Profile>)) -> ProfileView {
         address: given(details.address),
         tax_number: given(details.tax_number),
         tax_note: tagged.tax_note,
+        language: tagged.language.map(Into::into),
         contact_email: given(details.contact_email),
         contact_confirmed,
         terms_url: given(details.terms_url),
@@ -160,7 +168,7 @@ pub async fn put_profile(
     let saved = app.read(Consistency::Stale, |state| query::profile(state, organiser)).await?.value;
     let whole = body.over::<ProfileBody, _>(&view((organiser, saved.clone())));
     let (details, mut tagged) = whole.parse_known::<ProfileBody>()?.details()?;
-    if saved.as_ref().is_some_and(|saved| saved.tagged.tax_note.is_some()) {
+    if saved.as_ref().is_some_and(|saved| saved.tagged != ProfileFields::default()) {
         tagged.tax_note.get_or_insert_default();
     }
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != details.contact_email {

@@ -110,7 +110,7 @@ impl Members for NewGuest {
 pub async fn begin(State(app): State<App>, headers: HeaderMap, body: JsonBody) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
     let NewGuest { with_token } = body.parse_known()?;
-    let done = start_session(&app, Command::BeginGuest { agent: agent::label(&headers) }).await??;
+    let done = start_session(&app, &headers, Command::BeginGuest { agent: agent::label(&headers) }).await??;
     Ok(signed_in(&app, &headers, StatusCode::CREATED, "", &done, with_token))
 }
 
@@ -151,7 +151,7 @@ pub async fn resume(State(app): State<App>, headers: HeaderMap, body: JsonBody) 
     let email = personal.map(|personal| personal.email).filter(is_mailbox).ok_or_else(bad_link)?;
     let command = Command::ResumeGuest { user, email: email.clone(), agent: agent::label(&headers) };
     // The response does not reveal why a link fails: the guest may be banned, or have an account by now.
-    let done = start_session(&app, command).await?.map_err(|_| bad_link())?;
+    let done = start_session(&app, &headers, command).await?.map_err(|_| bad_link())?;
     Ok(signed_in(&app, &headers, StatusCode::OK, &email, &done, sent.with_token))
 }
 

@@ -7,23 +7,26 @@ use holdfast_ledger::command::{Actor, Command};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
+use http::HeaderMap;
 
 use crate::app::{App, Done, RefusedCommand};
+use crate::extract::language;
 use crate::wire::error::ApiError;
 
 type Proposed = Result<Result<Done, RefusedCommand>, ApiError>;
 
 /// Proposes a command that starts a session, and retries it once if its outcome is unknown.
-pub(super) async fn start_session(app: &App, command: Command) -> Proposed {
-    match app.propose(Actor::Anonymous, None, command.clone()).await {
+pub(super) async fn start_session(app: &App, headers: &HeaderMap, command: Command) -> Proposed {
+    let actor = Actor::Anonymous.in_language(language::of_request(app, headers));
+    match app.propose(actor.clone(), None, command.clone()).await {
         // If the retry fails too, the first attempt may still have been applied: its error is the true one.
-        Err(unknown) if unknown.is_outcome_unknown() => retry(app, command).await.map_err(|_| unknown),
+        Err(unknown) if unknown.is_outcome_unknown() => retry(app, &actor, command).await.map_err(|_| unknown),
         proposed => proposed,
     }
 }
 
-async fn retry(app: &App, command: Command) -> Proposed {
-    let retried = app.propose(Actor::Anonymous, None, command.clone()).await?;
+async fn retry(app: &App, actor: &Actor, command: Command) -> Proposed {
+    let retried = app.propose(actor.clone(), None, command.clone()).await?;
     let (Err(RefusedCommand { refusal: Refusal::EmailInUse, .. }), Command::SignUp { email, password_hash, agent }) =
         (&retried, command)
     else {
@@ -32,7 +35,7 @@ async fn retry(app: &App, command: Command) -> Proposed {
     // The hash has a random salt, so an account with the same one was created by the first attempt.
     match app.read(Consistency::Linearizable, |state| query::user_by_email(state, &email)).await?.value {
         Some((user, record, personal)) if personal.password_hash == password_hash => {
-            app.propose(Actor::Anonymous, None, Command::SignIn { user, epoch: record.epoch, agent }).await
+            app.propose(actor.clone(), None, Command::SignIn { user, epoch: record.epoch, agent }).await
         }
         _ => Ok(retried),
     }

@@ -100,7 +100,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
     check_older_forms(&app, &email).await?;
     let password_hash = app.passwords.hash(password).await?;
     let command = Command::SignUp { email: email.clone(), password_hash, agent: agent::label(&headers) };
-    match start_session(&app, command).await? {
+    match start_session(&app, &headers, command).await? {
         Ok(done) => Ok(signed_in(&app, &headers, StatusCode::CREATED, &email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Invalid { field: Field::Email }, .. }) => {
             Err(ApiError::bad_field("email", "invalid", BAD_EMAIL))
@@ -136,7 +136,7 @@ pub async fn sign_in(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         return Err(ApiError::invalid_credentials());
     };
     let command = Command::SignIn { user, epoch: record.epoch, agent: agent::label(&headers) };
-    match start_session(&app, command).await? {
+    match start_session(&app, &headers, command).await? {
         Ok(done) => Ok(signed_in(&app, &headers, StatusCode::OK, &personal.email, &done, with_token)),
         Err(RefusedCommand { refusal: Refusal::Banned, .. }) => {
             Err(ApiError::forbidden("banned", "This account is banned"))

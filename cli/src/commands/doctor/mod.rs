@@ -72,6 +72,8 @@ async fn of_node(settings: &Resolved) -> Vec<Finding> {
     if let Err(failure) = crate::fonts::open(&settings.fonts) {
         findings.push(Finding::failed("fonts", &failure, "name a font file, or a directory with one"));
     }
+    let errors = settings.languages.iter().flat_map(|path| holdfast_language::Directory::read(path).errors);
+    findings.extend(errors.map(|error| Finding::warning("languages", error, "correct it; until then it is ignored")));
     findings.extend(listeners::check(settings, runs));
     findings.extend(certificates::check(settings));
     findings.extend(cluster::check(settings).await);

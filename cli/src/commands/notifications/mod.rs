@@ -61,6 +61,9 @@ pub struct NotificationsArgs {
     /// Font files or directories for scripts that the PDF's built-in font lacks; the system's fonts come after them
     #[arg(long, env = "HOLDFAST_FONTS", value_delimiter = ',', value_name = "PATH")]
     fonts: Vec<PathBuf>,
+    /// Directory with Fluent files, such as fr.ftl, that add languages or change texts
+    #[arg(long, env = "HOLDFAST_LANGUAGES", value_name = "DIR")]
+    languages: Option<PathBuf>,
     /// Post events to loopback and private addresses as well, also those of organisers' webhooks
     #[arg(long, env = "HOLDFAST_ALLOW_PRIVATE")]
     allow_private: bool,
@@ -86,6 +89,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     };
     let sender = sender(args.from, smtp.as_deref())?;
     crate::fonts::install(&args.fonts)?;
+    crate::languages::install(args.languages.as_deref());
     let broker: SharedBroker = Arc::new(args.nats.servers()?);
     let api = args.api.signed(Service::Notifications)?;
     // Directories are created last, so that a rejected command leaves none behind.

@@ -6,7 +6,7 @@
 use crate::entities::{Branding, BrandingChange, LogoInfo};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::Id;
-use crate::limits::{PICTURE_SMALL_BYTES_MAX, SHOP_NAME_CHARS_MAX};
+use crate::limits::{LANGUAGES_MAX, PICTURE_SMALL_BYTES_MAX, SHOP_NAME_CHARS_MAX};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
@@ -18,14 +18,21 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, change: &Bran
     // The branding is as old as the ledger.
     branding.version = entry.next_version(Id::default(), branding.version);
     match change {
-        BrandingChange::NameAndColour { name, colour } => {
+        BrandingChange::NameAndColour { name, colour } | BrandingChange::WithLanguages { name, colour, .. } => {
+            let before = branding.clone();
+            if let BrandingChange::WithLanguages { languages, .. } = change {
+                if languages.len() > LANGUAGES_MAX {
+                    return Err(Refusal::Invalid { field: Field::Policy }.into());
+                }
+                branding.tagged.languages = (!languages.is_empty()).then(|| languages.clone());
+            }
             if name.as_ref().is_some_and(|name| !is_name(name, SHOP_NAME_CHARS_MAX)) {
                 return Err(Refusal::Invalid { field: Field::Name }.into());
             }
-            if (&branding.name, &branding.colour) == (name, colour) {
+            (branding.name, branding.colour) = (name.clone(), *colour);
+            if branding == before {
                 return unchanged();
             }
-            (branding.name, branding.colour) = (name.clone(), *colour);
         }
         BrandingChange::Logo { picture, width, height } => {
             if !(1..=PICTURE_SMALL_BYTES_MAX).contains(&picture.0.len()) {

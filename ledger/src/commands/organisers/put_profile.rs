@@ -1,13 +1,14 @@
 //! `PutProfile`: replaces an organiser's profile. By the organiser or a manager. Since version 7 of the cluster.
 //!
 //! - Only the name is required. The note about tax stays, unless `PutTaggedProfile` names one.
+//! - `PutTaggedProfile` replaces the language of receipts.
 //! - A new contact address is confirmed by an emailed link, unless it is the caller's own verified one.
 //! - While it is not confirmed, a later command sends the link again, at most every ten minutes.
 //!
 //! Story: "an organiser has a profile".
 
 use crate::email;
-use crate::entities::{ContactRequest, Permission, Personal, Profile, ProfileDetails};
+use crate::entities::{ContactRequest, Permission, Personal, Profile, ProfileDetails, ProfileFields};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::event::EventType;
 use crate::id::{RequestId, UserId};
@@ -24,14 +25,15 @@ pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     details: &ProfileDetails,
-    tax_note: Option<&str>,
+    fields: Option<&ProfileFields>,
 ) -> Decided {
     let user = caller.seller()?;
     let organiser = entry.workplace(caller, Permission::Shows)?;
     check(details)?;
     let before = entry.state.profile(organiser)?;
     let mut tagged = before.as_ref().map(|before| before.tagged.clone()).unwrap_or_default();
-    if let Some(note) = tax_note {
+    tagged.language = fields.map_or(tagged.language, |fields| fields.language);
+    if let Some(note) = fields.and_then(|fields| fields.tax_note.as_deref()) {
         if !is_text(note, TEXT_CHARS_MAX) {
             return Err(OrganiserRefusal::InvalidProfile(ProfileField::TaxNote).into());
         }

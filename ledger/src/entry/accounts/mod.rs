@@ -5,6 +5,7 @@ mod closing_sellers;
 pub(crate) mod email_index;
 mod guest_addresses;
 pub(crate) mod guests;
+mod languages;
 mod quotas;
 mod readdressing;
 pub(crate) mod requests;

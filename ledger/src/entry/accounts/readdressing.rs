@@ -43,7 +43,7 @@ impl<S: Write> Entry<'_, S> {
         let row: Session = self.state.row_required(Table::Sessions, &keys::pair(id.0, session.0))?;
         self.state.insert(Table::Sessions, &keys::pair(companion.0, session.0), &row)?;
         let mut new = self.user_required(companion)?;
-        new.sessions = 1;
+        (new.sessions, new.tagged.language) = (1, self.language_of(id));
         self.put_user(companion, &new);
         let mut user = self.user_required(id)?;
         let companions = user.tagged.companions.get_or_insert_default();

@@ -13,8 +13,7 @@ const VERIFICATION: Template = Template::unlimited("verification");
 const KEY_CREATED: Template = Template::limited("key-created", "keys");
 pub(super) const TEMPLATES: &[Template] = &[RESET, VERIFICATION, KEY_CREATED];
 
-const REQUESTED: &str = "You receive this because somebody, probably you, asked for it. If it was not you, nothing has \
-    changed: you can ignore this email.";
+const REQUESTED: &str = "email-somebody-probably-asked-if";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -27,9 +26,16 @@ struct LinkView {
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     match received.kind() {
         (EventType::UserResetRequested | EventType::UserVerificationRequested, Body::UserRequest(request)) => {
-            send_link(mailer, about, request.id, request.request_id).await
+            mailer
+                .locale_of(request.id, None)
+                .await?
+                .scope(send_link(mailer, about, request.id, request.request_id))
+                .await
         }
-        (EventType::UserApiKeyCreated, _) => mailer.send(UserId(about.entity), &key_created(about)).await,
+        (EventType::UserApiKeyCreated, _) => {
+            let user = UserId(about.entity);
+            mailer.send(user, &mailer.locale_of(user, None).await?.with(|| key_created(about))).await
+        }
         _ => Ok(()),
     }
 }
@@ -42,21 +48,21 @@ async fn send_link(mailer: &Mailer, about: About<'_>, user: UserId, request: Req
     };
     let span = duration(link.expires_at.ms.saturating_sub(about.time_ms));
     let content = match link.purpose.as_str() {
-        "reset" => EmailContent::new(RESET, about, "Choose a new password".into(), REQUESTED)
-            .says(format!("With this link you can choose a new password. It works once, and for {span}."))
-            .leads("Choose a new password", link.url),
-        "verify" => EmailContent::new(VERIFICATION, about, "Is this your address?".into(), REQUESTED)
-            .says(format!("With this link you confirm that this is your address. It works once, and for {span}."))
-            .leads("Confirm the address", link.url),
+        "reset" => EmailContent::new(RESET, about, t!("email-choose-a-new-password").into(), t!(REQUESTED))
+            .says(t!("email-link-can-choose-new", duration = span))
+            .leads(t!("email-choose-a-new-password"), link.url),
+        "verify" => EmailContent::new(VERIFICATION, about, t!("email-is-this-your-address").into(), t!(REQUESTED))
+            .says(t!("email-link-confirm-address-works", duration = span))
+            .leads(t!("email-confirm-the-address"), link.url),
         other => return Err(HandlerError::Failed(format!("no email is known for a link of the purpose {other:?}"))),
     };
     mailer.send(user, &content).await
 }
 
 fn key_created(about: About<'_>) -> EmailContent {
-    let reason = "You receive this because your account has this address.";
-    EmailContent::new(KEY_CREATED, about, "A new API key for your account".into(), reason)
-        .says("An API key was created for your account. A program that has it can act in your name.")
-        .says("If you did not create it, revoke it and change your password.")
-        .leads("Show your keys", format!("{}/account", about.site))
+    let reason = t!("email-account-address");
+    EmailContent::new(KEY_CREATED, about, t!("email-new-api-key-account").into(), reason)
+        .says(t!("email-api-key-created-account"))
+        .says(t!("email-if-did-not-create"))
+        .leads(t!("email-show-your-keys"), format!("{}/account", about.site))
 }

@@ -51,54 +51,44 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 fn validity(refund: &Refund) -> &'static str {
     match refund.reason {
-        RefundReason::Amount => "This refund does not affect your tickets.",
-        _ => "These tickets are no longer valid.",
+        RefundReason::Amount => t!("email-refund-does-not-affect"),
+        _ => t!("email-tickets-no-longer-valid"),
     }
 }
 
 fn repayment_due(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
-    due(
-        about,
-        refund,
-        purchase,
-        format!("You bought these tickets at the box office, so the organiser repays your {amount}."),
-    )
+    due(about, refund, purchase, t!("email-bought-tickets-at-box", amount))
 }
 
 fn invoice_due(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
-    due(
-        about,
-        refund,
-        purchase,
-        format!("You got these tickets on invoice. The organiser repays {amount} if it was paid."),
-    )
+    due(about, refund, purchase, t!("email-got-tickets-on-invoice", amount))
 }
 
 fn due(about: About<'_>, refund: &Refund, purchase: Purchase, promise: String) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
-    EmailContent::new(REPAYMENT_DUE, about, format!("Your refund: {}", purchase.event), BUYER)
+    EmailContent::new(REPAYMENT_DUE, about, t!("email-your-refund-event", event = purchase.event), t!(BUYER))
         .says(promise)
-        .says("Please contact them, and name your order number.")
+        .says(t!("email-please-contact-them-name"))
         .says(validity(refund))
-        .about_order(about, "Show the order", purchase)
-        .line("Refund", amount)
+        .about_order(about, t!("email-show-the-order"), purchase)
+        .line(t!("refund"), amount)
 }
 
 fn repaid(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
-    EmailContent::new(REPAID, about, format!("Refunded: {}", purchase.event), BUYER)
-        .says(format!("The box office has recorded that it has repaid you {amount}."))
+    EmailContent::new(REPAID, about, t!("refunded-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-box-office-recorded-repaid", amount))
         .says(validity(refund))
-        .about_money(about, "Show the order", purchase)
-        .line("Refund", amount)
+        .about_money(about, t!("email-show-the-order"), purchase)
+        .line(t!("refund"), amount)
 }
 
 fn invoice_cancelled(about: About<'_>, refund: &Refund, purchase: Purchase) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
-    EmailContent::new(INVOICE_CANCELLED, about, format!("Invoice cancelled: {}", purchase.event), BUYER)
-        .says(format!("The organiser has cancelled your unpaid invoice, so you do not have to pay {amount}."))
-        .says("These tickets are no longer valid.")
-        .about_money(about, "Show the order", purchase)
+    EmailContent::new(INVOICE_CANCELLED, about, t!("email-invoice-cancelled-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-organiser-cancelled-unpaid-invoice", amount))
+        .says(t!("email-tickets-no-longer-valid"))
+        .about_money(about, t!("email-show-the-order"), purchase)
 }

@@ -18,7 +18,8 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
     // A later correction has its own event.
     let order = mailer.order(order).await?.filter(|order| order.details_version(ticket.id) <= about.version);
     let Some(order) = order else { return Ok(()) };
-    mailer.send_with_tickets(order.buyer, corrected(about, &order), &order.ticket_ids(), Some(order.id)).await
+    let content = mailer.locale(&order.language).await?.with(|| corrected(about, &order));
+    mailer.send_with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await
 }
 
 /// Its name follows from the tickets' current state, so the events of all tickets of an order lead to one email. The
@@ -26,8 +27,8 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 fn corrected(about: About<'_>, order: &Order) -> EmailContent {
     let state = xxh3_64(order.description().as_bytes()).wrapping_add(order.revision());
     let purchase = order.purchase();
-    EmailContent::new(CORRECTED, about, format!("Changed: {}", purchase.event), BUYER)
-        .says("The seller has changed the date, the place or the seats of your tickets. This is how they are now.")
-        .about_order(about, "Show your tickets", purchase)
+    EmailContent::new(CORRECTED, about, t!("changed-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-seller-changed-date-place"))
+        .about_order(about, t!("email-show-your-tickets"), purchase)
         .named(format!("corrected.{}.{state:016x}", order.id))
 }

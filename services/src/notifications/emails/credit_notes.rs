@@ -16,10 +16,10 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             if (refund.status, refund.reason) == (RefundState::Done, RefundReason::Cancellation)
                 && !matches!(refund.channel, RefundChannel::Manual | RefundChannel::BoxOffice) =>
         {
-            (refund.order_id, "The refund for this cancelled show has been made.")
+            (refund.order_id, "email-refund-cancelled-show-been")
         }
         (EventType::OrderCancelled, Body::Order(order)) if order.reason == Some(CancelReason::PaymentFailed) => {
-            (order.id, "Your payment was never collected, so this order is cancelled and its tickets are not valid.")
+            (order.id, "email-payment-never-collected-order")
         }
         _ => return Ok(()),
     };
@@ -34,10 +34,10 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             }
             _ => order.purchase(),
         };
-        EmailContent::new(CREDIT_NOTE, about, format!("Credit note: {}", purchase.event), BUYER)
-            .says(cause)
-            .says("Your credit note is attached.")
-            .about_money(about, "Show the order", purchase)
+        EmailContent::new(CREDIT_NOTE, about, t!("email-credit-note-event", event = purchase.event), t!(BUYER))
+            .says(t!(cause))
+            .says(t!("email-credit-note-attached"))
+            .about_money(about, t!("email-show-the-order"), purchase)
     };
     mailer.tell_buyer(id, content).await
 }

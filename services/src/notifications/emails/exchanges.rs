@@ -12,13 +12,18 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         return Ok(());
     }
     let Some(order) = mailer.order(OrderId(about.entity)).await? else { return Ok(()) };
+    mailer.locale(&order.language).await?.scope(send_tickets(mailer, about, order)).await
+}
+
+async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result<(), HandlerError> {
     let held = mailer.held(order.buyer, &order.ticket_ids()).await?;
     let Some(tickets) = mailer.tickets(&held).await? else { return Ok(()) };
-    let content = EmailContent::new(EXCHANGED, about, format!("Your new tickets: {}", tickets.event), BUYER)
-        .says("The box office has exchanged tickets of your order. The codes of the old ones no longer work.")
-        .says("These are the tickets that your order has now. Nothing was charged or refunded.")
-        .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
-        .line("Order number", order_number(&order.id.to_string()))
-        .leads_in(about, "Show your tickets", "/my/tickets");
+    let content =
+        EmailContent::new(EXCHANGED, about, t!("email-your-new-tickets-event", event = tickets.event), t!(BUYER))
+            .says(t!("email-box-office-exchanged-tickets"))
+            .says(t!("email-tickets-order-now-nothing"))
+            .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
+            .line(t!("order-number-order-number"), order_number(&order.id.to_string()))
+            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
     mailer.send_with_tickets(order.buyer, content, &held, None).await
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_events::consumer::{Handler, OnGap};
+use holdfast_events::consumer::Handler;
 use serde::Deserialize;
 use tokio::sync::watch;
 
@@ -43,12 +43,16 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         return Ok(());
     }
     let Some(order) = Order::read_live(&mailer.api, id).await? else { return Ok(()) };
+    mailer.locale(&order.language).await?.scope(tell_turn(mailer, about, order, end_ms)).await
+}
+
+async fn tell_turn(mailer: &Mailer, about: About<'_>, order: Order, end_ms: u64) -> Result<(), HandlerError> {
     let (purchase, span) = (order.purchase(), duration(end_ms.saturating_sub(about.time_ms)));
-    let label = if purchase.is_free { "Confirm now" } else { "Pay now" };
-    let reason = "You receive this because you joined the waiting list for this event.";
-    let content = EmailContent::new(TURN, about, format!("It is your turn: {}", purchase.event), reason)
-        .says(format!("Tickets have become free, and are held for you for {span}."))
-        .says("After that they go to the next on the waiting list.")
+    let label = if purchase.is_free { t!("confirm-now") } else { t!("pay-now") };
+    let reason = t!("email-joined-waiting-list-event");
+    let content = EmailContent::new(TURN, about, t!("email-turn-event", event = purchase.event), reason)
+        .says(t!("email-tickets-become-free-held", duration = span))
+        .says(t!("email-after-they-go-next"))
         .about_order(about, label, purchase);
     mailer.send(order.buyer, &content).await
 }
@@ -72,7 +76,8 @@ impl Unpaid {
         self.sleep(delay_ms.saturating_sub(age_ms)).await?;
         let order = Order::read_live(&mailer.api, OrderId(about.entity)).await?;
         let Some(order) = order.filter(|order| !order.is_from_waiting_list) else { return Ok(()) };
-        mailer.send(order.buyer, &locked(about, order.purchase(), &duration(lock_ms - delay_ms))).await
+        let locale = mailer.locale(&order.language).await?;
+        mailer.send(order.buyer, &locale.with(|| locked(about, order.purchase(), &duration(lock_ms - delay_ms)))).await
     }
 
     /// Waits, or gives the event back to the broker when the service stops.
@@ -96,15 +101,21 @@ impl Handler for Unpaid {
 }
 
 fn locked(about: About<'_>, purchase: Purchase, span: &str) -> EmailContent {
-    let content = EmailContent::new(LOCKED, about, format!("Held for {span}: {}", purchase.event), BUYER);
+    let content = EmailContent::new(
+        LOCKED,
+        about,
+        t!("email-held-for-duration-event", duration = span, event = purchase.event),
+        t!(BUYER),
+    );
     if purchase.is_free {
         return content
-            .says(format!("These free tickets are held for you for another {span}."))
-            .says("If you do not confirm your order in this time, others can have them.")
-            .about_order(about, "Confirm now", purchase);
+            .says(t!("email-free-tickets-held-another", duration = span))
+            .says(t!("email-if-do-not-confirm"))
+            .about_order(about, t!("confirm-now"), purchase);
     }
-    content
-        .says(format!("These tickets are held for you for another {span}, and their price is fixed."))
-        .says("If you do not pay in this time, they go back on sale and you pay nothing.")
-        .about_order(about, "Pay now", purchase)
+    content.says(t!("email-tickets-held-another-their", duration = span)).says(t!("email-if-do-not-pay")).about_order(
+        about,
+        t!("pay-now"),
+        purchase,
+    )
 }

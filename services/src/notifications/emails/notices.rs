@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_events::consumer::{Handler, OnGap};
+use holdfast_events::consumer::Handler;
 use holdfast_events::wire::Time;
 use holdfast_events::wire::types::{Notice, NoticeKind};
 use holdfast_intake::display;
@@ -32,7 +32,7 @@ pub(super) const MOVED: Template = Template::limited_if_free("show-moved", "free
 pub(super) const MESSAGE: Template = Template::limited_if_free("show-message", "free-messages");
 pub(super) const REMINDER: Template = Template::limited_if_free("show-reminder", "free-show-reminders");
 
-const HOLDER: &str = "You receive this because you have tickets for this event.";
+const HOLDER: &str = "email-tickets-event";
 /// The minimum interval between two notices from one instance.
 const INTERVAL: Duration = Duration::from_millis(50);
 /// The number of mutexes over which recipients are striped.
@@ -95,9 +95,14 @@ impl Notices {
 
     async fn tell(&self, received: &Received) -> Result<(), HandlerError> {
         let Body::Notice(notice) = &received.message.body else { return Ok(()) };
-        let (mailer, user) = (&*self.mailer, notice.user_id);
+        let user = notice.user_id;
         let _in_turn = self.readers[xxh3_64(user.as_bytes()) as usize % READER_LOCKS].lock().await;
         self.pace().await;
+        self.mailer.locale_of(user, notice.order_id).await?.scope(self.write(received, notice)).await
+    }
+
+    async fn write(&self, received: &Received, notice: &Notice) -> Result<(), HandlerError> {
+        let (mailer, user) = (&*self.mailer, notice.user_id);
         let path = format!("/api/services/shows/{}/jobs/{}", notice.show_id, notice.job_id);
         let show = found(mailer.api.get::<Announcement>(&path).await)?;
         let Some(show) = show.filter(|show| !show.superseded) else { return Ok(()) };
@@ -113,8 +118,9 @@ impl Notices {
         let facts = ShowFacts::read(&mailer.api, notice.show_id).await?.unwrap_or_default();
         let mut content = match notice.kind {
             NoticeKind::Cancellation if notice.order_id.is_none() && notice.tickets_held == 0 => {
-                let content = EmailContent::new(CANCELLED, about, format!("Cancelled: {}", listed.event), WAITING)
-                    .says("This event is cancelled, so its waiting list has ended. You have paid nothing for your place on it.");
+                let content =
+                    EmailContent::new(CANCELLED, about, t!("cancelled-event", event = listed.event), t!(WAITING))
+                        .says(t!("email-event-cancelled-waiting-list"));
                 finish(with_message(content, &show), about, notice, listed)
             }
             NoticeKind::Cancellation => {
@@ -162,7 +168,7 @@ async fn calendar_key(mailer: &Mailer, notice: &Notice, show: &ShowFacts) -> Res
 }
 
 fn begin(template: Template, about: About<'_>, notice: &Notice, title: &str, listed: &Purchase) -> EmailContent {
-    let reason = if notice.order_id.is_some() { BUYER } else { HOLDER };
+    let reason = if notice.order_id.is_some() { t!(BUYER) } else { t!(HOLDER) };
     EmailContent::new(template, about, format!("{title}: {}", listed.event), reason)
 }
 
@@ -177,27 +183,23 @@ fn finish(content: EmailContent, about: About<'_>, notice: &Notice, listed: Purc
     let content = content.lists(listed);
     let has_more = shown > 0 && notice.tickets_held as usize > notice.ticket_ids.len();
     let content =
-        if has_more { content.line("Further tickets", (notice.tickets_held - shown).to_string()) } else { content };
+        if has_more { content.line(t!("further-tickets"), (notice.tickets_held - shown).to_string()) } else { content };
     match notice.order_id {
         _ if notice.tickets_held > 0 && notice.kind != NoticeKind::Cancellation => {
-            content.leads_in(about, "Show your tickets", &format!("/my/tickets/{}", notice.show_id))
+            content.leads_in(about, t!("email-show-your-tickets"), &format!("/my/tickets/{}", notice.show_id))
         }
-        Some(order) => content.leads_in(about, "Show the order", &format!("/orders/{order}")),
-        None => content.leads("Show the event", format!("{}/shows/{}", about.site, notice.show_id)),
+        Some(order) => content.leads_in(about, t!("email-show-the-order"), &format!("/orders/{order}")),
+        None => content.leads(t!("email-show-the-event"), format!("{}/shows/{}", about.site, notice.show_id)),
     }
 }
 
 fn cancelled(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let content = begin(CANCELLED, about, notice, "Cancelled", &listed)
-        .says("This event is cancelled, and its tickets are no longer valid.");
+    let content =
+        begin(CANCELLED, about, notice, t!("cancelled"), &listed).says(t!("email-event-cancelled-tickets-no"));
     let sums: Vec<String> = notice.refunds.iter().map(|sum| money(sum.amount, sum.currency)).collect();
     let content = match notice.order_id {
-        _ if !sums.is_empty() => content.says(format!(
-            "We are refunding {} to the card that you paid with. You do not have to do anything. Your bank may take a \
-             few days to show it.",
-            sums.join(" and ")
-        )),
-        None if !notice.free => content.says("The money goes back to the person who paid for your tickets."),
+        _ if !sums.is_empty() => content.says(t!("email-refunding-card-paid-do", amount = display::list(sums))),
+        None if !notice.free => content.says(t!("email-money-goes-back-person")),
         _ => content,
     };
     finish(with_message(content, show), about, notice, listed)
@@ -211,47 +213,44 @@ fn moved(
     listed: Purchase,
     now_ms: u64,
 ) -> EmailContent {
-    let content = begin(MOVED, about, notice, "Moved", &listed).says(format!(
-        "This event now takes place on {}, at {}. All tickets stay valid.",
-        show.time(show.starts_at),
-        facts.with_city(&show.venue)
+    let content = begin(MOVED, about, notice, t!("moved"), &listed).says(t!(
+        "email-event-now-takes-place",
+        time = show.time(show.starts_at),
+        place = facts.with_city(&show.venue)
     ));
     let content = match &facts.moved {
         Some(was) => {
-            let name = (was.name != show.name).then(|| format!("“{}”", was.name));
-            let start = (was.starts_at != show.starts_at).then(|| format!("on {}", show.time(was.starts_at)));
-            let place = facts.former_place().map(|place| format!("at {place}"));
-            let parts: Vec<String> = [name, start, place].into_iter().flatten().collect();
-            if parts.is_empty() { content } else { content.says(format!("It was {}.", parts.join(", "))) }
+            let name = (was.name != show.name).then(|| t!("email-it-was-name", name = was.name));
+            let start = (was.starts_at != show.starts_at).then(|| show.time(was.starts_at));
+            let before = match (start, facts.former_place()) {
+                (Some(start), Some(place)) => Some(t!("email-on-at", start, place)),
+                (Some(start), None) => Some(t!("email-it-was-on-start", start)),
+                (None, place) => place.map(|place| t!("email-it-was-at-place", place)),
+            };
+            name.into_iter().chain(before).fold(content, EmailContent::says)
         }
         None => content,
     };
     let may_return = notice.order_id.is_some() && notice.tickets_held > 0 && !notice.free;
     let content = match show.refunds_end_at.filter(|end| may_return && now_ms < end.ms) {
-        Some(end) => content.says(format!(
-            "If you cannot come, ask for a refund on the page of your order before {}. It is granted at once for \
-             the unused tickets that you paid for and still hold.",
-            show.time(end)
-        )),
+        Some(end) => content.says(t!("email-if-cannot-come-ask", time = show.time(end))),
         None => content,
     };
     let content = finish(with_message(content, show), about, notice, listed);
     match notice.order_id {
-        Some(order) => content.leads_in(about, "Show the order", &format!("/orders/{order}")),
+        Some(order) => content.leads_in(about, t!("email-show-the-order"), &format!("/orders/{order}")),
         None => content,
     }
 }
 
 fn message(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let content = begin(MESSAGE, about, notice, "From the organiser", &listed);
+    let content = begin(MESSAGE, about, notice, t!("email-from-the-organiser"), &listed);
     finish(with_message(content, show), about, notice, listed)
 }
 
 fn reminder(about: About<'_>, notice: &Notice, show: &Announcement, listed: Purchase) -> EmailContent {
-    let content = begin(REMINDER, about, notice, "Reminder", &listed)
-        .says(format!("This event starts on {}. Show your code at the door.", show.time(show.starts_at)))
-        .says(
-            "Open your tickets once before you leave, or save the PDF: your phone then shows them without a network.",
-        );
+    let content = begin(REMINDER, about, notice, t!("reminder"), &listed)
+        .says(t!("email-event-starts-on-show", time = show.time(show.starts_at)))
+        .says(t!("email-open-tickets-once-before"));
     finish(content, about, notice, listed)
 }

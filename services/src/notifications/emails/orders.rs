@@ -12,9 +12,8 @@ const EXPIRED: Template = Template::limited("expired", "reminders");
 const UNAVAILABLE: Template = Template::limited("unavailable", "reminders");
 pub(super) const TEMPLATES: &[Template] = &[CONFIRMED, SALE, EXPIRED, UNAVAILABLE];
 
-const RESERVED: &str = "If your bank still shows an amount, it is only reserved and will be released.";
-const MAY_HAVE_PAID: &str = "We have had an outage, and are checking the payments from that time. If you have paid for this \
-    order, you will get either your tickets, with another email, or your money back.";
+const RESERVED: &str = "email-if-bank-still-shows";
+const MAY_HAVE_PAID: &str = "email-had-outage-checking-payments";
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let (event_type, Body::Order(body)) = received.kind() else { return Ok(()) };
@@ -25,7 +24,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         (EventType::OrderCompleted | EventType::OrderReinstated, _) => {
             let mailer = &mailer.confirming(id).await?;
             let Some(order) = mailer.order(id).await? else { return Ok(()) };
-            let confirmed = confirm(mailer, about, &order).await;
+            let confirmed = mailer.locale(&order.language).await?.scope(confirm(mailer, about, &order)).await;
             if order.is_issued {
                 return confirmed;
             }
@@ -50,10 +49,11 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
     let purchase = order.purchase();
-    let thanks = if purchase.is_free { "Thank you for your order." } else { "Thank you for your payment." };
-    let content = EmailContent::new(CONFIRMED, about, format!("Your tickets: {}", purchase.event), BUYER)
-        .says(thanks)
-        .about_money(about, "Show your tickets", purchase);
+    let thanks = if purchase.is_free { t!("email-thank-order") } else { t!("email-thank-payment") };
+    let content =
+        EmailContent::new(CONFIRMED, about, t!("email-your-tickets-event", event = purchase.event), t!(BUYER))
+            .says(thanks)
+            .about_money(about, t!("email-show-your-tickets"), purchase);
     let content = super::payouts::with_deadline(content, order);
     let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
     let show = match order.show() {
@@ -98,27 +98,25 @@ fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
 }
 
 fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
-    let content = EmailContent::new(EXPIRED, about, format!("No longer held: {}", purchase.event), BUYER);
+    let content =
+        EmailContent::new(EXPIRED, about, t!("email-no-longer-held-event", event = purchase.event), t!(BUYER));
     let content = match (purchase.is_free, is_restored) {
-        (true, _) => content.says("Your time to confirm has run out, so others can have these tickets."),
-        (false, false) => content
-            .says("Your time to pay has run out, so these tickets are on sale again. You have paid nothing.")
-            .says(RESERVED),
-        (false, true) => {
-            content.says("Your time to pay has run out, so these tickets are no longer held.").says(MAY_HAVE_PAID)
-        }
+        (true, _) => content.says(t!("email-time-confirm-run-out")),
+        (false, false) => content.says(t!("email-time-pay-run-out")).says(t!(RESERVED)),
+        (false, true) => content.says(t!("email-time-pay-run-out-tickets")).says(t!(MAY_HAVE_PAID)),
     };
-    content.about_order(about, "Show the order", purchase)
+    content.about_order(about, t!("email-show-the-order"), purchase)
 }
 
 /// Returns the email about a lock that has ended with its seller's account or listing.
 fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
-    let content = EmailContent::new(UNAVAILABLE, about, format!("No longer available: {}", purchase.event), BUYER)
-        .says("Tickets of this order are no longer for sale, so the order is cancelled.");
+    let content =
+        EmailContent::new(UNAVAILABLE, about, t!("email-no-longer-available-event", event = purchase.event), t!(BUYER))
+            .says(t!("email-tickets-order-no-longer"));
     let content = match (purchase.is_free, is_restored) {
         (true, _) => content,
-        (false, false) => content.says(format!("You have paid nothing. {RESERVED}")),
-        (false, true) => content.says(MAY_HAVE_PAID),
+        (false, false) => content.says([t!("email-you-have-paid-nothing"), t!(RESERVED)].join(" ")),
+        (false, true) => content.says(t!(MAY_HAVE_PAID)),
     };
-    content.about_order(about, "Show the order", purchase)
+    content.about_order(about, t!("email-show-the-order"), purchase)
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::Time;
 use holdfast_events::wire::news::{NewsKind, UserNews};
 use holdfast_intake::display;
+use holdfast_language::Locale;
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -62,22 +63,33 @@ async fn delivery(
     order: OrderId,
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(order).await? else { return Ok(None) };
+    let locale = if reader == order.buyer { mailer.locale(&order.language).await? } else { Locale::english() };
+    locale.scope(delivery_of(mailer, about, reader, kind, order)).await
+}
+
+async fn delivery_of(
+    mailer: &Mailer,
+    about: About<'_>,
+    reader: UserId,
+    kind: NewsKind,
+    order: Order,
+) -> Result<Option<EmailContent>, HandlerError> {
     let wanted = |deadline: Time, is_sent: bool| match kind {
         NewsKind::DeliverySent => is_sent,
         NewsKind::DeliveryMissed => !is_sent && deadline.ms <= about.time_ms,
         _ => !is_sent && deadline.ms > about.time_ms,
     };
     let Some((purchase, deadline)) = order.deliveries(reader, wanted) else { return Ok(None) };
-    let reason = if reader == order.buyer { BUYER } else { SELLER };
+    let reason = if reader == order.buyer { t!(BUYER) } else { SELLER };
     let email = |subject: &str| EmailContent::new(DELIVERY, about, format!("{subject}: {}", purchase.event), reason);
     let content = match kind {
-        NewsKind::DeliverySent => email("Sent to you")
-            .says("The seller says that they have sent you these tickets.")
-            .says("If nothing has arrived, ask for a refund on the order's page. The seller cannot refuse that."),
+        NewsKind::DeliverySent => email(t!("email-sent-to-you"))
+            .says(t!("email-seller-says-they-sent"))
+            .says(t!("email-if-nothing-arrived-ask")),
         NewsKind::DeliveryMissed if reader == order.buyer => {
-            email("Not sent in time").says("The seller has not sent these tickets in time, so you get your money back.")
+            email(t!("email-not-sent-in-time")).says(t!("email-seller-not-sent-tickets"))
         }
-        NewsKind::DeliveryMissed => email("Not sent in time")
+        NewsKind::DeliveryMissed => email(t!("email-not-sent-in-time"))
             .says("You have not marked these tickets as sent, so the buyer is refunded. Do not send them now."),
         _ => {
             let buyer =
@@ -89,7 +101,7 @@ async fn delivery(
         }
     };
     Ok(Some(match reader == order.buyer {
-        true => content.about_order(about, "Show the order", purchase),
+        true => content.about_order(about, t!("email-show-the-order"), purchase),
         false => content.lists(purchase).leads("Show your sales", format!("{}/sell/sales", about.site)),
     }))
 }
@@ -98,11 +110,8 @@ async fn delivery(
 pub(super) fn with_deadline(content: EmailContent, order: &Order) -> EmailContent {
     let Some((purchase, deadline)) = order.deliveries(order.buyer, |_, _| true) else { return content };
     content
-        .says(format!(
-            "The seller sends your tickets for {} to this address. You get no code for them.",
-            purchase.event
-        ))
-        .says(format!("If they have not done so by {deadline}, you get your money back."))
+        .says(t!("email-seller-sends-tickets-address", event = purchase.event))
+        .says(t!("email-if-they-not-done", deadline))
 }
 
 /// Returns how each seller of an order is paid. A shop without payouts says so only to sellers of loose tickets,

@@ -2,6 +2,7 @@
 
 pub(super) use holdfast_events::consumer::{HandlerError, Received};
 pub(super) use holdfast_events::wire::Body;
+pub(super) use holdfast_language::t;
 pub(super) use holdfast_ledger::event::EventType;
 pub(super) use holdfast_ledger::id::{OrderId, TicketId, UserId};
 

@@ -119,12 +119,17 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
     }
     let Some(order) = mailer.order(refund.order_id).await? else { return Ok(()) };
     let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
-    let (purchase, amount) = (order.purchase_of(&tickets), money(refund.amount, refund.currency));
+
     let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
-    let content = match refund.status {
-        RefundState::Failed => refund_failed(about, purchase).line("Refund", amount),
-        _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
-    };
+    let content = mailer.locale(&order.language).await?.with(|| {
+        let purchase = order.purchase_of(&tickets);
+        match refund.status {
+            RefundState::Failed => {
+                refund_failed(about, purchase).line(t!("refund"), money(refund.amount, refund.currency))
+            }
+            _ => refund_done(about, refund, purchase, tickets.len() < order.ticket_ids().len()),
+        }
+    });
     let told = mailer.send(order.buyer, &content).await;
     if refund.status == RefundState::Failed || !takes_tickets {
         return told;
@@ -190,24 +195,24 @@ async fn tell_sellers_of(
 fn refund_done(about: About<'_>, refund: &Refund, purchase: Purchase, has_others: bool) -> EmailContent {
     let amount = money(refund.amount, refund.currency);
     let (template, heading, tickets) = match refund.reason {
-        RefundReason::Amount => (PARTLY_REFUNDED, "Partly refunded", "This refund does not affect your tickets."),
-        RefundReason::Provider => (REFUNDED, "Refunded", "An earlier refund had not reached you."),
-        RefundReason::Resale => (REFUNDED, "Refunded", "This is the money for the ticket that you have resold."),
-        _ if has_others => (REFUNDED, "Refunded", "These tickets are no longer valid. Your others are not affected."),
-        _ => (REFUNDED, "Refunded", "These tickets are no longer valid."),
+        RefundReason::Amount => (PARTLY_REFUNDED, t!("partly-refunded"), t!("email-refund-does-not-affect")),
+        RefundReason::Provider => (REFUNDED, t!("refunded"), t!("email-earlier-refund-had-not")),
+        RefundReason::Resale => (REFUNDED, t!("refunded"), t!("email-money-ticket-resold")),
+        _ if has_others => (REFUNDED, t!("refunded"), t!("email-tickets-no-longer-valid-others")),
+        _ => (REFUNDED, t!("refunded"), t!("email-tickets-no-longer-valid")),
     };
     let money = match refund.amount.minor(refund.currency) == Some(0) {
-        true => "We have taken these tickets back. No money is left to refund for them.".to_string(),
+        true => t!("email-taken-tickets-back-no").to_string(),
         false if refund.channel == RefundChannel::Manual => {
-            format!("Your bank did not take the refund, so we have paid you {amount} in another way.")
+            t!("email-bank-did-not-take", amount)
         }
-        false => format!("We have given back {amount}. Your bank may take a few days to show it."),
+        false => t!("email-given-back-bank-may", amount),
     };
-    let content = EmailContent::new(template, about, format!("{heading}: {}", purchase.event), BUYER)
+    let content = EmailContent::new(template, about, format!("{heading}: {}", purchase.event), t!(BUYER))
         .says(money)
         .says(tickets)
-        .about_money(about, "Show the order", purchase)
-        .line("Refund", amount);
+        .about_money(about, t!("email-show-the-order"), purchase)
+        .line(t!("refund"), amount);
     // A refund of money may name no tickets.
     EmailContent { is_free: content.is_free && refund.amount.minor(refund.currency) == Some(0), ..content }
 }
@@ -235,48 +240,53 @@ fn of_payment(payment: &types::Payment) -> Option<fn(About<'_>, Purchase) -> Ema
 }
 
 fn refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
-    EmailContent::new(REFUNDED, about, format!("Refunded: {}", purchase.event), BUYER)
-        .says(format!("We have given back {}. Your bank may take a few days to show it.", purchase.total))
-        .says("These tickets are no longer valid.")
-        .about_money(about, "Show the order", purchase)
+    EmailContent::new(REFUNDED, about, t!("refunded-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-given-back-bank-may", amount = purchase.total))
+        .says(t!("email-tickets-no-longer-valid"))
+        .about_money(about, t!("email-show-the-order"), purchase)
 }
 
 /// `sum`: all refunds so far. `keeps_tickets`: none of them is for a ticket.
 fn partly_refunded(about: About<'_>, order: &Order, sum: Price, keeps_tickets: bool) -> EmailContent {
     let (purchase, sum) = (order.purchase(), money(sum, order.currency));
-    EmailContent::new(PARTLY_REFUNDED, about, format!("Partly refunded: {}", purchase.event), BUYER)
-        .says(format!("We have given back {sum} of {}. Your bank may take a few days to show it.", purchase.total))
-        .says(if keeps_tickets { "Your tickets stay valid." } else { "Your order shows which tickets are refunded." })
-        .about_money(about, "Show the order", purchase)
+    EmailContent::new(PARTLY_REFUNDED, about, t!("email-partly-refunded-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-given-back-bank-may-take", sum, total = purchase.total))
+        .says(if keeps_tickets { t!("email-your-tickets-stay-valid") } else { t!("email-order-shows-which-tickets") })
+        .about_money(about, t!("email-show-the-order"), purchase)
 }
 
 fn refund_failed(about: About<'_>, purchase: Purchase) -> EmailContent {
-    EmailContent::new(REFUND_FAILED, about, format!("Your refund is delayed: {}", purchase.event), BUYER)
-        .says("We tried to give your money back, and it did not arrive.")
-        .says("We know about it and will try again. You do not have to do anything.")
-        .about_money(about, "Show the order", purchase)
+    EmailContent::new(REFUND_FAILED, about, t!("email-refund-delayed-event", event = purchase.event), t!(BUYER))
+        .says(t!("email-tried-give-money-back"))
+        .says(t!("email-know-about-will-try"))
+        .about_money(about, t!("email-show-the-order"), purchase)
 }
 
 /// Returns the email about a dispute that the buyer has won. Its name has no version, because later changes of the
 /// payment need no further email.
 fn charged_back(about: About<'_>, purchase: Purchase) -> EmailContent {
-    EmailContent::new(CHARGED_BACK, about, format!("Money back from your bank: {}", purchase.event), BUYER)
-        .says("You disputed this payment, and your bank has given you the money back.")
-        .says("These tickets are no longer valid.")
-        .about_money(about, "Show the order", purchase)
+    EmailContent::new(CHARGED_BACK, about, t!("email-money-back-from-bank", event = purchase.event), t!(BUYER))
+        .says(t!("email-disputed-payment-bank-given"))
+        .says(t!("email-tickets-no-longer-valid"))
+        .about_money(about, t!("email-show-the-order"), purchase)
         .named(format!("{}.{}", CHARGED_BACK.name, about.entity))
 }
 
 /// Without `tickets`, the refund of the whole order was rejected.
 fn refund_refused(about: About<'_>, order: &Order, tickets: &[TicketId]) -> EmailContent {
     let purchase = if tickets.is_empty() { order.purchase() } else { order.purchase_of(tickets) };
-    let rejected = if tickets.is_empty() { "this order" } else { "these tickets" };
-    let mut content = EmailContent::new(REFUND_REFUSED, about, format!("No refund: {}", purchase.event), BUYER)
-        .says(format!("You have asked for your money back. We cannot refund {rejected}."));
+    let rejected = if tickets.is_empty() {
+        t!("email-asked-money-back-cannot")
+    } else {
+        t!("email-asked-money-back-cannot-refund")
+    };
+    let mut content =
+        EmailContent::new(REFUND_REFUSED, about, t!("email-no-refund-event", event = purchase.event), t!(BUYER))
+            .says(rejected);
     if let Some(reason) = &order.refusal {
-        content = content.says("The reason:").quotes(reason);
+        content = content.says(t!("the-reason")).quotes(reason);
     }
-    content.says("Your tickets stay valid.").about_order(about, "Show the order", purchase)
+    content.says(t!("email-your-tickets-stay-valid")).about_order(about, t!("email-show-the-order"), purchase)
 }
 
 fn sale_refunded(about: About<'_>, purchase: Purchase) -> EmailContent {

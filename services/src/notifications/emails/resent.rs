@@ -8,8 +8,7 @@ use super::prelude::*;
 const RESENT: Template = Template::limited("tickets-resent", "resent");
 pub(super) const TEMPLATES: &[Template] = &[RESENT];
 
-const REQUESTED: &str = "You receive this because somebody asked us to send the tickets of this address, or gave it for \
-    their tickets. If it was not you, you can ignore this email.";
+const REQUESTED: &str = "email-somebody-asked-us-send";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -22,18 +21,23 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         return Ok(());
     }
     let user = UserId(about.entity);
+    mailer.locale_of(user, None).await?.scope(resend(mailer, about, user)).await
+}
+
+async fn resend(mailer: &Mailer, about: About<'_>, user: UserId) -> Result<(), HandlerError> {
     let held = mailer.api.get::<Vec<HeldTicket>>(&format!("/api/services/users/{user}/tickets?upcoming=true")).await;
     let tickets: Vec<TicketId> = found(held)?.into_iter().flatten().map(|held| held.ticket_id).collect();
     let Some(purchase) = mailer.tickets(&tickets).await? else {
-        let content = EmailContent::new(RESENT, about, "Your tickets and orders".into(), REQUESTED)
-            .says("The link leads to the orders of this address.")
-            .leads_in(about, "Show your orders", "/orders");
+        let content = EmailContent::new(RESENT, about, t!("email-your-tickets-and-orders").into(), t!(REQUESTED))
+            .says(t!("email-link-leads-orders-address"))
+            .leads_in(about, t!("email-show-your-orders"), "/orders");
         return mailer.send(user, &content).await;
     };
-    let content = EmailContent::new(RESENT, about, format!("Your tickets: {}", purchase.event), REQUESTED)
-        .says("Here are your tickets again. Use these codes, because a corrected address can replace earlier ones.")
-        .says("The link also leads to the other tickets that were ordered with this address as a guest.")
-        .lists(purchase)
-        .leads_in(about, "Show your tickets", "/my/tickets");
+    let content =
+        EmailContent::new(RESENT, about, t!("email-your-tickets-event", event = purchase.event), t!(REQUESTED))
+            .says(t!("email-here-tickets-again-use"))
+            .says(t!("email-link-also-leads-other"))
+            .lists(purchase)
+            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
     mailer.send_with_tickets(user, content, &tickets, None).await
 }

@@ -20,25 +20,36 @@ const SOLD: Template = Template::unlimited("resale-sold");
 const UNSOLD: Template = Template::limited("resale-ended", "transfers");
 pub(super) const TEMPLATES: &[Template] = &[OFFERED, RECEIVED, VOIDED, ACCEPTED, EXPIRED, LISTED, SOLD, UNSOLD];
 
-const INVITED: &str = "You receive this because somebody entered this address. If you do not know them, ignore it.";
-const RECIPIENT: &str = "You receive this because you accepted tickets with this address.";
-const SENDER: &str = "You receive this because you offered tickets to somebody.";
-const RESELLER: &str = "You receive this because you listed a ticket for resale.";
+const INVITED: &str = "email-somebody-entered-address-if";
+const RECIPIENT: &str = "email-accepted-tickets-address";
+const SENDER: &str = "email-offered-tickets-somebody";
+const RESELLER: &str = "email-listed-ticket-resale";
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     match received.kind() {
         (EventType::TransferOffered, Body::Transfer(transfer)) if transfer.by_email => {
-            invite(mailer, about, transfer).await
+            mailer.locale_of(transfer.sender_id, None).await?.scope(invite(mailer, about, transfer)).await
         }
-        (EventType::TransferAccepted, Body::Transfer(transfer)) => accepted(mailer, about, transfer).await,
+        (EventType::TransferAccepted, Body::Transfer(transfer)) => {
+            let Some(recipient) = transfer.recipient_id else { return Ok(()) };
+            let told = mailer.locale_of(recipient, None).await?.scope(hand_over(mailer, about, transfer)).await;
+            told.and(mailer.locale_of(transfer.sender_id, None).await?.scope(accepted(mailer, about, transfer)).await)
+        }
         (EventType::TransferCancelled, Body::Transfer(transfer)) if transfer.reason == Some(OfferEnd::Expired) => {
-            expired(mailer, about, transfer).await
+            mailer.locale_of(transfer.sender_id, None).await?.scope(expired(mailer, about, transfer)).await
         }
-        (EventType::TransferVoided, Body::Transfer(transfer)) => voided(mailer, about, transfer).await,
-        (EventType::ResaleListed, Body::Resale(resale)) => listed(mailer, about, resale).await,
-        (EventType::ResaleSold, Body::Resale(resale)) => sold(mailer, about, resale).await,
+        (EventType::TransferVoided, Body::Transfer(transfer)) => {
+            let Some(recipient) = transfer.recipient_id else { return Ok(()) };
+            mailer.locale_of(recipient, None).await?.scope(voided(mailer, about, transfer)).await
+        }
+        (EventType::ResaleListed, Body::Resale(resale)) => {
+            mailer.locale_of(resale.user_id, Some(resale.order_id)).await?.scope(listed(mailer, about, resale)).await
+        }
+        (EventType::ResaleSold, Body::Resale(resale)) => {
+            mailer.locale_of(resale.user_id, Some(resale.order_id)).await?.scope(sold(mailer, about, resale)).await
+        }
         (EventType::ResaleEnded, Body::Resale(resale)) if resale.reason != Some(OfferEnd::Withdrawn) => {
-            unsold(mailer, about, resale).await
+            mailer.locale_of(resale.user_id, Some(resale.order_id)).await?.scope(unsold(mailer, about, resale)).await
         }
         _ => Ok(()),
     }
@@ -46,11 +57,6 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 
 fn ids(transfer: &Transfer) -> Vec<TicketId> {
     transfer.tickets.iter().map(|ticket| ticket.id).collect()
-}
-
-/// Returns `a ticket` or `2 tickets`.
-fn count(tickets: &[TicketId]) -> String {
-    if tickets.len() == 1 { "a ticket".into() } else { format!("{} tickets", tickets.len()) }
 }
 
 fn page(ticket: TicketId) -> String {
@@ -71,46 +77,59 @@ async fn invite(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Resul
     let (path, tickets) = (format!("/api/services/transfers/{}", transfer.id), ids(transfer));
     let Some(invitation) = found(mailer.api.get::<Invitation>(&path).await)? else { return Ok(()) };
     let Some(purchase) = mailer.tickets(&tickets).await? else { return Ok(()) };
-    let unverified = invitation.unverified_sender_email.map(|address| format!("{address} (address not confirmed)"));
-    let sender = invitation.sender_email.or(unverified).unwrap_or_else(|| "Somebody".into());
+    let unverified =
+        invitation.unverified_sender_email.map(|address| t!("email-address-address-not-confirmed", address));
+    let sender = invitation.sender_email.or(unverified).unwrap_or_else(|| t!("somebody").into());
     // The page fills in the address.
     let link = format!("{}&email={}", invitation.link, utf8_percent_encode(&invitation.email, NON_ALPHANUMERIC));
     let span = duration(transfer.expires_at.ms.saturating_sub(about.time_ms));
-    let content = EmailContent::new(OFFERED, about, format!("Tickets for you: {}", purchase.event), INVITED)
-        .says(format!("{sender} offers you {}. It costs nothing, and you need no account.", count(&tickets)))
-        .says(format!("The link works once, for {span}. Whoever opens it first can accept, so do not pass it on."))
-        .lists(purchase)
-        .leads("See the offer", link);
+    let content =
+        EmailContent::new(OFFERED, about, t!("email-tickets-for-you-event", event = purchase.event), t!(INVITED))
+            .says(t!("email-offers-tickets-costs-nothing", sender, count = tickets.len()))
+            .says(t!("email-link-works-once-whoever", duration = span))
+            .lists(purchase)
+            .leads(t!("email-see-the-offer"), link);
     mailer.send_to_address(&invitation.email, &content).await
 }
 
 /// Sends the recipient their codes, and tells the sender that theirs are void.
-async fn accepted(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
+async fn hand_over(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
     let tickets = ids(transfer);
     let Some((recipient, first)) = transfer.recipient_id.zip(tickets.first()) else { return Ok(()) };
     let Some(purchase) = mailer.tickets(&tickets).await? else { return Ok(()) };
-    let to_recipient = EmailContent::new(RECEIVED, about, format!("Your tickets: {}", purchase.event), RECIPIENT)
-        .says(format!("You have accepted {}. Show the code at the door.", count(&tickets)))
-        .lists(purchase.clone())
-        .leads_in(about, "Show your tickets", &page(*first));
-    let to_sender = EmailContent::new(ACCEPTED, about, format!("Transfer accepted: {}", purchase.event), SENDER)
-        .says(format!("Your link was used to accept {}.", count(&tickets)))
-        .says("The new holder has a code of their own. Yours no longer works, in an email or on paper.")
-        .lists(purchase)
-        .leads_in(about, "Show your other tickets", "/my/tickets");
-    let told = mailer.send_with_tickets(recipient, to_recipient, &tickets, None).await;
-    told.and(mailer.send(transfer.sender_id, &to_sender).await)
+    let to_recipient =
+        EmailContent::new(RECEIVED, about, t!("email-your-tickets-event", event = purchase.event), t!(RECIPIENT))
+            .says(t!("email-accepted-tickets-show-code", count = tickets.len()))
+            .lists(purchase)
+            .leads_in(about, t!("email-show-your-tickets"), &page(*first));
+    mailer.send_with_tickets(recipient, to_recipient, &tickets, None).await
+}
+
+async fn accepted(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
+    let tickets = ids(transfer);
+    let Some(purchase) = mailer.tickets(&tickets).await? else { return Ok(()) };
+    let to_sender =
+        EmailContent::new(ACCEPTED, about, t!("email-transfer-accepted-event", event = purchase.event), t!(SENDER))
+            .says(t!("email-link-used-accept-tickets", count = tickets.len()))
+            .says(t!("email-new-holder-code-their"))
+            .lists(purchase)
+            .leads_in(about, t!("email-show-your-other-tickets"), "/my/tickets");
+    mailer.send(transfer.sender_id, &to_sender).await
 }
 
 /// Tells the sender about the tickets that are still theirs.
 async fn expired(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Result<(), HandlerError> {
     let kept = mailer.held(transfer.sender_id, &ids(transfer)).await?;
     let Some((purchase, first)) = mailer.tickets(&kept).await?.zip(kept.first()) else { return Ok(()) };
-    let content =
-        EmailContent::new(EXPIRED, about, format!("Nobody accepted your transfer: {}", purchase.event), SENDER)
-            .says(format!("The link has expired. You still hold {}, and your code is unchanged.", count(&kept)))
-            .lists(purchase)
-            .leads_in(about, "Show your tickets", &page(*first));
+    let content = EmailContent::new(
+        EXPIRED,
+        about,
+        t!("email-nobody-accepted-transfer-event", event = purchase.event),
+        t!(SENDER),
+    )
+    .says(t!("email-link-expired-still-hold", count = kept.len()))
+    .lists(purchase)
+    .leads_in(about, t!("email-show-your-tickets"), &page(*first));
     mailer.send(transfer.sender_id, &content).await
 }
 
@@ -119,22 +138,23 @@ async fn voided(mailer: &Mailer, about: About<'_>, transfer: &Transfer) -> Resul
         return Ok(());
     };
     let content =
-        EmailContent::new(VOIDED, about, format!("Your ticket is no longer valid: {}", purchase.event), RECIPIENT)
-            .says("The person who bought this ticket has got the money back, or their payment failed.")
-            .says("Its code no longer works. Ask whoever sent it to you.")
+        EmailContent::new(VOIDED, about, t!("email-ticket-no-longer-valid", event = purchase.event), t!(RECIPIENT))
+            .says(t!("email-person-who-bought-ticket"))
+            .says(t!("email-code-no-longer-works"))
             .lists(purchase)
-            .leads_in(about, "Show your other tickets", "/my/tickets");
+            .leads_in(about, t!("email-show-your-other-tickets"), "/my/tickets");
     mailer.send(holder, &content).await
 }
 
 async fn listed(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let Some(purchase) = mailer.tickets(&[resale.ticket_id]).await? else { return Ok(()) };
     let price = money(resale.price, resale.currency);
-    let content = EmailContent::new(LISTED, about, format!("Listed for resale: {}", purchase.event), RESELLER)
-        .says(format!("When it sells, {price} is refunded to the card that you paid with."))
-        .says("Your code does not work while the ticket is listed. To use it yourself, withdraw the listing.")
-        .lists(purchase)
-        .leads_in(about, "Show the listing", &format!("{}/resell", page(resale.ticket_id)));
+    let content =
+        EmailContent::new(LISTED, about, t!("email-listed-for-resale-event", event = purchase.event), t!(RESELLER))
+            .says(t!("email-when-sells-refunded-card", price))
+            .says(t!("email-code-does-not-work"))
+            .lists(purchase)
+            .leads_in(about, t!("email-show-the-listing"), &format!("{}/resell", page(resale.ticket_id)));
     mailer.send(resale.user_id, &content).await
 }
 
@@ -142,11 +162,11 @@ async fn listed(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
 async fn sold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<(), HandlerError> {
     let Some(refund) = resale.refund.map(|refund| money(refund, resale.currency)) else { return Ok(()) };
     let Some(purchase) = mailer.tickets(&[resale.ticket_id]).await? else { return Ok(()) };
-    let content = EmailContent::new(SOLD, about, format!("Your ticket has sold: {}", purchase.event), RESELLER)
-        .says(format!("We are refunding {refund} to the card that you paid with."))
-        .says("The buyer has a code of their own. Yours no longer works, in an email or on paper.")
+    let content = EmailContent::new(SOLD, about, t!("email-ticket-sold-event", event = purchase.event), t!(RESELLER))
+        .says(t!("email-refunding-card-paid", refund))
+        .says(t!("email-buyer-code-their-own"))
         .lists(purchase)
-        .leads_in(about, "Show the order", &format!("/orders/{}", resale.order_id));
+        .leads_in(about, t!("email-show-the-order"), &format!("/orders/{}", resale.order_id));
     mailer.send(resale.user_id, &content).await
 }
 
@@ -157,19 +177,19 @@ async fn unsold(mailer: &Mailer, about: About<'_>, resale: &Resale) -> Result<()
     let line = order_line(mailer, resale).await?;
     let is_used = line.admitted_at.is_some();
     let why = match resale.reason {
-        Some(OfferEnd::NotCaptured) => "The buyer's payment failed, so the listing has ended.",
-        Some(OfferEnd::Expired) => "Nobody bought it in time, so the listing has ended.",
-        _ if is_used => "The ticket was used at the door, so the listing has ended.",
+        Some(OfferEnd::NotCaptured) => t!("email-buyer-payment-failed-listing"),
+        Some(OfferEnd::Expired) => t!("email-nobody-bought-in-time"),
+        _ if is_used => t!("email-ticket-used-at-door"),
         _ if forbids_resale(mailer, line.show_id).await? => {
-            "The organiser no longer allows resale, so the listing has ended."
+            t!("email-organiser-no-longer-allows")
         }
-        _ => "The listing has ended, because your payment cannot be refunded for a resale at the moment.",
+        _ => t!("email-listing-ended-payment-cannot"),
     };
-    let content = EmailContent::new(UNSOLD, about, format!("Your ticket was not resold: {}", purchase.event), RESELLER)
+    let content = EmailContent::new(UNSOLD, about, t!("email-ticket-not-resold", event = purchase.event), t!(RESELLER))
         .says(why)
-        .says(if is_used { "Nothing is refunded." } else { "The ticket is still yours, and your code works again." })
+        .says(if is_used { t!("email-nothing-is-refunded") } else { t!("email-ticket-still-yours-code") })
         .lists(purchase)
-        .leads_in(about, "Show your ticket", &page(resale.ticket_id));
+        .leads_in(about, t!("email-show-your-ticket"), &page(resale.ticket_id));
     mailer.send(resale.user_id, &content).await
 }
 

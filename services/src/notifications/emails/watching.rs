@@ -18,7 +18,9 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         {
             tell_watchers(mailer, received, about, ticket.price).await
         }
-        (EventType::LineOffered, Body::Place(place)) => offer(mailer, about, place).await,
+        (EventType::LineOffered, Body::Place(place)) => {
+            mailer.locale_of(place.user_id, None).await?.scope(offer(mailer, about, place)).await
+        }
         _ => Ok(()),
     }
 }
@@ -33,20 +35,21 @@ async fn tell_watchers(
 ) -> Result<(), HandlerError> {
     let ticket = TicketId(about.entity);
     let path = format!("/api/services/tickets/{ticket}/watchers");
-    let (mut cursor, mut content, mut told) = (None::<String>, None::<EmailContent>, Ok(()));
+    let (mut cursor, mut changed, mut told) = (None::<String>, None::<TicketView>, Ok(()));
     loop {
         let page = found(mailer.api.page::<UserId>(&path, cursor.as_deref()).await)?;
         let Some((watchers, next)) = page else { return Ok(()) };
         // Most tickets have no watchers, so the ticket is looked up only if there is one.
-        if content.is_none() && !watchers.is_empty() {
+        if changed.is_none() && !watchers.is_empty() {
             debounce(received)?;
             let view = TicketView::read(&mailer.api, ticket).await?;
             let Some(mut view) = view.filter(|view| view.price_version <= about.version) else { return Ok(()) };
             view.price = price;
-            content = Some(price_changed(about, ticket, &view));
+            changed = Some(view);
         }
         for watcher in watchers {
-            let Some(content) = content.clone() else { break };
+            let Some(view) = &changed else { break };
+            let content = mailer.locale_of(watcher, None).await?.with(|| price_changed(about, ticket, view));
             told = told.and(tell_watcher(mailer, watcher, ticket, content).await);
         }
         match next {
@@ -76,11 +79,11 @@ async fn tell_watcher(
 }
 
 fn price_changed(about: About<'_>, ticket: TicketId, view: &TicketView) -> EmailContent {
-    let subject = format!("Now {}: {}", money(view.price, view.currency), view.details.event_and_day());
-    let reason = "You receive this because you watch this ticket. You can stop that on its page.";
-    let content = EmailContent::new(PRICE_CHANGED, about, subject, reason)
-        .says("The price of a ticket that you watch has changed.");
-    about_ticket(content, "Show the ticket", ticket, view)
+    let subject =
+        t!("email-now-price-event", price = money(view.price, view.currency), event = view.details.event_and_day());
+    let reason = t!("email-watch-ticket-can-stop");
+    let content = EmailContent::new(PRICE_CHANGED, about, subject, reason).says(t!("email-price-ticket-watch-changed"));
+    about_ticket(content, t!("email-show-the-ticket"), ticket, view)
 }
 
 async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Result<(), HandlerError> {
@@ -89,11 +92,11 @@ async fn offer(mailer: &Mailer, about: About<'_>, place: &types::Place) -> Resul
     let Some(until) = until.filter(|_| place.status == PlaceStatus::Offered) else { return Ok(()) };
     let Some(view) = TicketView::read(&mailer.api, place.ticket_id).await? else { return Ok(()) };
     let span = duration(until.ms.saturating_sub(about.time_ms));
-    let reason = "You receive this because you are in the line for this ticket. You can leave the line on its page.";
-    let content = EmailContent::new(OFFER, about, format!("It is your turn: {}", view.details.event_and_day()), reason)
-        .says(format!("The ticket that you are waiting for is free again. It is kept for you for {span}."))
-        .says("After that it is offered to the next in line.");
-    mailer.send(place.user_id, &about_ticket(content, "Buy it", place.ticket_id, &view)).await
+    let reason = t!("email-in-line-ticket-can");
+    let content = EmailContent::new(OFFER, about, t!("email-turn-event", event = view.details.event_and_day()), reason)
+        .says(t!("email-ticket-waiting-free-again", duration = span))
+        .says(t!("email-after-offered-next-in"));
+    mailer.send(place.user_id, &about_ticket(content, t!("buy-it"), place.ticket_id, &view)).await
 }
 
 /// Ends the email with a ticket and a link to its page, where the recipient can also stop such emails.

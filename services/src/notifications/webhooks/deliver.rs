@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
-use holdfast_events::consumer::{Handler, HandlerError, OnGap, Received};
+use holdfast_events::consumer::{Handler, HandlerError, Received};
 use holdfast_events::wire::{Body, Message, Time};
 use holdfast_ledger::id::Id;
 use serde::Serialize;

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::*;
 
-fn link(purpose: &str) -> Value {
+pub(super) fn link(purpose: &str) -> Value {
     let url = format!("https://tickets.example.org/auth/{purpose}?token=abc");
     json!({ "purpose": purpose, "url": url, "expiresAt": "2023-11-14T23:13:20.000Z" })
 }

@@ -10,7 +10,7 @@ fn job_path(job: u32) -> String {
 }
 
 /// Describes a job whose show is on this day of April 2031.
-fn announce(routes: &Routes, job: u32, day: u32, message: &str) {
+pub(super) fn announce(routes: &Routes, job: u32, day: u32, message: &str) {
     let starts_at = format!("2031-04-{day:02}T19:00:00.000Z");
     let show = json!({
         "superseded": false, "message": message, "name": "Quartet", "venue": "Wigmore Hall", "timeZone": "UTC",
@@ -20,12 +20,12 @@ fn announce(routes: &Routes, job: u32, day: u32, message: &str) {
     routes.change_ticket(json!({ "startsAt": starts_at, "timeZone": "UTC" }));
 }
 
-fn payer() -> Recipient {
+pub(super) fn payer() -> Recipient {
     Recipient { order: Some(order()), is_paid: true, held: 1, tickets: vec![ticket()], refunds: Vec::new() }
 }
 
 /// Returns the only notice of a job.
-fn notice(job: u32, kind: JobKind, recipient: Recipient) -> Event {
+pub(super) fn notice(job: u32, kind: JobKind, recipient: Recipient) -> Event {
     let body = EventBody::Notice { show: ShowId(id(20)), job: JobId(id(job)), kind, user: buyer(), recipient };
     event(EventType::NoticeCreated, id(1_000 + job), 0, body)
 }

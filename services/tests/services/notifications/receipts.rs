@@ -6,7 +6,7 @@ use holdfast_ledger::entities::{RefundReason, RefundStatus};
 use super::refunds::refund;
 use super::*;
 
-fn document(kind: &str, label: &str, issued_ms: u64) -> Value {
+pub(super) fn document(kind: &str, label: &str, issued_ms: u64) -> Value {
     json!({
         "kind": kind, "label": label, "orderId": order(), "issuedAt": rfc3339(issued_ms), "method": "card",
         "seller": { "name": "Riverside", "legalName": "Riverside Ltd", "address": "1 Quay\nBasel", "taxNumber": "CHE-1" },

@@ -3,7 +3,7 @@
 use super::transfers::{holds, only, sent};
 use super::*;
 
-fn requested(version: u64) -> Event {
+pub(super) fn requested(version: u64) -> Event {
     let body = EventBody::User { user: buyer(), banned: false, erased: false, verified: false, epoch: 0 };
     event(EventType::UserTicketsRequested, buyer().0, version, body)
 }

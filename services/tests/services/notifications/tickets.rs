@@ -46,7 +46,7 @@ async fn sent_for(routes: &Routes, event: &Event) -> SentEmails {
 }
 
 /// Returns the headers and the decoded body of each part of this type.
-fn parts(email: &Email, content_type: &str) -> Vec<(String, Vec<u8>)> {
+pub(super) fn parts(email: &Email, content_type: &str) -> Vec<(String, Vec<u8>)> {
     let text = String::from_utf8(email.bytes().to_vec()).expect("ASCII");
     // The line above the signature is no boundary.
     let text = text.replace("\r\n--\r\n", "\r\n");

@@ -10,13 +10,13 @@ fn friend() -> UserId {
     UserId(id(20))
 }
 
-fn transfer(event_type: EventType, number: u32, status: TransferStatus) -> Event {
+pub(super) fn transfer(event_type: EventType, number: u32, status: TransferStatus) -> Event {
     let (tickets, ends_ms) = (vec![(ticket(), 1)], TIME_MS + 7 * 86_400_000);
     let body = EventBody::Transfer { sender: buyer(), tickets, status, ends_ms, by_email: true };
     event(event_type, id(number), u64::from(status != TransferStatus::Offered), body)
 }
 
-fn resale(event_type: EventType, number: u32, status: ResaleStatus) -> Event {
+pub(super) fn resale(event_type: EventType, number: u32, status: ResaleStatus) -> Event {
     let (reseller, order, ticket, listing) = (buyer(), order(), ticket(), TicketId(id(21)));
     let (price_minor, currency, ends_ms) = (1500, Currency::USD, TIME_MS + 86_400_000);
     let body = EventBody::Resale { reseller, order, ticket, listing, price_minor, currency, status, ends_ms };

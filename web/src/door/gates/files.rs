@@ -12,13 +12,15 @@ use axum::routing::get;
 use http::{StatusCode, header};
 use xxhash_rust::xxh3::Xxh3;
 
+use crate::ui::script_texts::{self, PerLanguage};
+
 macro_rules! files {
     ($($name:literal),+ $(,)?) => {
         [$(($name, include_str!(concat!("../../../assets/", $name)))),+]
     };
 }
 
-const FILES: [(&str, &str); 10] = files![
+const FILES: [(&str, &str); 11] = files![
     "door.css",
     "verify.js",
     "gate.js",
@@ -27,6 +29,7 @@ const FILES: [(&str, &str); 10] = files![
     "gate-store.js",
     "gate-sync.js",
     "camera.js",
+    "texts.js",
     "vendor/qr/decode.js",
     "vendor/qr/index.js",
 ];
@@ -46,6 +49,13 @@ pub fn path(name: &str) -> String {
 /// Returns the URLes of the modules that the gate's page needs, so that it can save them for offline use.
 pub fn gate_modules() -> Vec<String> {
     FILES.iter().filter(|(name, _)| name.ends_with(".js") && *name != "verify.js").map(|(name, _)| path(name)).collect()
+}
+
+/// Returns the messages of these scripts in the current language.
+pub fn texts() -> &'static str {
+    static TEXTS: PerLanguage<String> = PerLanguage::new();
+    let own = FILES.iter().filter(|(name, _)| name.ends_with(".js") && !name.starts_with("vendor/"));
+    TEXTS.current(|| script_texts::json(own.map(|(_, script)| *script)))
 }
 
 pub fn routes() -> Router {

@@ -7,6 +7,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::for_pages::GATE_TOKEN;
+use holdfast_language::t;
 use http::{HeaderValue, StatusCode, Uri};
 
 use super::files;
@@ -131,5 +132,5 @@ pub async fn scan(visit: Visit, Path(link): Path<(String, String)>, form: Form) 
 pub async fn undo(visit: Visit, Path(link): Path<(String, String)>, form: Form) -> Result<Response, PageError> {
     let staff = Staff::new(visit, link)?;
     let undone = views::undo(&staff.api, &staff.show, &form).await;
-    staff.respond(undone, |shown, ()| shown.notice = "Undone. The ticket can be scanned again.").await
+    staff.respond(undone, |shown, ()| shown.notice = t!("door-undone-ticket-can-scanned")).await
 }

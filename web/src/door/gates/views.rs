@@ -1,5 +1,6 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
+use holdfast_language::t;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -11,37 +12,31 @@ use crate::ui::views::{Seat, SeatExt};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
 
 /// The heading and the explanation of each rejection reason. The gate's script reads them from the page.
-pub const REASONS: [(&str, &str, &str); 16] = [
-    ("admitted", "Already in", "A ticket counts once."),
-    ("refunded", "Refunded", "The money for this ticket went back."),
-    (
-        "transferred",
-        "Transferred",
-        "This code was replaced, by a transfer or a corrected email address. The holder has a newer one.",
-    ),
-    ("listed", "Listed for resale", "The code is valid again if its holder withdraws the listing."),
-    ("exchanged", "Exchanged", "The buyer has got another ticket for it."),
-    ("resold", "Resold", "Its buyer has the valid code."),
-    ("cancelled", "Event cancelled", "No ticket of this event is valid."),
-    ("other_show", "For another event", "It was not used up."),
-    ("other_seller", "Not one of your tickets", "Another seller sold it. It was not used up."),
-    ("other_day", "For another day", "It was not used up. If you admit its holder today, it is void on its own day."),
-    ("undone", "This scan was undone", "Scan the ticket again."),
-    ("malformed", "Not a ticket", "This is no ticket of ours. Make sure that the text is complete."),
-    ("forged", "Not a valid ticket", "The code was changed, or made elsewhere."),
-    (
-        "unknown_key",
-        "Cannot be checked",
-        "Its key is unknown. Ask the guest to open the ticket again, or look them up by name.",
-    ),
-    ("unknown_order", "Not a valid ticket", "No paid order belongs to it."),
-    ("not_complete", "Not paid", "No paid order belongs to it."),
-];
+pub fn reasons() -> [(&'static str, &'static str, &'static str); 16] {
+    [
+        ("admitted", t!("already-in"), t!("door-a-ticket-counts-once")),
+        ("refunded", t!("refunded"), t!("door-money-ticket-went-back")),
+        ("transferred", t!("transferred"), t!("door-code-replaced-by-transfer")),
+        ("listed", t!("door-listed-for-resale"), t!("door-code-valid-again-if")),
+        ("exchanged", t!("exchanged"), t!("door-buyer-got-another-ticket")),
+        ("resold", t!("resold"), t!("door-buyer-valid-code")),
+        ("cancelled", t!("event-cancelled"), t!("door-no-ticket-event-valid")),
+        ("other_show", t!("door-for-another-event"), t!("door-not-used-up")),
+        ("other_seller", t!("door-not-one-tickets"), t!("door-another-seller-sold-not")),
+        ("other_day", t!("door-for-another-day"), t!("door-not-used-up-if")),
+        ("undone", t!("door-this-scan-was-undone"), t!("door-scan-the-ticket-again")),
+        ("malformed", t!("door-not-a-ticket"), t!("door-no-ticket-ours-make")),
+        ("forged", t!("door-not-a-valid-ticket"), t!("door-code-changed-or-made")),
+        ("unknown_key", t!("door-cannot-be-checked"), t!("door-key-unknown-ask-guest")),
+        ("unknown_order", t!("door-not-a-valid-ticket"), t!("door-no-paid-order-belongs")),
+        ("not_complete", t!("not-paid"), t!("door-no-paid-order-belongs")),
+    ]
+}
 
 /// Returns the heading and the explanation of a reason, also of one that a newer node has sent.
 pub fn message(reason: &str) -> (&'static str, &'static str) {
-    let known = REASONS.iter().find(|(name, ..)| *name == reason);
-    known.map_or(("Not valid", ""), |&(_, heading, explanation)| (heading, explanation))
+    let known = reasons().into_iter().find(|(name, ..)| *name == reason);
+    known.map_or((t!("not-valid"), ""), |(_, heading, explanation)| (heading, explanation))
 }
 
 #[derive(Deserialize)]
@@ -147,9 +142,9 @@ impl DoorTicket {
     pub fn holder(&self) -> &str {
         match (&self.name, self.email.as_deref()) {
             (Some(name), _) => name,
-            (None, Some("")) => "No name",
+            (None, Some("")) => t!("no-name"),
             (None, Some(email)) => email,
-            (None, None) => "Erased account",
+            (None, None) => t!("erased-account"),
         }
     }
 
@@ -184,15 +179,17 @@ impl Conflict {
     }
 
     pub fn heading(&self) -> &'static str {
-        if self.admitted_at.is_some() { "Double entry" } else { message(&self.reason).0 }
+        if self.admitted_at.is_some() { t!("double-entry") } else { message(&self.reason).0 }
     }
 
     /// `Let in offline at 19:52, Door 2; also in at 19:49, Door 1`
     pub fn story(&self, door: &Door) -> String {
-        let offline = format!("Let in offline at {}", door.time_and_gate(&self.scanned_at, Some(&self.gate)));
+        let entry = door.time_and_gate(&self.scanned_at, Some(&self.gate));
         match &self.admitted_at {
-            Some(at) => format!("{offline}; also in at {}", door.time_and_gate(at, self.admitted_gate.as_deref())),
-            None => offline,
+            Some(at) => {
+                t!("door-let-in-offline-at", entry, other = door.time_and_gate(at, self.admitted_gate.as_deref()))
+            }
+            None => t!("door-let-in-offline-at-entry", entry),
         }
     }
 }
@@ -230,9 +227,9 @@ impl Scanned {
     pub fn heading(&self, door: &Door) -> String {
         let entry = self.ticket.as_ref().and_then(|ticket| door.entry_of(ticket));
         match (self.reason.as_str(), entry, &self.starts_at) {
-            _ if self.admitted => "Come in".into(),
-            ("admitted", Some(entry), _) => format!("Already in at {entry}"),
-            ("other_day", _, Some(start)) => format!("For another day: {}", door.at_venue(start).day),
+            _ if self.admitted => t!("come-in").into(),
+            ("admitted", Some(entry), _) => t!("door-already-in-at-entry", entry),
+            ("other_day", _, Some(start)) => t!("door-for-another-day-day", day = door.at_venue(start).day),
             (reason, ..) => message(reason).0.into(),
         }
     }
@@ -241,7 +238,7 @@ impl Scanned {
         let explanation = message(&self.reason).1;
         match (self.reason.as_str(), &self.event_name, self.starts_at.as_ref().map(|start| door.at_venue(start))) {
             ("other_show", Some(name), Some(start)) => {
-                format!("This is for {name}, {}, {}. {explanation}", start.day, start.clock)
+                t!("door-not-used-up-used-up", name, day = start.day, clock = start.clock)
             }
             _ => explanation.into(),
         }

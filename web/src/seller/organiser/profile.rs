@@ -14,8 +14,8 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::visit::{Visit, go};
 
 const PATH: &str = "/api/organisers/me";
-const FIELDS: [&str; 8] =
-    ["name", "legalName", "address", "taxNumber", "taxNote", "contactEmail", "termsUrl", "privacyUrl"];
+const FIELDS: [&str; 9] =
+    ["name", "legalName", "address", "taxNumber", "taxNote", "language", "contactEmail", "termsUrl", "privacyUrl"];
 
 #[derive(Template)]
 #[template(path = "sell_profile.html")]

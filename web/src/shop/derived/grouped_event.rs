@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
+use holdfast_language::t;
+
 use crate::ui::money::{self, AmountExt, Count};
 use crate::ui::views::{Card, Seat, SeatExt, Ticket};
 use crate::ui::when::{Moment, MomentExt};
@@ -94,7 +96,7 @@ impl GroupedEvent {
     /// `from $45.00`, or the price of the only ticket.
     pub fn price(&self) -> String {
         let lowest = money::of_minor(self.lowest_minor, &self.currency);
-        if self.tickets == Count(1) { lowest } else { format!("from {lowest}") }
+        if self.tickets == Count(1) { lowest } else { t!("from-price", price = lowest) }
     }
 }
 

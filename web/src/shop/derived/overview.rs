@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_language::t;
+
 use crate::ui::money;
 use crate::ui::money::AmountExt;
 use crate::ui::views::{Counts, Seat, Ticket};
@@ -48,7 +50,7 @@ impl Overview {
 
     /// `from $20.00`; `None` if nothing can be bought.
     pub fn price(&self) -> Option<String> {
-        Some(format!("from {}", money::of_minor(self.lowest_minor?, &self.currency)))
+        Some(t!("from-price", price = money::of_minor(self.lowest_minor?, &self.currency)))
     }
 }
 

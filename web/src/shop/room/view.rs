@@ -1,6 +1,7 @@
 //! A room's status document as pages read it, and a visitor's position in it.
 
 use data_encoding::HEXLOWER;
+use holdfast_language::t;
 use holdfast_ledger::entities::{Rank, RoomQueue, RoomToken, TokenSpan};
 use serde::Deserialize;
 
@@ -84,11 +85,11 @@ impl Room {
     /// Returns the status in words, and the tone of its tag.
     pub fn tag(&self) -> (&'static str, &'static str) {
         match self.status.as_str() {
-            "scheduled" => ("Opens with the sale", "wait"),
-            "open" => ("Letting people in", "good"),
-            "paused" => ("Paused: no ticket is free", "wait"),
-            "sold_out" => ("Sold out", "off"),
-            _ => ("Closed", "off"),
+            "scheduled" => (t!("room-opens-with-the-sale"), "wait"),
+            "open" => (t!("room-letting-people-in"), "good"),
+            "paused" => (t!("room-paused-no-ticket-free"), "wait"),
+            "sold_out" => (t!("sold-out"), "off"),
+            _ => (t!("closed"), "off"),
         }
     }
 

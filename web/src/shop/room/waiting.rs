@@ -11,6 +11,7 @@ use data_encoding::HEXLOWER;
 use holdfast_api::app::signing_key::base64url_decode;
 use holdfast_api::for_pages::session::cookies;
 use holdfast_api::for_pages::{room_cookie, room_cookie_name};
+use holdfast_language::t;
 use holdfast_ledger::entities::RoomToken;
 use holdfast_ledger::limits::ROOM_TURN_MS;
 use http::{HeaderMap, StatusCode, header};
@@ -33,7 +34,7 @@ const RELOAD_S_MIN: u64 = 5;
 const RELOAD_S_MAX: u64 = 30;
 /// Rejections after which only a new token helps.
 const SPENT: [&str; 4] = ["turn_missed", "rank_used", "foreign_token", "invalid_token"];
-const TURN_IS_OVER: &str = "Your turn is over; join the waiting room again";
+const TURN_IS_OVER: &str = "room-turn-over-join-waiting";
 
 #[derive(Template)]
 #[template(path = "room.html")]
@@ -73,8 +74,8 @@ impl RoomPage {
     /// `assets/room.js` has the same words.
     fn wait_message(&self) -> String {
         match self.wait_s().div_ceil(60) {
-            0 | 1 => "Under a minute".into(),
-            minutes => format!("{} min", Count(minutes)),
+            0 | 1 => t!("room-under-a-minute").into(),
+            minutes => t!("count-min", count = minutes),
         }
     }
 
@@ -155,7 +156,7 @@ async fn render(
         Some(Some(Position::Behind(ahead))) => ("line", ahead),
         Some(Some(Position::Called)) => ("turn", 0),
     };
-    let alert = error.map(PageError::message).or(is_over.then_some(TURN_IS_OVER)).filter(|_| phase != "sold_out");
+    let alert = error.map(PageError::message).or(is_over.then_some(t!(TURN_IS_OVER))).filter(|_| phase != "sold_out");
     let shown = RoomPage {
         chrome: Chrome::new(visit, "home"),
         phase,

@@ -5,6 +5,7 @@
 
 use axum::extract::Query;
 use holdfast_api::model::prices::PriceClosed;
+use holdfast_language::t;
 use http::{HeaderValue, StatusCode, Uri};
 use percent_encoding::percent_decode_str;
 
@@ -17,8 +18,8 @@ use crate::ui::visit::Visit;
 /// The name of the code in queries and forms.
 pub const CODE: &str = "code";
 const COOKIE: &str = "holdfast_code";
-const WRONG: &str = "This code is not valid for this event.";
-const TOO_MANY: &str = "Too many wrong codes came from your network. Try again in a few minutes.";
+const WRONG: &str = "event-code-not-valid-event";
+const TOO_MANY: &str = "event-too-many-wrong-codes";
 
 /// The buyer's code.
 #[derive(Default)]
@@ -83,10 +84,10 @@ impl BuyersShow {
         let is_valid = has_coded_price(&show);
         let code = match (is_limited, is_valid) {
             (true, _) => {
-                return Ok(BuyersShow { show, paused, code: Code { valid: String::new(), problem: TOO_MANY } });
+                return Ok(BuyersShow { show, paused, code: Code { valid: String::new(), problem: t!(TOO_MANY) } });
             }
             (false, true) => Code { valid: code, problem: "" },
-            (false, false) => Code { valid: String::new(), problem: if code.is_empty() { "" } else { WRONG } },
+            (false, false) => Code { valid: String::new(), problem: if code.is_empty() { "" } else { t!(WRONG) } },
         };
         remember(visit, &show, &code.valid);
         Ok(BuyersShow { show, paused, code })

@@ -1,8 +1,11 @@
 //! Tickets of an open show that are offered together.
 
+use holdfast_intake::display;
+use holdfast_language::t;
+
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::views::{SeatExt, Ticket, in_one_line, seat_label};
+use crate::ui::views::{SeatExt, Ticket, in_one_line};
 
 /// Precedes the kind of a group in its form field.
 const KIND: &str = "kind:";
@@ -24,9 +27,12 @@ impl Group {
         let (first, last) = (self.first(), &self.tickets[self.tickets.len() - 1]);
         match (seat_number(first), &last.seat.seat) {
             (Some(_), Some(other)) if self.tickets.len() > 1 => {
-                let area = seat_label(first.seat.section.as_deref(), first.seat.row.as_deref(), None);
-                let label = if area.is_empty() { "Seats".into() } else { format!("{area}, seats") };
-                format!("{label} {}–{other}", first.seat.seat.as_deref().unwrap_or_default())
+                let range = format!("{}–{other}", first.seat.seat.as_deref().unwrap_or_default());
+                display::seats(
+                    first.seat.section.as_deref(),
+                    first.seat.row.as_deref(),
+                    Some((&range, self.tickets.len())),
+                )
             }
             (Some(_), _) => first.place(),
             (None, _) => in_one_line(&[first.title.clone(), first.seat.place_beside(&first.title)]),
@@ -35,7 +41,7 @@ impl Group {
 
     /// `2 tickets · $124.00`
     pub fn summary(&self) -> String {
-        format!("{} ticket{} · {}", self.tickets.len(), if self.tickets.len() == 1 { "" } else { "s" }, self.total())
+        in_one_line(&[t!("count-tickets", count = self.tickets.len()), self.total()])
     }
 
     pub fn venue(&self) -> &str {
@@ -48,7 +54,7 @@ impl Group {
         let shown = |ticket: Option<&Ticket>| ticket.map(Ticket::price).unwrap_or_default();
         let lowest = shown(self.tickets.iter().min_by_key(minor));
         let highest = shown(self.tickets.iter().max_by_key(minor));
-        if lowest == highest { format!("{lowest} each") } else { format!("{lowest} to {highest} each") }
+        if lowest == highest { t!("lowest-each", lowest) } else { t!("event-lowest-to-highest-each", lowest, highest) }
     }
 
     pub fn total(&self) -> String {

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_language::t;
+
 use crate::client::api::encoded;
 use crate::ui::money::Count;
 use crate::ui::views::{Order, OrderExt, Place, Standing, Ticket};
@@ -63,15 +65,16 @@ async fn own_pages(visit: &Visit, tickets: &[Ticket]) -> BTreeMap<String, OwnPag
     let Some(viewer) = &visit.viewer else { return BTreeMap::new() };
     let of_ticket = |id: &str, words| (id.to_string(), OwnPage { path: format!("/tickets/{id}"), words });
     let sold = tickets.iter().filter(|ticket| ticket.user_id == viewer.id);
-    let mut own: BTreeMap<String, OwnPage> = sold.map(|ticket| of_ticket(&ticket.id, "You sell it")).collect();
+    let mut own: BTreeMap<String, OwnPage> =
+        sold.map(|ticket| of_ticket(&ticket.id, t!("event-you-sell-it"))).collect();
     let places: Vec<Place> = visit.api.get("/api/line?consistency=stale").uncounted().json().await.unwrap_or_default();
     for place in places.iter().filter(|place| place.status != Standing::Elsewhere) {
-        let words = if place.is_offered() { "It is your turn" } else { "Your place in line" };
+        let words = if place.is_offered() { t!("event-it-is-your-turn") } else { t!("event-your-place-in-line") };
         own.extend([of_ticket(&place.ticket_id, words)]);
     }
     let orders: Vec<Order> = visit.api.get(ORDERS).uncounted().json().await.unwrap_or_default();
     for order in orders.iter().filter(|order| order.is_payable() || order.is_with_bank()) {
-        let page = || OwnPage { path: format!("/orders/{}", order.id), words: "Go on with your order" };
+        let page = || OwnPage { path: format!("/orders/{}", order.id), words: t!("event-go-on-order") };
         own.extend(order.tickets.iter().map(|line| (line.id.to_string(), page())));
     }
     own

@@ -3,6 +3,7 @@
 //! Prices that follow one another, such as early bird, advance and the standard one, are *steps*. They are one kind.
 
 use holdfast_api::model::prices::PriceClosed;
+use holdfast_language::t;
 use serde_json::{Value, json};
 
 use super::code::{BuyersShow, CODE};
@@ -21,7 +22,7 @@ const NAMED: &str = "named-";
 const SEEN: &str = "seen-";
 /// A price says how many tickets are left at it from this number down.
 const FEW_LEFT: u32 = 10;
-pub const PRICE_CHANGED: &str = "The price has changed meanwhile. Nothing is held yet: these are the prices now";
+pub const PRICE_CHANGED: &str = "event-price-changed-meanwhile-nothing";
 
 /// One price of a category.
 pub struct Kind {
@@ -50,11 +51,11 @@ fn note(show: &Show, named: &NamedPrice) -> String {
         format!("{}, {}", time.day, time.clock)
     };
     match (named.closed, named.left, &named.from, &named.until) {
-        (Some(PriceClosed::NotStarted), _, Some(from), _) => format!("From {}", at(from)),
-        (Some(PriceClosed::Ended), ..) => "No longer on sale".into(),
-        (Some(_), ..) => "Sold out".into(),
-        (None, Some(left @ ..=FEW_LEFT), ..) => format!("Only {left} left at this price"),
-        (None, _, _, Some(until)) => format!("Until {}", at(until)),
+        (Some(PriceClosed::NotStarted), _, Some(from), _) => t!("from-time", time = at(from)),
+        (Some(PriceClosed::Ended), ..) => t!("event-no-longer-on-sale").into(),
+        (Some(_), ..) => t!("sold-out").into(),
+        (None, Some(left @ ..=FEW_LEFT), ..) => t!("event-only-left-at-price", count = left),
+        (None, _, _, Some(until)) => t!("until-time", time = at(until)),
         (None, ..) => String::new(),
     }
 }
@@ -103,7 +104,8 @@ fn steps_note(show: &Show, category: &Category) -> String {
     let later: Vec<String> = later.chain(current.map(|_| show.price(&category.price))).collect();
     let now =
         current.into_iter().flat_map(|named| [named.name.clone(), note(show, named)]).filter(|part| !part.is_empty());
-    now.chain((!later.is_empty()).then(|| format!("Later: {}", later.join(", then ")))).collect::<Vec<_>>().join(". ")
+    let later = later.into_iter().reduce(|first, next| t!("event-first-then-next", first, next));
+    now.chain(later.map(|prices| t!("later-prices", prices))).collect::<Vec<_>>().join(". ")
 }
 
 impl Kind {
@@ -245,10 +247,10 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
         return Ok(None);
     }
     if fingerprint(show, category) != seen {
-        return Err(PageError::bad("price_changed", PRICE_CHANGED));
+        return Err(PageError::bad("price_changed", t!(PRICE_CHANGED)));
     }
     if named.len() > tickets {
-        return Err(PageError::bad("invalid", &format!("You chose {} prices for {tickets} tickets", named.len())));
+        return Err(PageError::bad("invalid", &t!("event-chose-prices-tickets", count = named.len(), tickets)));
     }
     let amounts = current_amounts(show, category, tickets - named.len());
     named.extend(current_steps(show, category, amounts.len()));
@@ -266,16 +268,16 @@ pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Order, bool)
         return Err(PageError::bad("wrong_code", code.problem));
     }
     if !is_by_kind(form) && show.categories.iter().all(|category| category.id != category_id(form)) {
-        return Err(PageError::bad("required", "Choose one of the categories"));
+        return Err(PageError::bad("required", t!("event-choose-one-categories")));
     }
     if !(1..=party_max(&show)).contains(&quantity(form)) {
-        return Err(PageError::bad("invalid", &format!("Choose 1 to {} tickets", party_max(&show))));
+        return Err(PageError::bad("invalid", &t!("event-choose-to-count-tickets", count = party_max(&show))));
     }
     let parties = show.categories.iter().filter_map(|category| party(&show, category, form).transpose());
     let (parties, passes_limit): (Vec<Value>, Vec<bool>) = parties.collect::<Result<_, _>>()?;
     // A number for a price or a category that is gone must not become a smaller order.
     if parties.iter().filter_map(|party| party["quantity"].as_u64()).sum::<u64>() != quantity(form) as u64 {
-        return Err(PageError::bad("price_changed", PRICE_CHANGED));
+        return Err(PageError::bad("price_changed", t!(PRICE_CHANGED)));
     }
     let body = json!({ "parties": parties, CODE: code.valid });
     let key = form.key_for(&["category", STANDARD, NAMED, SEEN, CODE]);

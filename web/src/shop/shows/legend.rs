@@ -19,7 +19,8 @@ const SHAPES: [&str; 6] = [
 ];
 const RANGES_MAX: usize = 5;
 /// A plan marks seats by their category alone, so these words in its name select the marks.
-const RESTRICTED: [&str; 4] = ["restricted", "obstructed", "limited view", "partial view"];
+const RESTRICTED: [&str; 6] =
+    ["restricted", "obstructed", "limited view", "partial view", "eingeschränkt", "visibilidad reducida"];
 
 /// One line of the legend.
 pub struct Swatch {

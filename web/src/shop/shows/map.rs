@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use askama::Template;
 use holdfast_api::model::seat_maps::{MapView, VenuePictureView};
+use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
 use super::groups::price_minor;
@@ -223,7 +224,7 @@ impl SeatMap {
     }
 
     fn stage(&self) -> &'static str {
-        if self.is_large { "Field or stage" } else { "Stage" }
+        if self.is_large { t!("event-field-or-stage") } else { t!("stage") }
     }
 
     /// Returns whether several sections are drawn, but not where they are.
@@ -263,12 +264,12 @@ impl SeatMap {
             label,
         };
         let [nearer, further] = if self.plan.is_some() {
-            ["Nearer to the front", "Further back"]
+            [t!("event-nearer-to-the-front"), t!("further-back")]
         } else {
-            ["Previous sections", "More sections"]
+            [t!("previous-sections"), t!("more-sections")]
         };
         let all = (self.view.section.is_some() && self.sections > 1)
-            .then(|| Way { view: View::default(), label: "All sections" });
+            .then(|| Way { view: View::default(), label: t!("all-sections") });
         let ways = [
             all,
             self.view.part.checked_sub(1).map(|part| way(part, nearer)),

@@ -1,5 +1,6 @@
 //! One category of an organised show, as it is offered to a party.
 
+use holdfast_language::t;
 use serde::Deserialize;
 
 use super::kinds::{Kind, fingerprint, party_max, standard_field};
@@ -61,9 +62,9 @@ fn shortage(category: &Category, wanted: usize) -> Option<String> {
     match (category.counts.shortage(), category.largest_group) {
         (Some(words), _) => Some(words.to_string()),
         (None, largest) if largest >= wanted => None,
-        (None, 1) if category.seated => Some("Only single seats are left".into()),
-        (None, largest) if category.seated => Some(format!("At most {largest} seats together")),
-        (None, largest) => Some(format!("Only {largest} left")),
+        (None, 1) if category.seated => Some(t!("event-only-single-seats-left").into()),
+        (None, largest) if category.seated => Some(t!("event-at-most-count-seats", count = largest)),
+        (None, largest) => Some(t!("event-only-count-left", count = largest)),
     }
 }
 

@@ -7,6 +7,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_intake::price::{self, Expected, Price};
+use holdfast_language::t;
 use http::request::Parts;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -110,7 +111,7 @@ impl PageQuery {
             return Ok(None);
         };
         let read = price::read(&self.max_price, Expected::chosen(currency));
-        read.map(Some).map_err(|error| PageError::field("maxPrice", error.code, &error.message))
+        read.map(Some).map_err(|error| PageError::unread("maxPrice", error.code, &error.message))
     }
 }
 
@@ -172,13 +173,11 @@ impl OpenPage {
         let locked = error.member("ticketId").filter(|_| error.code() == "ticket_reserved");
         self.lost = locked.map(|ticket| format!("/tickets/{}", encoded(&ticket)));
         self.alert = match error.code() {
-            "price_changed" => "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into(),
+            "price_changed" => t!("event-price-changed-meanwhile-nothing-held").into(),
             "ticket_reserved" | "ticket_sold" if self.left == Count(0) => {
-                "Another buyer was a moment faster. Nothing is held.".into()
+                t!("event-another-buyer-moment-faster").into()
             }
-            "ticket_reserved" | "ticket_sold" => {
-                "Another buyer was a moment faster. Nothing is held yet: these seats are left.".into()
-            }
+            "ticket_reserved" | "ticket_sold" => t!("event-another-buyer-moment-faster-nothing").into(),
             _ => refusal_message(error),
         };
         page(error.status, &self)
@@ -212,11 +211,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
         wanted,
         form_state,
         groups,
-        notice: if asked.moved {
-            "This event has changed since your link was made. Check its date and venue."
-        } else {
-            ""
-        },
+        notice: if asked.moved { t!("event-changed-since-link") } else { "" },
         alert: String::new(),
         lost: None,
         key: fresh_key(),

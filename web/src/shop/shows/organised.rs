@@ -4,6 +4,7 @@
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_language::t;
 use http::request::Parts;
 use serde_json::json;
 use xxhash_rust::xxh3::xxh3_64;
@@ -173,7 +174,8 @@ async fn rejected(visit: &Visit, id: &str, form: &Form, error: PageError) -> Res
     if shown.offers.iter().any(|offer| offer.id == category_id(form) && offer.shortage.is_none()) {
         shown.chosen = category_id(form).to_string();
     }
-    let alert = if error.code() == "above_max_price" { format!("{PRICE_CHANGED}.") } else { refusal_message(&error) };
+    let alert =
+        if error.code() == "above_max_price" { format!("{}.", t!(PRICE_CHANGED)) } else { refusal_message(&error) };
     page(error.status, &OrganisedPage { alert, form_state: form.form_state(), ..shown })
 }
 

@@ -2,6 +2,7 @@
 
 use holdfast_api::model::seat_maps::OutlineView;
 use holdfast_intake::plan::layout::Bounds;
+use holdfast_language::t;
 use holdfast_ledger::entities::Point;
 
 use super::legend::Legend;
@@ -86,9 +87,9 @@ impl Tile {
             name: section.name.clone(),
             price: match prices().min_by_key(|class| class.minor) {
                 Some(lowest) if prices().all(|class| class.minor == lowest.minor) => lowest.price.clone(),
-                Some(lowest) => format!("from {}", lowest.price),
-                None if known.is_empty() => "Not on sale".into(),
-                None => "Sold out".into(),
+                Some(lowest) => t!("from-price", price = lowest.price),
+                None if known.is_empty() => t!("event-not-on-sale").into(),
+                None => t!("sold-out").into(),
             },
             lowest: prices().map(|class| (class.minor, class.price.clone())).min(),
             free: Count(free().map(|(free, _)| *free).sum()),
@@ -97,7 +98,7 @@ impl Tile {
     }
 
     pub fn caption(&self) -> &str {
-        if self.name.is_empty() { "Other seats" } else { &self.name }
+        if self.name.is_empty() { t!("other-seats") } else { &self.name }
     }
 }
 
@@ -160,8 +161,10 @@ impl Overview {
     /// `4,800 free, from £34.00`
     pub fn summary(tiles: &[&Tile]) -> String {
         match tiles.iter().filter_map(|tile| tile.lowest.as_ref()).min() {
-            Some((_, price)) => format!("{} free, from {price}", Count(tiles.iter().map(|tile| tile.free.0).sum())),
-            None => "Sold out".into(),
+            Some((_, price)) => {
+                t!("event-count-free-from-price", count = Count(tiles.iter().map(|tile| tile.free.0).sum()), price)
+            }
+            None => t!("sold-out").into(),
         }
     }
 }

@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
+use holdfast_language::t;
 use http::request::Parts;
 use http::{StatusCode, Uri};
 use serde_json::json;
@@ -47,15 +48,14 @@ impl SeatMapPage {
 
     /// Ticks the seats that are nearest to the ticked ones, of which `lost` is taken. Returns the message that says so.
     fn replace_lost(&mut self, lost: &str) -> String {
-        const LOST: &str = "Another buyer was faster, so nothing is held yet.";
         let Some(block) = self.map.part().and_then(|part| part.nearest(&self.map.ticked, lost)) else {
             self.map.ticked.retain(|ticket| ticket != lost);
-            return format!("{LOST} Choose other seats.");
+            return t!("event-another-buyer-faster-nothing").into();
         };
         let labels: Vec<&str> = block.seats.iter().map(|seat| seat.label.as_str()).collect();
         let place = seats_label(&block.segment.section, &block.segment.row, &labels);
         self.map.ticked = block.seats.iter().map(|seat| seat.ticket_id.clone()).collect();
-        format!("{LOST} We have chosen the nearest at the same price for you: {place}.")
+        t!("event-another-buyer-faster-nothing-held", place)
     }
 }
 
@@ -113,7 +113,7 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
     }
     let body = json!({ "tickets": order_lines(&form, &seats), CODE: form.get(CODE) });
     let locked = match seats.is_empty() {
-        true => Err(PageError::bad("required", "Choose at least one seat")),
+        true => Err(PageError::bad("required", t!("event-choose-at-least-one-seat"))),
         false => place(&visit, body, &form.key_for(&["seat", PRICE, CODE])).await,
     };
     let error = match locked {
@@ -134,7 +134,7 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
         shown.map.refresh(&visit, &shown.show).await?;
         shown.replace_lost(&lost)
     } else if error.code() == "price_changed" {
-        "A price has changed meanwhile. Nothing is held yet: these are the prices now.".into()
+        t!("event-price-changed-meanwhile-nothing-held").into()
     } else {
         refusal_message(&error)
     };

@@ -1,5 +1,6 @@
 //! The price of each seat that a buyer has ticked on the map of an organised show.
 
+use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use serde_json::{Value, json};
 
@@ -48,7 +49,7 @@ impl SeatPrices {
             let suggested = Kind::suggested(&kinds).map(|kind| &kind.field);
             let price = |kind: &Kind| SeatPrice {
                 value: format!("{}={}", kind.plain, kind.name),
-                label: format!("{}, {}", if kind.name.is_empty() { "Standard" } else { &kind.name }, kind.price),
+                label: format!("{}, {}", if kind.name.is_empty() { t!("standard") } else { &kind.name }, kind.price),
                 minor: kind.minor,
                 is_chosen: Some(&kind.field) == suggested,
             };

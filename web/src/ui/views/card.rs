@@ -1,5 +1,6 @@
 //! A show in a list, and at the top of its page: a picture or a poster, name, date, venue and the lowest price.
 
+use holdfast_language::t;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::seat::{Seat, SeatExt};
@@ -39,7 +40,7 @@ pub struct Card {
 impl Card {
     pub fn of(show: &Show) -> Card {
         let off = show.closed_label().or_else(|| show.counts.shortage().map(str::to_string));
-        let scarce = show.counts.is_scarce().then(|| Tag { tone: "wait", words: "Few left".into() });
+        let scarce = show.counts.is_scarce().then(|| Tag { tone: "wait", words: t!("few-left").into() });
         Card {
             path: show.path(),
             name: show.name.clone(),
@@ -61,7 +62,7 @@ impl Card {
             starts: seat.starts()?,
             venue: seat.venue.as_deref().unwrap_or_default().to_string(),
             picture: None,
-            tag: price.is_none().then(|| Tag { tone: "off", words: "No tickets left now".into() }),
+            tag: price.is_none().then(|| Tag { tone: "off", words: t!("event-no-tickets-left-now").into() }),
             price: price.unwrap_or_default(),
             dates: Vec::new(),
             more_dates: 0,

@@ -1,16 +1,17 @@
 //! What an order has because of the box office: its method, its buyer's name, and money that staff have to repay.
 
 use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundState};
+use holdfast_language::t;
 
 use super::order::{Order, OrderExt};
 use crate::ui::money;
 
 pub fn method_label(method: IssueMethod) -> &'static str {
     match method {
-        IssueMethod::Complimentary => "Complimentary",
-        IssueMethod::Cash => "Cash",
-        IssueMethod::Terminal => "Card terminal",
-        IssueMethod::Invoice => "Invoice",
+        IssueMethod::Complimentary => t!("complimentary"),
+        IssueMethod::Cash => t!("cash"),
+        IssueMethod::Terminal => t!("card-terminal"),
+        IssueMethod::Invoice => t!("invoice"),
     }
 }
 
@@ -27,11 +28,11 @@ pub trait IssuedExt {
 
 impl IssuedExt for Order {
     fn paid_by(&self) -> &'static str {
-        self.method.map_or(if self.is_free() { "Free" } else { "Card, online" }, method_label)
+        self.method.map_or(if self.is_free() { t!("free") } else { t!("card-online") }, method_label)
     }
 
     fn buyer(&self) -> &str {
-        self.name.as_deref().or(self.email.as_deref()).unwrap_or("No name")
+        self.name.as_deref().or(self.email.as_deref()).unwrap_or(t!("no-name"))
     }
 
     fn due_minor(&self) -> u64 {

@@ -25,6 +25,7 @@ pub use show::{Category, Closed, Counts, Show, ShowList, Waiting, WaitingExt};
 pub use ticket::Ticket;
 
 use holdfast_api::model::tickets::ChangeView;
+use holdfast_language::t;
 use holdfast_ledger::event::EventType;
 use serde::Deserialize;
 
@@ -90,17 +91,17 @@ impl ChangeExt for Change {
         // A node of a newer build may have written it.
         let Some(event) = EventType::from_name(&self.event) else { return &self.event };
         match event {
-            TicketCreated => "Put on sale",
-            TicketUpdated if self.order_id.is_some() => "Held by a buyer",
-            TicketUpdated => "Changed, released or sold",
-            OrderCreated => "Tickets held for you",
-            OrderUpdated => "Changed: more time, a payment attempt, a corrected ticket, or a refund request",
-            OrderCancelled => "Cancelled: the tickets are not yours any more",
-            OrderCompleted => "Paid: the tickets are yours",
-            OrderReinstated => "Paid just after time ran out: the tickets were still free and are yours",
-            OrderExchanged => "Tickets exchanged at the box office",
-            OrderRefunded => "Refunded, all or in part",
-            ExpirationComplete => "Time ran out",
+            TicketCreated => t!("page-put-on-sale"),
+            TicketUpdated if self.order_id.is_some() => t!("page-held-by-a-buyer"),
+            TicketUpdated => t!("page-changed-released-or-sold"),
+            OrderCreated => t!("page-tickets-held-for-you"),
+            OrderUpdated => t!("page-changed-more-time-payment"),
+            OrderCancelled => t!("page-cancelled-tickets-not-yours"),
+            OrderCompleted => t!("page-paid-tickets-yours"),
+            OrderReinstated => t!("page-paid-just-after-time"),
+            OrderExchanged => t!("page-tickets-exchanged-at-box"),
+            OrderRefunded => t!("page-refunded-all-or-in"),
+            ExpirationComplete => t!("page-time-ran-out"),
             // These are in no history of a ticket or an order.
             PaymentCreated
             | PaymentRequested

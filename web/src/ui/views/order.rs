@@ -5,6 +5,7 @@ use holdfast_api::model::payments::PaymentView;
 use holdfast_api::model::refunds::RefundRequestView;
 use holdfast_events::wire::refunds::IssueMethod;
 use holdfast_events::wire::types::{CancelReason, OrderStatus};
+use holdfast_language::t;
 use holdfast_ledger::card_amounts;
 
 use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
@@ -159,8 +160,8 @@ impl OrderExt for Order {
     fn request_label(&self) -> Option<&'static str> {
         let request = self.refund_request.as_ref().filter(|_| self.is_complete())?;
         match request.answer.as_deref() {
-            None => Some("Refund asked for"),
-            Some("granted") => Some("Refund granted"),
+            None => Some(t!("order-refund-asked-for")),
+            Some("granted") => Some(t!("refund-granted")),
             Some(_) => None,
         }
     }
@@ -188,13 +189,15 @@ impl OrderExt for Order {
     }
 
     fn title(&self) -> String {
-        let [first, rest @ ..] = self.tickets.as_slice() else { return "Order".into() };
+        let [first, rest @ ..] = self.tickets.as_slice() else { return t!("order").into() };
         let count = self.tickets.len();
         match self.shared_event().and_then(|seat| seat.event_name.as_ref()) {
             _ if rest.is_empty() => first.name(),
-            Some(event) => format!("{event} · {count} tickets"),
-            None if rest.iter().all(|line| line.title == first.title) => format!("{} · {count} tickets", first.title),
-            None => format!("{} and {} more", first.title, rest.len()),
+            Some(event) => t!("order-event-count-tickets", event, count),
+            None if rest.iter().all(|line| line.title == first.title) => {
+                t!("order-event-count-tickets", event = first.title, count)
+            }
+            None => t!("order-title-and-count-more", title = first.title, count = rest.len()),
         }
     }
 
@@ -260,29 +263,29 @@ impl OrderExt for Order {
 
     fn state(&self) -> &'static str {
         match self.status {
-            _ if self.charged_back => "Refunded by the bank",
-            _ if self.refunds.iter().any(|refund| refund.unpaid) => "Not paid",
+            _ if self.charged_back => t!("order-refunded-by-the-bank"),
+            _ if self.refunds.iter().any(|refund| refund.unpaid) => t!("not-paid"),
             OrderStatus::Refunded
                 if self.refunded.is_none() && self.refunds.iter().any(|it| it.withdrawn.is_some()) =>
             {
-                "Ended"
+                t!("ended")
             }
-            OrderStatus::Complete if self.awaits_capture => "Payment not collected yet",
-            OrderStatus::Created if self.expires_in_seconds == 0 => "Ran out",
-            OrderStatus::Created => "Waiting for payment",
-            OrderStatus::AwaitingPayment => "Waiting for the bank",
-            OrderStatus::Complete if self.refunded.is_some() => "Partly refunded",
-            OrderStatus::Complete if self.is_free() => "Confirmed",
-            OrderStatus::Complete if self.method == Some(IssueMethod::Invoice) => "On invoice",
-            OrderStatus::Complete => "Paid",
-            OrderStatus::Refunded => "Refunded",
+            OrderStatus::Complete if self.awaits_capture => t!("order-payment-not-collected-yet"),
+            OrderStatus::Created if self.expires_in_seconds == 0 => t!("ran-out"),
+            OrderStatus::Created => t!("order-waiting-for-payment"),
+            OrderStatus::AwaitingPayment => t!("order-waiting-for-the-bank"),
+            OrderStatus::Complete if self.refunded.is_some() => t!("partly-refunded"),
+            OrderStatus::Complete if self.is_free() => t!("confirmed"),
+            OrderStatus::Complete if self.method == Some(IssueMethod::Invoice) => t!("on-invoice"),
+            OrderStatus::Complete => t!("paid"),
+            OrderStatus::Refunded => t!("refunded"),
             OrderStatus::Cancelled => match self.reason {
-                Some(CancelReason::Buyer) => "Cancelled by you",
-                Some(CancelReason::Expired) => "Ran out",
-                Some(CancelReason::PaymentFailed) => "Payment declined",
-                Some(CancelReason::Withdrawn) => "A ticket was taken off sale",
-                Some(CancelReason::Operator) => "Released by an operator",
-                Some(CancelReason::Banned) | None => "Cancelled",
+                Some(CancelReason::Buyer) => t!("order-cancelled-by-you"),
+                Some(CancelReason::Expired) => t!("ran-out"),
+                Some(CancelReason::PaymentFailed) => t!("payment-declined"),
+                Some(CancelReason::Withdrawn) => t!("order-ticket-taken-off-sale"),
+                Some(CancelReason::Operator) => t!("order-released-by-an-operator"),
+                Some(CancelReason::Banned) | None => t!("order-cancelled"),
             },
         }
     }
@@ -326,21 +329,21 @@ impl PaymentExt for Payment {
 /// <https://docs.stripe.com/declines/codes> asks.
 pub fn decline_message(code: &str) -> &'static str {
     match code {
-        "amount_too_small" => "The price is below the least that a card can be charged. The seller has to change it.",
-        "amount_too_large" => "The price is above the most that a card can be charged. The seller has to change it.",
-        "invalid_charge_amount" => "No card can be charged this price. The seller has to change it.",
-        "card_not_supported" | "currency_not_supported" => "The card cannot be used for this purchase.",
-        "insufficient_funds" => "The account has not enough money on it.",
-        "expired_card" => "The card has expired.",
-        "incorrect_cvc" | "invalid_cvc" => "The security code is wrong.",
-        "issuer_not_available" | "try_again_later" => "The bank could not be reached. Try again in a moment.",
-        "processing_error" => "The bank could not process the payment.",
-        "card_velocity_exceeded" => "The card was used too often in a short time.",
-        "authentication_required" => "Your bank wants to ask you, which is not possible here. Try another card.",
+        "amount_too_small" => t!("order-price-below-least-card"),
+        "amount_too_large" => t!("order-price-above-most-card"),
+        "invalid_charge_amount" => t!("order-no-card-can-charged"),
+        "card_not_supported" | "currency_not_supported" => t!("order-card-cannot-used-purchase"),
+        "insufficient_funds" => t!("order-account-not-enough-money"),
+        "expired_card" => t!("order-the-card-has-expired"),
+        "incorrect_cvc" | "invalid_cvc" => t!("order-security-code-wrong"),
+        "issuer_not_available" | "try_again_later" => t!("order-bank-could-not-reached"),
+        "processing_error" => t!("order-bank-could-not-process"),
+        "card_velocity_exceeded" => t!("order-card-used-too-often"),
+        "authentication_required" => t!("order-bank-wants-ask-which"),
         "authentication_failed" | "payment_intent_authentication_failure" => {
-            "You were not confirmed as the owner of the card."
+            t!("order-were-not-confirmed-as")
         }
-        _ => "The bank gave no reason.",
+        _ => t!("order-bank-gave-no-reason"),
     }
 }
 

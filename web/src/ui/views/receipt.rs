@@ -2,23 +2,29 @@
 
 use holdfast_api::model::bookings::{BookingLineView, RateView, ReceiptKind, ReceiptView};
 use holdfast_events::wire::name;
+use holdfast_language::Locale;
+use holdfast_language::t;
 use holdfast_printing::receipt::{Line, Receipt};
 
 use super::{SeatExt, order_number};
-use crate::ui::locale::Locale;
+
 use crate::ui::money::{Amount, AmountExt};
 
 /// Formats a rate in percent as the visitor writes numbers: `7,7 %`.
 pub fn percent(rate: &str) -> String {
-    format!("{}\u{a0}%", rate.replace('.', &Locale::current().decimal.to_string()))
+    format!("{}\u{a0}%", rate.replace('.', &Locale::current().numbers.decimal.to_string()))
 }
 
 /// Formats a document for its page and its PDF. Its date is in the time zone of its first ticket's venue.
 pub fn printed(view: &ReceiptView) -> Receipt {
+    Locale::of(view.language.as_deref().unwrap_or_default()).with(|| in_current_language(view))
+}
+
+fn in_current_language(view: &ReceiptView) -> Receipt {
     let shown = |amount: &Amount| amount.shown(view.currency.code());
     let line = |line: &BookingLineView| {
         let starts = line.seat.starts().map(|starts| starts.text).unwrap_or_default();
-        let resale = if line.resale { "Resale" } else { "" };
+        let resale = if line.resale { t!("resale") } else { "" };
         let details = [starts, line.seat.details_beside(&line.title), resale.into()];
         let details: Vec<String> = details.into_iter().filter(|part| !part.is_empty()).collect();
         let (title, details) = (line.title.clone(), details.join(" · "));
@@ -27,6 +33,7 @@ pub fn printed(view: &ReceiptView) -> Receipt {
     let rate = |rate: &RateView| [percent(&rate.tax_rate), shown(&rate.net), shown(&rate.tax), shown(&rate.gross)];
     let seller = view.seller.as_ref();
     Receipt {
+        locale: Locale::current(),
         is_credit_note: view.kind == ReceiptKind::CreditNote,
         label: view.label.clone(),
         seller: seller.map(|it| [it.name.clone(), it.legal_name.clone(), it.address.clone()]).unwrap_or_default(),

@@ -2,6 +2,7 @@
 
 use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::{IssueMethod, RefundChannel, RefundHold, RefundReason, RefundState};
+use holdfast_language::t;
 use holdfast_ledger::entities::awaits_decision;
 use holdfast_ledger::id::TicketId;
 
@@ -46,19 +47,19 @@ impl RefundExt for Refund {
 
     fn state(&self) -> &'static str {
         match self.status {
-            _ if self.withdrawn.is_some() => "Withdrawn",
-            _ if self.unpaid => "Invoice cancelled",
-            _ if self.is_undecided() => "Under review",
-            _ if self.waits_for == Some(RefundHold::Dispute) => "Waits for the dispute",
-            _ if self.waits_for == Some(RefundHold::Balance) => "Delayed by the shop",
-            RefundState::Owed if self.channel == RefundChannel::BoxOffice => "Owed by the box office",
-            RefundState::Owed | RefundState::Requested | RefundState::Pending => "On its way",
-            RefundState::Done if self.amount_minor == 0 => "Nothing to pay back",
-            RefundState::Done if self.channel == RefundChannel::BoxOffice => "Repaid by the box office",
-            RefundState::Done if self.channel == RefundChannel::Manual => "Paid in another way",
-            RefundState::Done if self.channel == RefundChannel::Dispute => "Returned by the bank",
-            RefundState::Done => "Refunded",
-            RefundState::Failed => "Did not arrive",
+            _ if self.withdrawn.is_some() => t!("withdrawn"),
+            _ if self.unpaid => t!("invoice-cancelled"),
+            _ if self.is_undecided() => t!("under-review"),
+            _ if self.waits_for == Some(RefundHold::Dispute) => t!("order-waits-for-the-dispute"),
+            _ if self.waits_for == Some(RefundHold::Balance) => t!("order-delayed-by-the-shop"),
+            RefundState::Owed if self.channel == RefundChannel::BoxOffice => t!("order-owed-by-box-office"),
+            RefundState::Owed | RefundState::Requested | RefundState::Pending => t!("order-on-its-way"),
+            RefundState::Done if self.amount_minor == 0 => t!("order-nothing-to-pay-back"),
+            RefundState::Done if self.channel == RefundChannel::BoxOffice => t!("order-repaid-by-box-office"),
+            RefundState::Done if self.channel == RefundChannel::Manual => t!("order-paid-in-another-way"),
+            RefundState::Done if self.channel == RefundChannel::Dispute => t!("order-returned-by-the-bank"),
+            RefundState::Done => t!("refunded"),
+            RefundState::Failed => t!("order-did-not-arrive"),
         }
     }
 
@@ -86,10 +87,10 @@ impl RefundExt for Refund {
         let lines = order.tickets.iter().filter(|line| self.tickets.iter().any(|it| it.ticket_id == line.id));
         let tickets = lines.map(|line| order.ticket_name(line)).collect::<Vec<_>>().join("; ");
         match self.reason {
-            RefundReason::Provider if self.amount(order) == order.total() => "The whole order".into(),
-            RefundReason::Amount | RefundReason::Provider => "A part of the price".into(),
-            RefundReason::Resale => format!("Resold: {tickets}"),
-            RefundReason::Cancellation => format!("Event cancelled: {tickets}"),
+            RefundReason::Provider if self.amount(order) == order.total() => t!("order-the-whole-order").into(),
+            RefundReason::Amount | RefundReason::Provider => t!("order-part-price").into(),
+            RefundReason::Resale => t!("resold-tickets", tickets),
+            RefundReason::Cancellation => t!("order-event-cancelled-tickets", tickets),
             RefundReason::Operator | RefundReason::Request | RefundReason::Move => tickets,
         }
     }
@@ -146,13 +147,13 @@ impl OrderRefundsExt for Order {
 
     fn refund_outlook(&self) -> &'static str {
         match self.refunds.iter().find_map(|refund| refund.waits_for) {
-            Some(RefundHold::Dispute) => "It waits until your bank has decided your dispute.",
-            Some(RefundHold::Balance) => "It is delayed on our side, and has not reached your bank yet.",
-            None if self.is_on_invoice() => "If you have paid the invoice, please contact them with your order number.",
+            Some(RefundHold::Dispute) => t!("order-waits-until-bank-decided"),
+            Some(RefundHold::Balance) => t!("order-delayed-on-side-not"),
+            None if self.is_on_invoice() => t!("order-if-paid-invoice-please"),
             None if self.method.is_some() => {
-                "You bought at the box office, so please contact them with your order number."
+                t!("order-bought-at-box-office")
             }
-            None => "It may take your bank a few days to show it.",
+            None => t!("order-may-take-bank-few"),
         }
     }
 

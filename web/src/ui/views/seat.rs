@@ -4,8 +4,9 @@
 use holdfast_api::model::seat::SeatView;
 use holdfast_intake::display::ticket_kind;
 use holdfast_intake::moment::Zone;
+use holdfast_language::t;
 
-use super::labels::{event_label, in_one_line, place_beside, seat_label, seat_parts};
+use super::labels::{event_label, in_one_line, place_beside, seat_label};
 use crate::client::api::encoded;
 use crate::ui::when::{Moment, MomentExt, VenueTime, venue_zone};
 
@@ -51,9 +52,8 @@ pub trait SeatExt {
 
 impl SeatExt for Seat {
     fn delivery_note(&self) -> Option<&'static str> {
-        let sent = "The seller gets your email address, and sends you this ticket. If they are late, you are refunded.";
-        let code =
-            "You get the seller’s own code, not the organiser’s ticket. It admits only where the seller scans it.";
+        let sent = t!("page-seller-gets-email-address");
+        let code = t!("page-get-seller-own-code");
         self.delivery.map(|_| if self.is_sent_by_seller() { sent } else { code })
     }
 
@@ -66,7 +66,7 @@ impl SeatExt for Seat {
     }
 
     fn place_beside(&self, title: &str) -> String {
-        place_beside(title, seat_parts(self.section.as_deref(), self.row.as_deref(), self.seat.as_deref()))
+        place_beside(title, self.section.as_deref(), self.row.as_deref(), self.seat.as_deref())
     }
 
     fn event_beside(&self, title: &str) -> String {
@@ -78,7 +78,7 @@ impl SeatExt for Seat {
         if place.is_empty() {
             return title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into();
         }
-        ticket_kind(title, event, self.section.as_deref(), &place).into()
+        ticket_kind(title, event, [&self.section, &self.row, &self.seat].map(Option::as_deref)).into()
     }
 
     fn name_in(&self, title: &str) -> String {

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use holdfast_api::model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
 use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
+use holdfast_language::t;
 use serde::Deserialize;
 
 use super::named_price::NamedPrice;
@@ -51,9 +52,9 @@ impl Counts {
     /// Returns why nothing can be bought, if nothing is free.
     pub fn shortage(&self) -> Option<&'static str> {
         match (self.free.0, self.locked.0, self.sold.0) {
-            (0, 0, 0) => Some("No tickets on sale"),
-            (0, 0, _) => Some("Sold out"),
-            (0, ..) => Some("Sold out for now"),
+            (0, 0, 0) => Some(t!("event-no-tickets-on-sale")),
+            (0, 0, _) => Some(t!("sold-out")),
+            (0, ..) => Some(t!("event-sold-out-for-now")),
             _ => None,
         }
     }
@@ -281,10 +282,12 @@ impl Show {
         let Some(was) = &self.was else { return String::new() };
         let place = display::venue_with_city(&was.venue, was.city.as_deref().unwrap_or(&self.city));
         let start = (was.starts_at.ms() != self.starts_at.ms()).then(|| self.at_venue(&was.starts_at).local);
-        let place = (place != self.place()).then(|| format!("at {place}"));
-        match [start, place].into_iter().flatten().collect::<Vec<_>>().join(", ") {
-            changed if !changed.is_empty() => format!("Was {changed}"),
-            _ if was.name != self.name => format!("Was “{}”", was.name),
+        let place = (place != self.place()).then_some(place);
+        match (start, place) {
+            (Some(start), Some(place)) => t!("event-was-start-at-place", start, place),
+            (Some(start), None) => t!("was-start", start),
+            (None, Some(place)) => t!("event-was-at-place", place),
+            _ if was.name != self.name => t!("was-name", name = was.name),
             _ => String::new(),
         }
     }
@@ -355,7 +358,7 @@ impl Show {
 
     /// Formats a price of this show: `€58.00`, or `Free`.
     pub fn price(&self, price: &Amount) -> String {
-        if price.minor_in(&self.currency) == Some(0) { "Free".into() } else { price.shown(&self.currency) }
+        if price.minor_in(&self.currency) == Some(0) { t!("free").into() } else { price.shown(&self.currency) }
     }
 
     /// Returns the rules of a named price for its organiser: `until Sun 1 Dec, 18:00 · 12 of 50 left · code FANS`.
@@ -380,23 +383,23 @@ impl Show {
         match &self.lowest_price {
             None => String::new(),
             Some(price) if self.counts.free == Count(1) => self.price(price),
-            Some(price) if price.minor_in(&self.currency) == Some(0) => "Free tickets".into(),
-            Some(price) => format!("from {}", self.price(price)),
+            Some(price) if price.minor_in(&self.currency) == Some(0) => t!("free-tickets").into(),
+            Some(price) => t!("from-price", price = self.price(price)),
         }
     }
 
     /// Returns why it sells nothing, whatever its stock.
     pub fn closed_label(&self) -> Option<String> {
         Some(match (self.closed?, &self.sale_starts_at) {
-            (Closed::Draft, _) => "Draft".into(),
+            (Closed::Draft, _) => t!("draft").into(),
             (Closed::NotStarted, Some(start)) => {
                 let start = self.at_venue(start);
-                format!("On sale from {}, {}", start.day, start.clock)
+                t!("event-on-sale-from-day", day = start.day, clock = start.clock)
             }
-            (Closed::NotStarted, None) => "Not on sale yet".into(),
-            (Closed::Ended, _) => "The sale has ended".into(),
-            (Closed::SellerGone | Closed::Suspended, _) => "Not for sale".into(),
-            (Closed::Cancelled, _) => "Cancelled".into(),
+            (Closed::NotStarted, None) => t!("event-not-on-sale-yet").into(),
+            (Closed::Ended, _) => t!("event-the-sale-has-ended").into(),
+            (Closed::SellerGone | Closed::Suspended, _) => t!("event-not-for-sale").into(),
+            (Closed::Cancelled, _) => t!("cancelled").into(),
         })
     }
 }

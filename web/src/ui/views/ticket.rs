@@ -2,6 +2,7 @@
 
 use holdfast_api::model::tickets::TicketView;
 use holdfast_events::wire::types::TicketStatus;
+use holdfast_language::t;
 use serde::Deserialize;
 
 use super::seat::{Seat, SeatExt};
@@ -177,15 +178,15 @@ impl Ticket {
     /// Returns the state in words.
     pub fn state(&self) -> &'static str {
         match self.status {
-            TicketStatus::Available if self.has_begun() => "The event has begun",
-            TicketStatus::Available if self.sale_ended => "The sale has ended",
-            TicketStatus::Available if self.seller_gone => "Not for sale",
-            TicketStatus::Available => "Available",
-            TicketStatus::Locked => "Held by a buyer",
-            TicketStatus::Offered => "Kept for the next in line",
-            TicketStatus::Sold => "Sold",
-            TicketStatus::Withdrawn if self.refunded => "Refunded, off sale",
-            TicketStatus::Withdrawn => "Off sale",
+            TicketStatus::Available if self.has_begun() => t!("ticket-the-event-has-begun"),
+            TicketStatus::Available if self.sale_ended => t!("event-the-sale-has-ended"),
+            TicketStatus::Available if self.seller_gone => t!("event-not-for-sale"),
+            TicketStatus::Available => t!("available"),
+            TicketStatus::Locked => t!("page-held-by-a-buyer"),
+            TicketStatus::Offered => t!("ticket-kept-next-in-line"),
+            TicketStatus::Sold => t!("sold"),
+            TicketStatus::Withdrawn if self.refunded => t!("ticket-refunded-off-sale"),
+            TicketStatus::Withdrawn => t!("off-sale"),
         }
     }
 }

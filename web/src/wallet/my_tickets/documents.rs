@@ -56,12 +56,12 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
 pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Choice { number } = Query::try_from_uri(&uri).map(|Query(choice)| choice).unwrap_or_default();
     let (views, _) = read(&visit, &id).await?;
-    // The visitor's locale belongs to this task, so times and amounts are formatted here.
+
     let documents: Vec<Receipt> =
         views.iter().filter(|it| number.is_empty() || it.label == number).map(printed).collect();
     let name = match &documents[..] {
         [] => return Err(PageError::no_page()),
-        [one] => format!("{}.pdf", one.title().replace(' ', "-")),
+        [one] => one.file_name(),
         _ => format!("Receipts-{}.pdf", order_number(&id)),
     };
     let lines: usize = documents.iter().map(|document| document.lines.len()).sum();

@@ -10,6 +10,7 @@ use holdfast_api::app::fair_share::Work;
 use holdfast_api::app::worker_pool::{PoolLimits, WorkerPool};
 use holdfast_api::for_pages::CalendarKey;
 use holdfast_intake::display::ShowNotes;
+use holdfast_language::Locale;
 use holdfast_printing::{calendar, pdf};
 use http::{HeaderValue, header};
 
@@ -90,14 +91,17 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
             PageError::ours()
         })
     };
-    let file = workers.run(visit.buyer()?.id.parse().ok(), print).await.map_err(|error| PageError::from(&error))??;
+    let file = workers
+        .run(visit.buyer()?.id.parse().ok(), Locale::current().bind(print))
+        .await
+        .map_err(|error| PageError::from(&error))??;
     attachment(([(header::CONTENT_TYPE, pdf::CONTENT_TYPE)], file).into_response(), &name)
 }
 
 fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: holdfast_printing::Code) -> pdf::Ticket {
     let ShowNotes { doors, seller, refund_rule, is_daily } = shows.notes(&ticket);
     let refund_rule =
-        if ticket.seat.delivery.is_some() { holdfast_intake::display::SELLERS_CODE.into() } else { refund_rule };
+        if ticket.seat.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind().into(),

@@ -6,6 +6,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::refunds::RefundView;
 use holdfast_events::wire::refunds::RefundState;
+use holdfast_language::t;
 
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
@@ -30,9 +31,9 @@ struct ReceiptPage {
 impl ReceiptPage {
     fn label(&self, refund: &RefundView) -> &'static str {
         match refund.status {
-            RefundState::Done => "Refund",
-            RefundState::Failed => "Refund, delayed",
-            RefundState::Owed | RefundState::Requested | RefundState::Pending => "Refund, on its way",
+            RefundState::Done => t!("refund"),
+            RefundState::Failed => t!("refund-delayed"),
+            RefundState::Owed | RefundState::Requested | RefundState::Pending => t!("receipt-refund-on-its-way"),
         }
     }
 }
@@ -67,8 +68,8 @@ async fn sellers(visit: &Visit, order: &Order) -> Result<Vec<String>, PageError>
             None => None,
         };
         sellers.push(match show.filter(|show| show.organiser_id.is_some()) {
-            Some(show) => show.organiser_name.unwrap_or_else(|| format!("The organiser of {}", show.name)),
-            None => "An independent seller".into(),
+            Some(show) => show.organiser_name.unwrap_or_else(|| t!("receipt-the-organiser-of-name", name = show.name)),
+            None => t!("receipt-an-independent-seller").into(),
         });
     }
     sellers.sort();

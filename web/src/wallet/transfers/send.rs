@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::transfers::Status;
+use holdfast_language::t;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
@@ -61,7 +62,7 @@ pub async fn offer(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
     }
     let key = form.key_for(&["ticket", "way", "email"]);
     let offered = match form_state.value("ticket") {
-        "" => Err(PageError::bad("invalid", "Choose at least one ticket.")),
+        "" => Err(PageError::bad("invalid", t!("event-choose-at-least-one"))),
         _ => visit.api.post("/api/transfers", body).once(&key).json::<Transfer>().await,
     };
     match offered {
@@ -84,7 +85,7 @@ struct TransferPage {
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let alert = match uri.query() {
         Some(NO_EMAIL) => {
-            "We send no email, because you have sent too many invitations today. Share the link yourself."
+            t!("transfer-send-no-email-sent")
         }
         _ => "",
     };

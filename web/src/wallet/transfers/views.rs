@@ -76,8 +76,6 @@ impl HeldTransfersExt for Held {
 pub type Transfer = TransferView<'static>;
 
 pub trait TransferExt {
-    /// Returns `ticket` or `2 tickets`.
-    fn count(&self) -> String;
     /// Returns the expiry in the time zone of the first ticket's venue.
     fn expires(&self) -> VenueTime;
     /// Returns the page that shows its tickets to their holder.
@@ -87,10 +85,6 @@ pub trait TransferExt {
 }
 
 impl TransferExt for Transfer {
-    fn count(&self) -> String {
-        if self.tickets.len() == 1 { "ticket".into() } else { format!("{} tickets", self.tickets.len()) }
-    }
-
     fn expires(&self) -> VenueTime {
         self.tickets.first().map(|first| first.seat.clone()).unwrap_or_default().at_venue(&self.expires_at)
     }

@@ -3,8 +3,10 @@
 mod basics;
 mod contacts;
 mod forms;
+mod languages;
 mod old_cluster;
 mod overload;
 mod priority;
 mod proxies;
+mod pseudo_language;
 mod work;

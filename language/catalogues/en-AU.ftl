@@ -1,0 +1,1 @@
+format-clock = h:mm a

@@ -1,0 +1,140 @@
+//! Formats a message as text or as HTML.
+//!
+//! Fluent gets a mark in the place of each value, and the values are put in last. So neither a catalogue nor a user's
+//! text can become markup: the only tags are those that the caller names.
+
+use std::fmt::{self, Display};
+
+use fluent_bundle::FluentArgs;
+use fluent_bundle::types::{FluentNumber, FluentNumberOptions};
+
+use crate::catalogue::Entry;
+use crate::locale::Locale;
+use crate::numbers::COUNT_MARK;
+
+/// The marks of the variables other than `count`, which follow its own.
+const MARKS: [&str; 5] = ["\u{fdd1}", "\u{fdd2}", "\u{fdd3}", "\u{fdd4}", "\u{fdd5}"];
+
+fn entry(id: &str) -> &'static Entry {
+    Locale::current().entry(id).unwrap_or_else(|| panic!("the English catalogue lacks {id}"))
+}
+
+/// Returns a message without variables in the current language.
+pub fn text(id: &str) -> &'static str {
+    entry(id).text()
+}
+
+/// Like [`text`], for a message that need not exist.
+pub fn find(id: &str) -> Option<&'static str> {
+    Locale::current().entry(id).map(Entry::text)
+}
+
+pub fn message(id: &'static str) -> Message {
+    Message { id, count: None, values: Vec::new(), tags: Vec::new() }
+}
+
+/// A message with its variables.
+#[derive(Debug, Clone)]
+pub struct Message {
+    id: &'static str,
+    /// The number that selects the plural form, and how it is written.
+    count: Option<(u64, String)>,
+    values: Vec<Value>,
+    tags: Vec<(&'static str, String)>,
+}
+
+#[derive(Debug, Clone)]
+struct Value {
+    name: &'static str,
+    text: String,
+    is_html: bool,
+}
+
+impl Message {
+    /// Sets a variable. `count` is a whole number, and all others are text.
+    pub fn with(self, name: &'static str, value: impl Display) -> Message {
+        self.with_text(name, value.to_string())
+    }
+
+    fn with_text(mut self, name: &'static str, mut text: String) -> Message {
+        if name == "count" {
+            text.retain(|character| character.is_ascii_digit());
+            return self.with_count(text.parse().unwrap_or_default(), Locale::current().numbers.format(&text));
+        }
+        self.values.push(Value { name, text, is_html: false });
+        self
+    }
+
+    /// Sets `count`, and the text that stands for it.
+    pub fn with_count(self, count: u64, text: String) -> Message {
+        Message { count: Some((count, text)), ..self }
+    }
+
+    /// Sets a variable to markup.
+    pub fn html(mut self, name: &'static str, html: impl Display) -> Message {
+        self.values.push(Value { name, text: html.to_string(), is_html: true });
+        self
+    }
+
+    /// Puts the words between `<name>` and `</name>` into the element with this start tag.
+    pub fn tag(mut self, name: &'static str, start: impl Display) -> Message {
+        self.tags.push((name, start.to_string()));
+        self
+    }
+
+    fn with_marks(&self) -> std::borrow::Cow<'static, str> {
+        let mut variables: FluentArgs = self.values.iter().map(|value| value.name).zip(MARKS).collect();
+        if let Some((count, _)) = self.count {
+            let options = FluentNumberOptions { use_grouping: false, ..Default::default() };
+            variables.set("count", FluentNumber::new(count as f64, options));
+        }
+        entry(self.id).format(&variables)
+    }
+
+    fn filled(&self, marked: &str, is_html: bool) -> String {
+        let mut text = String::with_capacity(marked.len() + 32);
+        for character in marked.chars() {
+            match (character as usize).wrapping_sub(COUNT_MARK as usize) {
+                0 => text.push_str(self.count.as_ref().map_or("", |(_, written)| written)),
+                mark => match self.values.get(mark - 1) {
+                    Some(value) if is_html && !value.is_html => text.push_str(&escaped(&value.text)),
+                    Some(value) => text.push_str(&value.text),
+                    None => text.push(character),
+                },
+            }
+        }
+        text
+    }
+
+    pub fn to_text(&self) -> String {
+        self.filled(&self.with_marks(), false)
+    }
+
+    pub fn to_html(&self) -> String {
+        let mut html = escaped(&self.with_marks());
+        for (name, start) in &self.tags {
+            let Some((before, rest)) = html.split_once(&format!("&#60;{name}&#62;")) else { continue };
+            let Some((words, after)) = rest.split_once(&format!("&#60;/{name}&#62;")) else { continue };
+            let element = start.split(['<', ' ', '>']).nth(1).expect("a start tag names its element");
+            html = format!("{before}{start}{words}</{element}>{after}");
+        }
+        self.filled(&html, true)
+    }
+}
+
+impl Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.to_text())
+    }
+}
+
+fn escaped(text: &str) -> String {
+    let mut html = String::with_capacity(text.len());
+    for character in text.chars() {
+        match character {
+            '<' | '>' | '&' | '"' | '\'' => html += &format!("&#{};", u32::from(character)),
+            _ => html.push(character),
+        }
+    }
+    html
+}
