@@ -8,8 +8,7 @@ use clap::Args;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::{BrandingChange, Language};
 use holdfast_ledger::query;
-use holdfast_raft::node::{Consistency, Node};
-use holdfast_raft::response::Unavailable;
+use holdfast_raft::node::{Consistency, Node, Unavailable};
 
 use crate::addresses::{self, LISTEN, ListenAddress};
 use crate::client::{ApiRequest, Client};

@@ -50,7 +50,7 @@ pub struct Member {
     pub log: PathBuf,
     /// Variables of the node's environment.
     pub env: Vec<(&'static str, String)>,
-    peer: SocketAddr,
+    pub peer: SocketAddr,
     /// The flags for its start on a new directory.
     start: Vec<String>,
     child: Option<Child>,

@@ -81,7 +81,7 @@ tagged_fields! {
         /// Present if the account has changed its address.
         4 => email_changed: (), since Feature::NamedOrganisers.since();
         /// That of the user's last change.
-        5 => language: super::Language, since Feature::Languages.since();
+        5 => language: super::language::Language, since Feature::Languages.since();
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Language;
+use super::language::Language;
 use super::show::Picture;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;

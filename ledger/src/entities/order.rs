@@ -141,7 +141,7 @@ tagged_fields! {
         /// One for each ticket that its seller sends, from the sale on.
         2 => deliveries: Vec<Delivery>, since Feature::Payouts.since();
         /// The one that its buyer used last while the lock was live.
-        3 => language: super::Language, since Feature::Languages.since();
+        3 => language: super::language::Language, since Feature::Languages.since();
     }
 }
 

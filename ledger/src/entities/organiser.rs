@@ -37,7 +37,7 @@ tagged_fields! {
         /// A line for receipts, such as the reason for an exemption from tax.
         1 => tax_note: String, since Feature::TaxNotes.since();
         /// That of receipts. Without one, a profile has the shop's default, and a receipt is English.
-        2 => language: super::Language, since Feature::Languages.since();
+        2 => language: super::language::Language, since Feature::Languages.since();
     }
 }
 

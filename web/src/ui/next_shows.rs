@@ -41,7 +41,7 @@ impl NextShows {
         let next = |group: &Group| {
             let ((from_ms, until_ms), first) = (group.day_ms()?, group.first());
             let (page, name) = (first.page(), first.name().to_string());
-            (until_ms > now_ms).then(|| NextShow { page, name, count: group.tickets.len(), from_ms, until_ms })
+            (until_ms > now_ms).then_some(NextShow { page, name, count: group.tickets.len(), from_ms, until_ms })
         };
         let shows: Arc<[NextShow]> = groups.iter().filter_map(next).take(SHOWS_MAX).collect();
         if groups.iter().map(|group| group.tickets.len()).sum::<usize>() > UNCACHED_TICKETS_MAX {

@@ -108,8 +108,8 @@ impl ProfileBody<'_> {
         let tax_note =
             errors.optional(self.tax_note, fields::text, "taxNote", "Must be a string").map(|note| tidy(&note));
         let read = |raw| language::installed(&fields::text(raw)?);
-        let language =
-            errors.optional(fields::filled(self.language), read, "language", "Must be a language such as de");
+        let chosen = self.language.filter(|raw| raw.get() != r#""""#);
+        let language = errors.optional(chosen, read, "language", "Must be a language such as de");
         errors.settle(Some((details, ProfileFields { tax_note, language })))
     }
 }

@@ -55,7 +55,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
 /// `POST /sell/profile/save`
 pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let fields = FIELDS.iter().filter(|field| **field != "taxNote" || visit.version.has_tax_notes());
+    let fields =
+        FIELDS.iter().filter(|field| !["taxNote", "language"].contains(field) || visit.version.has_tax_notes());
     let body: Map<String, Value> = fields.map(|field| (field.to_string(), json!(form.get(field)))).collect();
     match visit.api.put(PATH, Value::Object(body)).send().await {
         Ok(_) => Ok(go(&visit.named("/sell/profile?done=saved"))),

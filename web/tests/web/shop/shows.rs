@@ -159,7 +159,7 @@ async fn the_seller_and_the_refund_rule_are_known_before_paying() {
     for (members, seller, rule) in [
         (
             json!({"organiserName": "Globe & Co", "refundsEndAt": "2099-02-07T12:00"}),
-            "Globe &#38; Co",
+            "<bdi>Globe &#38; Co",
             "refund until Sat 7 Feb 2099, 12:00.",
         ),
         (json!({"refundsEndAt": "2020-01-01T12:00"}), "the organiser", "This event has no refunds."),
@@ -172,7 +172,7 @@ async fn the_seller_and_the_refund_rule_are_known_before_paying() {
         browser.get(&page(&show)).await.is(200).has(rule);
         let order = browser.hold(&page(&show), "best").await;
         let checkout = browser.get(&order).await.is(200);
-        checkout.has(&format!("Sold by <bdi>{seller}")).has(rule).has_not("type=\"password\"");
+        checkout.has(&format!("Sold by {seller}")).has(rule).has_not("type=\"password\"");
         let card = [("token", "tok_visa"), ("email", "refund-rule@test.example")];
         browser.submit(&order, &format!("{order}/pay"), &card).await.is(303);
         let paid = browser.get(&order).await.is(200);

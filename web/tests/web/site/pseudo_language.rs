@@ -134,13 +134,14 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
     tour.form(guest.submit("/auth/signin", "/auth/signin", &[("email", &new_email()), ("password", "12345678")]).await);
     tour.form(guest.submit("/auth/signup", "/auth/signup", &[("email", "1"), ("password", "1")]).await);
 
-    let order = guest.hold(&page, "best").await;
-    let pay = async |token| {
-        guest.submit(&order, &format!("{order}/pay"), &[("token", token), ("email", "a@example.org")]).await
-    };
-    tour.walk(&guest, &[&order]).await;
-    tour.form(pay("tok_chargeDeclined").await);
-    pay("tok_visa").await.is(303);
+    let mut order = String::new();
+    for (token, status) in [("tok_chargeDeclined", 402), ("tok_visa", 303)] {
+        order = guest.hold(&page, "best").await;
+        tour.walk(&guest, &[&order]).await;
+        let typed = [("token", token), ("email", "a@example.org")];
+        let response = guest.submit(&order, &format!("{order}/pay"), &typed).await.is(status);
+        tour.check("the response to a payment", &html_text(&response.html));
+    }
     let held = async || guest.get("/api/users/me/tickets").await.html.parse::<Value>().unwrap();
     let held = read_until("the payment is captured", held, |held| held[0]["resalePriceMax"] == 20).await;
     let [first, second] = [0, 1].map(|at| held[at]["ticketId"].as_str().unwrap());

@@ -60,7 +60,7 @@ async fn a_resale_is_capped_and_its_second_buyer_is_told_that_it_is_taken() {
     let seen = second.get(&offers).await.is(200).has("$12.50").has("Resale");
     let (hold, offer) = (format!("{offers}/hold"), seen.after("name=\"offer\" value=\""));
     let checkout = first.submit(&offers, &hold, &[("offer", &offer)]).await.is(303).location;
-    first.get(&checkout).await.is(200).has("Sold by <bdi>a private reseller");
+    first.get(&checkout).await.is(200).has("Sold by a private reseller");
     second.answer(seen, &hold, &[("offer", &offer)]).await.is(400).has("Another buyer was a moment faster");
     let withdrawn = buyer.submit(&resell, &format!("{resell}/withdraw"), &[]).await.is(303).location;
     buyer.get(&withdrawn).await.is(200).has("If they do not complete the purchase").has_not("Your code works again.");
