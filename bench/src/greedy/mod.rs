@@ -20,7 +20,7 @@ use hyper::Method;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout_at};
 
 use self::requests::Call;
 use self::visitor::Visitor;
@@ -36,6 +36,7 @@ const REQUESTS_PER_S: u32 = 100;
 const BUYERS: usize = 32;
 /// The unmeasured time after a round with the greedy address, in which its last jobs end.
 const DRAIN: Duration = Duration::from_secs(1);
+const SERVED_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Measure how much one address that uses all its limits slows other buyers
 #[derive(Debug, Args)]
@@ -110,6 +111,12 @@ async fn measure(args: &GreedyArgs, dir: &Path) -> Outcome<Results> {
             greedy.spawn(repeat(node, calls.clone(), period, responded.clone()));
         }
         let beside = round().await;
+        // On a slow machine, the warm-up goes on until the greedy address has been served.
+        let deadline = Instant::now() + SERVED_TIMEOUT;
+        while !results.statuses.contains_key(&200) {
+            let status = timeout_at(deadline, responses.recv()).await.ok().flatten();
+            *results.statuses.entry(status.ok_or("no request of the greedy address succeeded")?).or_default() += 1;
+        }
         if let Some(ended) = buyers.try_join_next().or_else(|| greedy.try_join_next()) {
             ended??;
         }
