@@ -55,7 +55,7 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
     };
     let time = |day: u32| format!("2031-05-{day:02}T18:00:00.000Z");
     let body = match route {
-        "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c"}),
+        "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c", "languages": ["de", "en"]}),
         "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
         "/api/operator/payout-policy" => {
             json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true})
@@ -74,6 +74,7 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/organisers/me" => json!({
             "name": "Players", "legalName": "Players Ltd", "address": "1 Lane", "taxNumber": "GB1", "taxNote": "Exempt",
             "contactEmail": "box@example.org", "termsUrl": "https://example.org/t", "privacyUrl": "https://example.org/p",
+            "language": "de",
         }),
         "/api/shows/{id}" => json!({
             "name": "Hamlet", "venue": "Barn", "city": "Leeds", "address": "1 Lane", "organiserName": "Players",

@@ -134,7 +134,7 @@ impl DoorTicket {
     /// Returns what the place and the price do not say: `Ada Lovelace · Premium · Order 00001A`.
     pub fn details(&self) -> String {
         let kind = Some(self.kind()).filter(|kind| !self.place().to_lowercase().contains(&kind.to_lowercase()));
-        let order = format!("Order\u{a0}{}", self.order_number);
+        let order = t!("order-number", number = self.order_number).replace(' ', "\u{a0}");
         [self.name.as_deref(), kind, Some(order.as_str())].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     }
 

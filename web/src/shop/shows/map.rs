@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
+use askama::filters::{Html, escape};
 use holdfast_api::model::seat_maps::{MapView, VenuePictureView};
 use holdfast_language::t;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
@@ -205,6 +206,14 @@ impl SeatMap {
 
     fn class(&self, segment: &Segment) -> Option<(&PriceClass, &Swatch)> {
         self.legend.class(&segment.category_id)
+    }
+
+    /// Returns the HTML before and after a seat's label in its accessible name, so that no seat formats a message.
+    fn around_label(class: &PriceClass, swatch: &Swatch) -> (String, String) {
+        let seat = t!("seat-label", label = '\0');
+        let parts = [&seat, &swatch.name, &class.price].map(String::as_str);
+        let Ok(name) = escape(Vec::from_iter(parts.into_iter().filter(|it| !it.is_empty())).join(", "), Html);
+        name.to_string().split_once('\0').map(|(before, after)| (before.into(), after.into())).unwrap_or_default()
     }
 
     /// Returns the swatches that this page needs, with their positions in the legend.

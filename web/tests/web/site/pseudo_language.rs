@@ -167,7 +167,9 @@ async fn every_page_and_pdf_is_in_the_pseudo_language() {
     assert!(show.send("POST", "/cancel", json!({})).await.status < 300);
     tour.walk(&guest, &[&order, &page, &gate]).await;
 
-    let routes = named(&buyers_source(), ".page(").into_iter().filter(|route| route.starts_with('/'));
+    let routes = named(&buyers_source(), ".page(")
+        .into_iter()
+        .filter(|route| route.starts_with('/') && !route.starts_with("/api"));
     let missed =
         routes.filter(|route| !route.starts_with("/sell") && !route.starts_with("/operator") && !tour.has_seen(route));
     assert_eq!((Vec::from_iter(missed), &tour.findings), (Vec::new(), &BTreeSet::new()));
