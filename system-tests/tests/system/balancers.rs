@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::deployment::deploy;
 use crate::signals::send;
-use crate::support::{TestDir, WAIT, plan, program};
+use crate::support::{TestDir, WAIT, http, plan, program, until};
 
 /// The address from which the tests' CDN connects to a balancer.
 pub const CDN: &str = "127.0.0.2";
@@ -65,7 +65,7 @@ impl Proxy {
         let binary = tools::find(name, &program()).expect("the test tools");
         let process = Guarded::start(&program(), &binary, args, &[], &log).expect("it starts");
         let (url, started) = (format!("http://{listen}"), Instant::now());
-        while !crate::support::http(WAIT).get(format!("{url}/readyz")).send().await.is_ok_and(|it| it.status() == 200) {
+        while !http(WAIT).get(format!("{url}/readyz")).send().await.is_ok_and(|it| it.status() == 200) {
             assert!(started.elapsed() < WAIT, "{}", std::fs::read_to_string(&log).unwrap_or_default());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
@@ -121,6 +121,9 @@ async fn restart_behind(balancer: &str) {
     let shops: Vec<_> = (0..3).map(|name| tokio::spawn(shop(proxy.url.clone(), name, over.clone()))).collect();
     for node in 0..3 {
         send(cluster.members[node].pid().expect("it runs"), Signal::TERM);
+        // `stop` closes the node's input. If the node saw that first, the signal would end its drain at once.
+        let ready = format!("{}/readyz", cluster.urls()[node]);
+        until("it drains", async || !http(WAIT).get(&ready).send().await.is_ok_and(|it| it.status() == 200)).await;
         assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
         cluster.restart(node).expect("it starts");
         cluster.wait_for_voters().await.expect("all vote again");
