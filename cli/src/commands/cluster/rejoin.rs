@@ -6,7 +6,7 @@
 //! never votes again, because its durable Raft state (term, vote and log) is lost with its data.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use clap::Args;
 use holdfast_raft::disk;
@@ -26,6 +26,8 @@ use crate::tls;
 
 /// The directory, within the data directory, of the new identity until the cluster has admitted it.
 const NEWCOMER: &str = "rejoining";
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Args)]
 pub struct RejoinArgs {
@@ -52,7 +54,7 @@ pub async fn run(args: &RejoinArgs) -> Result<(), Failure> {
             "--in-place-of: needed, as {data} does not say which member it was; see `holdfast cluster status`"
         )));
     };
-    let plan = planned(&operators, None).await?;
+    let plan = plan_after_stop(&operators, old).await?;
     let join = allowed(&plan, old)?;
     if args.dry_run {
         return print_result(args, old, None, None);
@@ -84,6 +86,19 @@ fn member_id(data: &Path) -> Result<Option<u64>, Failure> {
     let disk = disk::FsDisk::open(data)
         .map_err(|error| Failure::cannot_start(format!("--data {}: {error}", data.display())))?;
     Ok(Identity::read(&disk).ok().flatten().and_then(|identity| identity.member_id).map(|member_id| member_id.node_id))
+}
+
+/// Waits a little for the leader to miss the old member, which counts as live for a moment after it has stopped.
+async fn plan_after_stop(operators: &Operators, old: u64) -> Result<Plan, Failure> {
+    let started = Instant::now();
+    loop {
+        let plan = planned(operators, None).await?;
+        if started.elapsed() >= STOP_TIMEOUT || !plan.members.iter().any(|member| member.node_id == old && member.live)
+        {
+            return Ok(plan);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
 }
 
 /// Checks that the old id is a member and is down, and that the others form a quorum. Returns the request to join.
