@@ -77,7 +77,7 @@ async fn buy_a_ticket(root: &Path) {
     let mut command = command_of_unit(root);
     let mut node = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("the installed program starts");
     let line = first_line(&mut node);
-    let url = line.strip_prefix("ready: ").and_then(|rest| rest.split_whitespace().next());
+    let url = line.split("ready: ").nth(1).and_then(|rest| rest.split_whitespace().next());
     let url = url.unwrap_or_else(|| panic!("no URL in {line:?}")).to_string();
     let client = Client::new(&[url], TIMEOUT).expect("a client");
     let seller = client.account("ann@example.com", "password", 0).await.expect("an account");
