@@ -32,12 +32,13 @@ use crate::support::gate::Gate;
 use crate::support::mail::SmtpServer;
 use crate::support::people::{PRICE_MINOR, People};
 use crate::support::stripe::{Caught, Moment, Step, Stripe};
-use crate::support::{Load, TIMEOUT, TestDir, WAIT, holdfast_beside, plan, program, text};
+use crate::support::{Load, TIMEOUT, TestDir, WAIT, holdfast_within, plan, program, text};
 
 pub const RECENT: &str = "nats-server";
 const BUYERS: usize = 4;
 const TICKETS: usize = 2_000;
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
+const CHECK_TIMEOUT_PER_EVENT: Duration = Duration::from_millis(5);
 
 /// The result of a drill.
 #[derive(Debug, Clone, Default)]
@@ -175,7 +176,7 @@ impl Drill {
         outcome.findings.extend(buyers.findings);
         self.audit_charges(&buyers.orders, &mut outcome).await;
         self.audit_mails(&scan, &mut outcome);
-        self.check_events(&url, &mut outcome).await;
+        self.check_events(&url, &scan, &mut outcome).await;
         self.deployment.payments.iter_mut().chain(&mut self.deployment.notifications).for_each(Worker::stop);
         self.deployment.cluster.stop_all();
         self.audit_stream(&url, &scan, &mut outcome).await;
@@ -228,9 +229,11 @@ impl Drill {
     }
 
     /// Runs `holdfast events check`, which compares the stream with the outbox of a running node, row by row.
-    async fn check_events(&self, url: &str, outcome: &mut Outcome) {
+    async fn check_events(&self, url: &str, scan: &Scan, outcome: &mut Outcome) {
         let operator = self.deployment.cluster.members[0].operator.to_string();
-        let output = holdfast_beside(&["events", "check", "--json", "--nats", url, "--operator", &operator]).await;
+        let timeout = WAIT + CHECK_TIMEOUT_PER_EVENT * scan.events as u32;
+        let output =
+            holdfast_within(timeout, &["events", "check", "--json", "--nats", url, "--operator", &operator]).await;
         let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
         let compared = report["equal"].as_u64().unwrap_or(0);
         if !output.status.success() || compared == 0 {

@@ -86,9 +86,14 @@ pub fn holdfast_with(args: &[&str], variables: &[(&str, &str)]) -> Output {
 
 /// Runs the binary to completion, while the test's other tasks continue.
 pub async fn holdfast_beside(args: &[&str]) -> Output {
+    holdfast_within(WAIT, args).await
+}
+
+/// Like [`holdfast_beside`], for a command that has much to do.
+pub async fn holdfast_within(timeout: Duration, args: &[&str]) -> Output {
     let mut command = tokio::process::Command::new(program());
     command.args(args).stdin(Stdio::null()).kill_on_drop(true);
-    tokio::time::timeout(WAIT, command.output()).await.expect("it ends").expect("the program starts")
+    tokio::time::timeout(timeout, command.output()).await.expect("it ends").expect("the program starts")
 }
 
 /// Returns a client with the timeout `answer_wait`, which trusts no CA.
