@@ -101,6 +101,8 @@ pub async fn list(
 #[serde(rename_all = "camelCase")]
 struct RecordBody {
     intent_id: String,
+    /// The address that a guest gave with the payment. It is ignored below cluster version 8.
+    guest_email: Option<String>,
     #[schema(value_type = EntityId)]
     order_id: OrderId,
     amount_minor: u64,
@@ -121,7 +123,10 @@ pub async fn record(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
-    let RecordBody { intent_id, order_id: order, amount_minor, currency } = body.parse()?;
+    let RecordBody { intent_id, guest_email, order_id: order, amount_minor, currency } = body.parse()?;
+    if let Some(email) = guest_email.filter(|_| crate::versions::has_order_addresses(app.cluster_version())) {
+        propose(&app, &headers, Command::RecordLostAddress { order, email, tagged: Default::default() }).await?;
+    }
     propose(&app, &headers, Command::RecordLostCharge { intent_id, order, amount_minor, currency }).await
 }
 

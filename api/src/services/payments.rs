@@ -66,6 +66,9 @@ struct PaymentRow<'a> {
     fence: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<&'a str>,
+    /// A guest's address, until there is a charge. The charge keeps it through a restore.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guest_email: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     intent_id: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -125,6 +128,7 @@ struct PaymentAndOrder {
     order: Order,
     refunds: Vec<(RefundId, OrderRefund)>,
     account: Option<ChargeAccount>,
+    guest_email: Option<String>,
     cluster_version: Version,
     lineage: u16,
     provider: Provider,
@@ -141,7 +145,12 @@ impl PaymentAndOrder {
         let refunds = if is_last { query::refunds_of_order(state, payment.order, &order)? } else { Vec::new() };
         let (cluster_version, lineage) = (state.meta().version, state.meta().lineage);
         let account = query::charge_account(state, &payment, &order)?;
-        Ok(PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider })
+        let is_new =
+            payment.next == Some(holdfast_ledger::entities::PaymentStep::Authorize) && payment.intent_id.is_none();
+        let is_guests = is_new && query::user(state, order.user)?.is_some_and(|user| user.guest.is_some());
+        let guest_email =
+            if is_guests { query::personal(state, order.user)?.map(|personal| personal.email) } else { None };
+        Ok(PaymentAndOrder { payment, order, refunds, account, guest_email, cluster_version, lineage, provider })
     }
 
     /// Returns whether the next step is a partial refund of the remaining amount.
@@ -180,6 +189,7 @@ impl<'a> PaymentRow<'a> {
             currency: payment.currency,
             fence: fence_text(payment.fence),
             token: payment.token.as_deref(),
+            guest_email: found.guest_email.as_deref(),
             intent_id: payment.intent_id.as_deref(),
             action_url: payment.action_url.as_deref(),
             failure: payment.failure.as_deref(),

@@ -1084,6 +1084,12 @@ pub enum Command {
         reports: Vec<(ConsumerId, Progress)>,
         tagged: NoFields,
     },
+    /// Gives a guest the address that a restore has lost. Actor: the payments service.
+    RecordLostAddress {
+        order: OrderId,
+        email: String,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -286,6 +286,7 @@ impl Command {
             ConnectPayoutAccount { .. } => since(Feature::Payouts).begins(),
             CheckPayoutAccount { .. } => since(Feature::Payouts).begins(),
             RecordProgress { .. } => since(Feature::ConsumerProgress),
+            RecordLostAddress { .. } => since(Feature::OrderAddresses),
             RecordPayoutReport { .. } => since(Feature::Payouts),
             MarkSent { order, .. } => since(Feature::Payouts).audited_as(Action::MarkSent, Subject::Order(*order)),
             RefundSale { order, .. } => {

@@ -170,6 +170,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             cluster::set_deployment::run(entry, caller, *provider, *relays_events)
         }
         Command::RecordReconciled { lineage } => payments::record_reconciled::run(entry, caller, *lineage),
+        Command::RecordLostAddress { order, email, .. } => {
+            accounts::record_lost_address::run(entry, caller, *order, email)
+        }
         Command::RecordLostCharge { intent_id, order, amount_minor, currency } => {
             payments::record_lost_charge::run(entry, caller, intent_id, *order, *amount_minor, *currency)
         }

@@ -921,6 +921,11 @@ fn about_settings() -> BoxedStrategy<Command> {
             })
         }),
         order().prop_map(|order| Command::RecordEmailWithheld { order }),
+        order().prop_map(|order| Command::RecordLostAddress {
+            order,
+            email: "lost@example.com".into(),
+            tagged: Default::default()
+        }),
         (maybe(provider), maybe(any::<bool>()))
             .prop_map(|(provider, relays_events)| Command::SetDeployment { provider, relays_events }),
         (0..3u16).prop_map(|lineage| Command::RecordReconciled { lineage }),

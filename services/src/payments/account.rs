@@ -396,6 +396,7 @@ mod tests {
             standing: ChargeStatus::Captured,
             failure: None,
             action_url: None,
+            guest_email: None,
         }
     }
 

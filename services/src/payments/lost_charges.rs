@@ -66,6 +66,7 @@ pub(super) fn provider_key(order: OrderId, step: &str, intent_id: &str) -> Strin
 pub(super) async fn record(api: &Signed, order: OrderId, intent: &Intent) -> Result<(), RequestError> {
     let body = json!({
         "intentId": intent.id, "orderId": order, "amountMinor": intent.amount_minor, "currency": intent.currency,
+        "guestEmail": intent.guest_email,
     });
     api.post::<Value>(PATH, &body).await.map(drop)
 }

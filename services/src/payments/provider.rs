@@ -70,6 +70,8 @@ pub struct Charge {
     pub currency: Currency,
     /// The provider's token for the buyer's means of payment.
     pub token: String,
+    /// A guest gives their address with the payment, so a restore that loses the payment loses the address too.
+    pub guest_email: Option<String>,
 }
 
 /// The result of an authorisation.
@@ -175,6 +177,8 @@ pub struct Intent {
     pub order: Option<OrderId>,
     /// The ledger that created the charge: [`Charge::ledger`]. `None` for charges of releases that did not record it.
     pub ledger: Option<String>,
+    /// See [`Charge::guest_email`].
+    pub guest_email: Option<String>,
     /// The time of its creation, in seconds since the Unix epoch, if the provider reports it.
     pub created_s: Option<u64>,
     /// In the ledger's minor units.

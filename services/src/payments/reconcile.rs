@@ -405,6 +405,7 @@ mod tests {
             standing,
             failure: None,
             action_url: None,
+            guest_email: None,
         }
     }
 

@@ -73,6 +73,9 @@ pub struct PaymentRow {
     /// Only while it is needed.
     #[serde(default)]
     pub token: Option<String>,
+    /// Only until there is a charge.
+    #[serde(default)]
+    pub guest_email: Option<String>,
     #[serde(default)]
     pub intent_id: Option<String>,
     /// The page that the buyer has to visit.
@@ -239,6 +242,7 @@ impl PaymentRow {
             currency: "USD".into(),
             fence: String::new(),
             token: None,
+            guest_email: None,
             intent_id: None,
             action_url: None,
             failure: None,

@@ -116,6 +116,7 @@ impl Work<'_> {
             amount_minor: self.row.amount_minor,
             currency: self.row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?,
             token: self.row.token.clone().unwrap_or_default(),
+            guest_email: self.row.guest_email.clone(),
         };
         match self.provider.create_intent(&self.key("intent"), &charge).await {
             Ok(intent_id) => self.record("intent", json!({ "intentId": intent_id })).await,

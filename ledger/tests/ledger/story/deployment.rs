@@ -48,6 +48,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         }),
         "withhold" => Command::RecordEmailWithheld { order: OrderId(story.names.id(&first)?) },
         "reconciled" => Command::RecordReconciled { lineage: first.parse()? },
+        "lost_address" => Command::RecordLostAddress {
+            order: OrderId(story.names.id(&first)?),
+            email: arguments.next_pos().ok_or("which address?")?.into(),
+            tagged: Default::default(),
+        },
         "lost_charge" => Command::RecordLostCharge {
             intent_id: first,
             order: OrderId(subject(arguments, story)?),

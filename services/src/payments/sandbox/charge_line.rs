@@ -43,6 +43,7 @@ pub struct ChargeLine {
     pub money_back_at: Option<Instant>,
     /// The means of payment with which the charge was created.
     pub(super) token: Option<String>,
+    guest_email: Option<String>,
     capture_fails: bool,
     /// When the buyer completes the 3-D Secure challenge, and whether they succeeded; `None` with `Waits`: never.
     decision: Option<(Instant, bool)>,
@@ -66,6 +67,7 @@ impl ChargeLine {
             dispute: None,
             money_back_at: None,
             token: None,
+            guest_email: None,
             capture_fails: false,
             decision: None,
         }
@@ -83,6 +85,7 @@ impl ChargeLine {
             payment: self.payment,
             order: self.order,
             ledger: None,
+            guest_email: self.guest_email.clone(),
             created_s: None,
             amount_minor: self.amount_minor,
             refunded_minor: self.refunded_minor,
@@ -101,6 +104,7 @@ impl ChargeLine {
         self.amount_minor = charge.amount_minor;
         self.currency = charge.currency.to_string();
         self.token = Some(charge.token.clone());
+        self.guest_email = charge.guest_email.clone();
     }
 
     /// Records the buyer's response to the 3-D Secure challenge.

@@ -269,6 +269,7 @@ mod tests {
             amount_minor: 1999,
             currency: Currency::USD,
             token: token.into(),
+            guest_email: None,
         }
     }
 

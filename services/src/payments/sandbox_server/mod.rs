@@ -195,7 +195,7 @@ fn view(intent: &Intent, headers: &HeaderMap) -> Value {
         "amount": units(intent, intent.amount_minor),
         "currency": intent.currency.to_ascii_lowercase(),
         "status": status,
-        "metadata": { "payment": intent.payment, "order": intent.order },
+        "metadata": { "payment": intent.payment, "order": intent.order, "guest_email": intent.guest_email },
         "last_payment_error": error,
         "next_action": action,
         "latest_charge": {
@@ -264,6 +264,7 @@ async fn create(
     let charge = Charge {
         payment: text("metadata[payment]")?.parse().map_err(|_| invalid("parameter_invalid"))?,
         order: text("metadata[order]")?.parse().map_err(|_| invalid("parameter_invalid"))?,
+        guest_email: field(&form, "metadata[guest_email]").map(str::to_string),
         ledger: field(&form, "metadata[ledger]").unwrap_or_default().to_string(),
         amount_minor: card_amounts::from_stripe(currency, units).ok_or_else(|| invalid("invalid_charge_amount"))?,
         currency,

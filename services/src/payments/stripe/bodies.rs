@@ -45,6 +45,7 @@ pub struct Metadata {
     payment: Option<String>,
     order: Option<String>,
     ledger: Option<String>,
+    guest_email: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -309,6 +310,7 @@ impl IntentBody {
             payment: metadata.payment.and_then(|id| id.parse().ok()),
             order: metadata.order.and_then(|id| id.parse().ok()),
             ledger: metadata.ledger,
+            guest_email: metadata.guest_email,
             created_s: self.created,
             amount_minor: to_minor(&currency, self.amount),
             refunded_minor: to_minor(&currency, refunded),

@@ -306,6 +306,7 @@ impl PaymentProvider for Stripe {
                 ("metadata[order]", &order),
                 ("metadata[ledger]", &charge.ledger),
             ];
+            form.extend(charge.guest_email.as_deref().map(|email| ("metadata[guest_email]", email)));
             // Tokens of the older API are wrapped into a payment method.
             if charge.token.starts_with("tok_") {
                 form.push(("payment_method_data[type]", "card"));

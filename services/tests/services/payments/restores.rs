@@ -26,7 +26,8 @@ use super::world::{World, key, usual};
 /// Creates a charge of 20 dollars for an order behind the ledger's back, and returns its id.
 async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
     let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
-    let charge = Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token };
+    let charge =
+        Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token, guest_email: None };
     sandbox.create_intent(&format!("{order}:lost"), &charge).await.expect("created")
 }
 

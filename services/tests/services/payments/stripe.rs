@@ -80,6 +80,7 @@ async fn payments_over_http_leave_two_equal_books() {
         amount_minor: 100,
         currency: Currency::USD,
         token: "tok_visa".into(),
+        guest_email: None,
     };
     let id = provider.create_intent("stray:1:intent", &stray).await.unwrap();
     provider.authorize("stray:1:authorize", &id, "tok_visa").await.unwrap();
@@ -102,6 +103,7 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
         amount_minor: 2_000,
         currency: Currency::USD,
         token: "tok_visa".into(),
+        guest_email: None,
     };
     let id = provider.create_intent("lost:1:intent", &charge).await.unwrap();
     provider.authorize("lost:1:authorize", &id, "tok_visa").await.unwrap();

@@ -63,6 +63,7 @@ system propose "RecordPaymentsElsewhere"
 notifications propose {"RecordProgress": {"lineage": 65535, "reports": [], "tagged": []}} -> /rejected=invalid
 payments propose {"RecordProviderRate": {"payments_per_s": 1000}}
 payments propose {"RecordReconciled": {"lineage": 0}} -> /rejected=*
+payments propose {"RecordLostAddress": {"order": "$nothing", "email": "lost@example.com", "tagged": []}}
 payments propose {"RecordLostCharge": {"intent_id": "pi_$n", "order": "$nothing", "amount_minor": 900, "currency": "USD"}}
 payments propose {"ReportLostCharge": {"intent_id": "pi_$n", "report": {"refunds": [], "dispute": "Opened", "disputed_minor": 0}}}
 payments propose {"RecordLostMovements": {"intent_id": "pi_$n", "report": {"refunds": [], "tagged": []}}}

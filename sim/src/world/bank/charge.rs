@@ -26,6 +26,7 @@ pub struct Line {
     pub order: String,
     /// The name of the ledger that created it, which changes with the payments service's key.
     pub ledger: String,
+    pub guest_email: Option<String>,
     pub payment: PaymentId,
     pub amount_minor: u64,
     pub currency: String,
@@ -76,6 +77,7 @@ impl Line {
         Line {
             order: charge.order.to_string(),
             ledger: charge.ledger.clone(),
+            guest_email: charge.guest_email.clone(),
             payment: charge.payment,
             amount_minor: charge.amount_minor,
             currency: charge.currency.to_string(),
@@ -164,6 +166,7 @@ impl Line {
             payment: Some(self.payment),
             order: self.order.parse::<OrderId>().ok(),
             ledger: Some(self.ledger.clone()),
+            guest_email: self.guest_email.clone(),
             created_s: Some(epoch_s(self.created_ns)),
             refunded_minor: self.refunded_minor(),
             disputed: self.dispute.is_some(),

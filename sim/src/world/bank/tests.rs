@@ -12,7 +12,8 @@ fn an_expired_key_pays_again_until_the_charge_is_used_up() {
         let provider = SimProvider { lost_answers_percent: 0, ..SimProvider::new(1, Arc::default()) };
         let currency = "USD".parse().expect("a currency");
         let (payment, order, token) = (PaymentId::default(), OrderId::default(), GOOD_TOKEN.into());
-        let charge = Charge { payment, order, ledger: "key".into(), amount_minor: 500, currency, token };
+        let charge =
+            Charge { payment, order, ledger: "key".into(), amount_minor: 500, currency, token, guest_email: None };
         let intent = provider.create_intent("create", &charge).await.expect("a charge");
         provider.authorize("authorize", &intent, GOOD_TOKEN).await.expect("a good card");
         provider.capture("capture", &intent).await.expect("the money is reserved");
