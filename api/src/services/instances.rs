@@ -26,9 +26,12 @@ struct HeartbeatBody {
     id: u32,
     /// How long it counts as alive, in milliseconds: at most a minute, and 0 when it stops.
     ttl_ms: u32,
+    /// Whether it could take all payments, or leave them all to another instance.
+    #[serde(default)]
+    can_stand_by: bool,
 }
 
-/// An instance's position. Both fields are absent while the leader does not know all instances yet.
+/// An instance's position. `rank` and `count` are absent while the leader does not know all instances yet.
 #[derive(Serialize, ToSchema)]
 #[schema(as = InstancePosition)]
 struct PositionView {
@@ -38,6 +41,9 @@ struct PositionView {
     /// The instances that are alive.
     #[serde(skip_serializing_if = "Option::is_none")]
     count: Option<u32>,
+    /// All instances can stand by, so the first one takes all payments.
+    #[serde(rename = "hasStandbys")]
+    has_standbys: bool,
 }
 
 /// `POST /api/services/instances`: reports that an instance of the payments service is alive, and returns its position
@@ -54,11 +60,12 @@ pub async fn attend(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     precondition::check_untagged(&headers)?;
-    let HeartbeatBody { id, ttl_ms } = body.parse()?;
+    let HeartbeatBody { id, ttl_ms, can_stand_by } = body.parse()?;
     if ttl_ms > TTL_MS_MAX {
         return Err(ApiError::bad_field("ttlMs", "invalid", "ttlMs must be at most 60000"));
     }
-    let position = app.node.attend(Heartbeat { id: id.into(), ttl_ms }).await?;
-    let view = PositionView { rank: position.map(|it| it.rank), count: position.map(|it| it.count) };
+    let attendance = app.node.attend(Heartbeat { id: id.into(), ttl_ms }, can_stand_by).await?;
+    let (position, has_standbys) = (attendance.map(|it| it.position), attendance.is_some_and(|it| it.has_standbys));
+    let view = PositionView { rank: position.map(|it| it.rank), count: position.map(|it| it.count), has_standbys };
     Ok(json(StatusCode::OK, &view, app.node.status().applied_index))
 }

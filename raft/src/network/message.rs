@@ -56,6 +56,8 @@ pub mod method {
     pub const ATTEND: u8 = 22;
     /// Asks how long ago each service has called the node. Builds before version 8 do not know it.
     pub const SILENCES: u8 = 23;
+    /// Like [`ATTEND`], for a process that can stand by. Builds before version 8 do not know it.
+    pub const ATTEND_STANDBY: u8 = 24;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.

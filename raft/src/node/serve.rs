@@ -112,6 +112,7 @@ impl Handler for Requests {
             method::ADDRESSES => addresses(core, self.peer, body).boxed(),
             method::LOCATE => locate(core, self.peer, body).boxed(),
             method::ATTEND => attend(core, body).boxed(),
+            method::ATTEND_STANDBY => attend_standby(core, body).boxed(),
             method::MANAGE => manage(core, body, self.is_older).boxed(),
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
             method::PLAN => plan(core, body, self.is_older).boxed(),
@@ -189,7 +190,11 @@ async fn pre_vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
 }
 
 async fn attend(core: Arc<Core>, body: Bytes) -> PeerResponse {
-    Ok(format::encode(&core.attend_here(format::decode(&body).map_err(malformed)?)))
+    Ok(format::encode(&core.attend_here(format::decode(&body).map_err(malformed)?, false).map(|it| it.position)))
+}
+
+async fn attend_standby(core: Arc<Core>, body: Bytes) -> PeerResponse {
+    Ok(format::encode(&core.attend_here(format::decode(&body).map_err(malformed)?, true)))
 }
 
 async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {

@@ -169,7 +169,7 @@ impl Delivery {
                 let waited_ms = (self.api.now_s() * 1_000).saturating_sub(content.time_ms);
                 return Err(HandlerError::Later(refused_pause(waited_ms), why));
             }
-            Err(DeliveryError::Later(why)) => {
+            Err(DeliveryError::Later(why) | DeliveryError::Busy(why)) => {
                 count(content, "later");
                 if self.failures.is_due(&why, self.api.now_s()) {
                     tracing::warn!("emails will be retried: {why}");

@@ -64,6 +64,8 @@ pub struct Email {
     name: String,
     envelope: Envelope,
     bytes: Bytes,
+    /// Other emails go first, because nobody waits for this one.
+    pub(super) can_wait: bool,
 }
 
 /// The recipient's address is not valid.
@@ -267,6 +269,7 @@ impl Email {
             name: content.name.clone(),
             envelope: message.envelope().clone(),
             bytes: message.formatted().into(),
+            can_wait: content.is_in_summary,
         })
     }
 

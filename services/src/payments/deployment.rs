@@ -9,7 +9,7 @@
 //!   compared the provider's charges with the restored ledger.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU32, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::planted::{Bug, at_work};
@@ -95,7 +95,7 @@ pub struct Gate {
     api: Signed,
     kind: ProviderKind,
     is_within_node: bool,
-    payments_per_s: u32,
+    payments_per_s: AtomicU32,
     has_recorded_rate: AtomicBool,
     cached: Mutex<Option<(Instant, Arc<Deployment>)>>,
     /// The lineage with which this instance has compared the provider's charges.
@@ -113,7 +113,7 @@ impl Gate {
             api,
             kind,
             is_within_node,
-            payments_per_s,
+            payments_per_s: payments_per_s.into(),
             has_recorded_rate: AtomicBool::new(false),
             cached: Mutex::default(),
             reconciled: AtomicU16::new(0),
@@ -126,6 +126,16 @@ impl Gate {
     /// Returns whether the cluster has another provider, so that this instance takes no steps.
     pub fn is_excluded(&self) -> bool {
         self.is_excluded.load(Ordering::Relaxed)
+    }
+
+    pub fn rate(&self) -> u32 {
+        self.payments_per_s.load(Ordering::Relaxed)
+    }
+
+    /// Sets the rate that the next step records, unless the cluster has it.
+    pub fn set_rate(&self, payments_per_s: u32) {
+        self.payments_per_s.store(payments_per_s, Ordering::Relaxed);
+        self.has_recorded_rate.store(false, Ordering::Relaxed);
     }
 
     /// Decides about the next step of a payment.
@@ -193,9 +203,9 @@ impl Gate {
     /// Records the provider's rate, once for each period in which this instance takes payments.
     async fn record_rate(&self, deployment: &Deployment) -> Result<(), RequestError> {
         let may_record = deployment.is_stored() && !self.is_excluded();
-        let differs = deployment.payments_per_second != self.payments_per_s;
+        let differs = deployment.payments_per_second != self.rate();
         if may_record && differs && !self.has_recorded_rate.load(Ordering::Relaxed) {
-            self.api.post::<Value>(PATH, &json!({ "paymentsPerSecond": self.payments_per_s })).await?;
+            self.api.post::<Value>(PATH, &json!({ "paymentsPerSecond": self.rate() })).await?;
         }
         self.has_recorded_rate.store(may_record, Ordering::Relaxed);
         Ok(())

@@ -3,6 +3,9 @@
 //! Each instance reports to the cluster's leader, and learns its position among all. It owns the payments whose hash
 //! leads to that position. Ownership only saves requests to the provider: two instances that work on one payment are as
 //! safe as one. So an instance without a position owns all payments.
+//!
+//! While all instances share the account's limits, the first one owns all payments, and the others stand by. Divided
+//! limits would make a buyer wait at one instance while another has requests to spare.
 
 use std::convert::Infallible;
 use std::sync::{Mutex, MutexGuard};
@@ -15,6 +18,7 @@ use tokio::time::{sleep, timeout};
 use tracing::info;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::provider::PaymentProvider;
 use crate::client::Signed;
 
 const PATH: &str = "/api/services/instances";
@@ -26,11 +30,21 @@ const TTL_INTERVALS: u32 = 3;
 struct Position {
     rank: u64,
     count: u64,
+    has_standbys: bool,
 }
 
 impl Position {
     fn owns(self, payment: PaymentId) -> bool {
-        xxh3_64(payment.as_bytes()) % self.count == self.rank
+        xxh3_64(payment.as_bytes()) % self.sharers() == self.rank && !self.stands_by()
+    }
+
+    fn stands_by(self) -> bool {
+        self.has_standbys && self.rank > 0
+    }
+
+    /// Returns the number by which the instance divides the limits. A standby still follows its webhooks.
+    fn sharers(self) -> u64 {
+        if self.has_standbys && self.rank == 0 { 1 } else { self.count }
     }
 }
 
@@ -38,6 +52,8 @@ impl Position {
 struct PositionView {
     rank: Option<u64>,
     count: Option<u64>,
+    #[serde(default, rename = "hasStandbys")]
+    has_standbys: bool,
 }
 
 /// One instance's part of the payments.
@@ -62,22 +78,36 @@ impl Partition {
         self.position().is_none_or(|position| position.owns(payment))
     }
 
+    pub fn stands_by(&self) -> bool {
+        self.position().is_some_and(Position::stands_by)
+    }
+
     /// Returns the number of instances that are alive; 1 while it is unknown.
     pub fn instances(&self) -> u64 {
         self.position().map_or(1, |position| position.count)
     }
 
-    /// Reports for as long as the instance `takes_payments`, and calls `moved` with the number of instances whenever
-    /// its position changes. It keeps its position while the leader tells none.
-    pub async fn run(&self, takes_payments: impl Fn() -> bool, moved: impl Fn(usize)) -> Infallible {
+    /// Reports for as long as the instance `takes_payments`. Whenever its position changes, it gives the provider its
+    /// part of the limits, and calls `moved`. It keeps its position while the leader tells none.
+    pub async fn run(
+        &self,
+        provider: &dyn PaymentProvider,
+        takes_payments: impl Fn() -> bool,
+        moved: impl Fn(),
+    ) -> Infallible {
         loop {
             if takes_payments()
-                && let Some(position) = self.report(self.interval * TTL_INTERVALS).await
+                && let Some(position) = self.report(self.interval * TTL_INTERVALS, provider.can_serve_alone()).await
                 && self.position().replace(position) != Some(position)
             {
-                info!(instances = position.count, "the payments are divided among the instances that are alive");
+                info!(
+                    instances = position.count,
+                    stands_by = position.stands_by(),
+                    "the payments are divided among the instances that are alive"
+                );
                 metrics::gauge!("holdfast_payments_instances").set(position.count as f64);
-                moved(position.count as usize);
+                provider.share_rate(position.sharers() as usize);
+                moved();
             }
             sleep(self.interval).await;
         }
@@ -85,14 +115,15 @@ impl Partition {
 
     /// Hands this instance's payments to the others, so that they need not wait for its report to expire.
     pub async fn leave(&self) {
-        self.report(Duration::ZERO).await;
+        self.report(Duration::ZERO, false).await;
     }
 
     /// Returns `None` if the request fails, as at a node of an older release. The sweeper logs an unreachable cluster.
-    async fn report(&self, ttl: Duration) -> Option<Position> {
-        let body = json!({ "id": self.id, "ttlMs": ttl.as_millis() as u64 });
+    async fn report(&self, ttl: Duration, can_stand_by: bool) -> Option<Position> {
+        let body = json!({ "id": self.id, "ttlMs": ttl.as_millis() as u64, "canStandBy": can_stand_by });
         let view: PositionView = timeout(self.interval, self.api.post(PATH, &body)).await.ok()?.ok()?;
-        Some(Position { rank: view.rank?, count: view.count? }).filter(|position| position.rank < position.count)
+        Some(Position { rank: view.rank?, count: view.count?, has_standbys: view.has_standbys })
+            .filter(|position| position.rank < position.count)
     }
 }
 
@@ -106,7 +137,7 @@ mod tests {
     #[test]
     fn each_payment_has_one_owner_and_the_parts_are_about_equal() {
         let payments: Vec<PaymentId> = (0..3_000).map(|number| PaymentId(Id::mint(0, number * 6, 0))).collect();
-        let positions = [0, 1, 2].map(|rank| Position { rank, count: 3 });
+        let positions = [0, 1, 2].map(|rank| Position { rank, count: 3, has_standbys: false });
         assert!(payments.iter().all(|payment| positions.iter().filter(|it| it.owns(*payment)).count() == 1));
         for position in positions {
             let owned = payments.iter().filter(|payment| position.owns(**payment)).count();

@@ -303,9 +303,14 @@ pub trait PaymentProvider: Send + Sync + 'static {
         ProviderKind::Sandbox
     }
 
-    /// Returns how many payments per second the rate limit allows all who share it; 0 if there is none.
+    /// Returns how many payments per second the limits now allow all who share them; 0 if there are none.
     fn payments_per_s(&self) -> u32 {
         0
+    }
+
+    /// Returns whether this client works, and can have the whole of the limits that all instances share.
+    fn can_serve_alone(&self) -> bool {
+        false
     }
 
     /// Divides the account's rate limit by the number of instances of the service that are alive.

@@ -38,6 +38,8 @@ const DRAIN_POLL: Duration = Duration::from_millis(10);
 /// Any instance with free slots takes up a payment that has not changed for this long, because its owner may be unable
 /// to reach the provider. In milliseconds of ledger time.
 const NEGLECTED_MS: u64 = 10_000;
+/// The shortest time between two changes of the rate of payments, each of which is a log entry.
+const RATE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// How a saga works.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -161,7 +163,8 @@ impl Saga {
 
     /// Returns whether this instance owns a payment, or has the time to help with a neglected one.
     fn is_responsible(&self, row: &PaymentRow) -> bool {
-        self.0.partition.owns(row.id) || row.idle_ms >= NEGLECTED_MS && self.0.slots.is_nearly_idle()
+        let may_help = self.0.slots.is_nearly_idle() && !self.0.partition.stands_by();
+        self.0.partition.owns(row.id) || row.idle_ms >= NEGLECTED_MS && may_help
     }
 
     /// Takes all steps of one payment that are possible now, even during a backoff.
@@ -223,6 +226,7 @@ impl Saga {
             never = self.sweep() => match never {},
             never = restores.run() => match never {},
             never = payouts.run() => match never {},
+            never = self.follow_rate(), if gate.rate() > 0 => match never {},
             never = self.follow_partition(), if !settings.is_within_node => match never {},
         }
         self.0.slots.close();
@@ -233,11 +237,19 @@ impl Saga {
     }
 
     async fn follow_partition(&self) -> Infallible {
-        let moved = |instances| {
-            self.0.provider.share_rate(instances);
-            self.notify();
-        };
-        self.0.partition.run(|| !self.has_wrong_provider(), moved).await
+        self.0.partition.run(&*self.0.provider, || !self.has_wrong_provider(), || self.notify()).await
+    }
+
+    /// Keeps the cluster's rate of payments up to date while the provider's latency limits it, and once afterwards.
+    async fn follow_rate(&self) -> Infallible {
+        let highest = self.0.provider.payments_per_s();
+        loop {
+            sleep(RATE_INTERVAL).await;
+            let rate = self.0.provider.payments_per_s();
+            if self.0.slots.in_flight() > 0 && !self.0.partition.stands_by() && rate.min(self.0.gate.rate()) < highest {
+                self.0.gate.set_rate(rate);
+            }
+        }
     }
 
     async fn sweep(&self) -> Infallible {

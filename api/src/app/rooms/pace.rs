@@ -27,6 +27,8 @@ const BASELINE_DRIFT_MS: u64 = 2;
 const BASELINE_START_MS: u64 = 500;
 /// The seconds for which a burst of passes can keep authorisations waiting, although the provider serves the pace.
 const BURST_S: u64 = ROOM_BURST_MS / 1_000;
+/// So many authorisations can be in progress at Stripe, so their ages show its latency and no queue.
+const IN_PROGRESS_MAX: usize = 50;
 /// The seconds for which the pace stays after a decrease, until its effect shows.
 const HOLD_S: u32 = 2;
 /// The seconds that a called person needs to ask for their pass: a cached status, and the interval of their polls.
@@ -98,8 +100,10 @@ impl Pacer {
 
     /// Within the provider's rate, a queue drains by itself. It means congestion only if it outlasts a burst.
     fn provider_is_congested(&mut self, load: &Load) -> bool {
-        self.queued_s = if self.has_queue(&load.authorization_ages_ms) { self.queued_s + 1 } else { 0 };
-        self.queued_s > if self.per_s <= load.provider_per_s { BURST_S } else { 0 }
+        let (ages_ms, is_within_rate) = (&load.authorization_ages_ms, self.per_s <= load.provider_per_s);
+        let has_queue = self.has_queue(ages_ms) && !(is_within_rate && ages_ms.len() <= IN_PROGRESS_MAX);
+        self.queued_s = if has_queue { self.queued_s + 1 } else { 0 };
+        self.queued_s > if is_within_rate { BURST_S } else { 0 }
     }
 
     fn has_queue(&mut self, ages_ms: &[u64]) -> bool {

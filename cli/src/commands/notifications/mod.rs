@@ -9,7 +9,7 @@ use holdfast_events::broker::SharedBroker;
 use holdfast_ledger::command::Service;
 use holdfast_services::client::Signed;
 use holdfast_services::health::{self, Readiness};
-use holdfast_services::notifications::transport::{DirectoryTransport, EmailTransport, Smtp};
+use holdfast_services::notifications::transport::{DirectoryTransport, EmailTransport, SMTP_CONNECTIONS, Smtp};
 use holdfast_services::notifications::{Notifications, RetrySettings, Sender, SentLog, Settings, UNCONFIRMED_PER_DAY};
 use tokio::task::JoinHandle;
 
@@ -38,6 +38,10 @@ pub struct NotificationsArgs {
     /// --outbox
     #[arg(long, env = "HOLDFAST_SMTP", hide_env_values = true, conflicts_with = "outbox", value_name = "URL")]
     smtp: Option<String>,
+    /// Connections to the mail server at the same time; fewer are used while the server rejects some
+    #[arg(long, env = "HOLDFAST_SMTP_CONNECTIONS", default_value_t = SMTP_CONNECTIONS, value_name = "N")]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=64))]
+    smtp_connections: u16,
     /// Directory for emails as .eml files; created if missing
     #[arg(long, env = "HOLDFAST_OUTBOX", default_value = "holdfast-mail", value_name = "DIR")]
     outbox: PathBuf,
@@ -83,10 +87,9 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
         return print_emails(&args.outbox)
             .map_err(|error| Failure::failed(format!("--outbox {}: {error}", args.outbox.display())));
     }
-    let smtp = match &args.smtp {
-        Some(url) => Some(Arc::new(Smtp::new(url).map_err(|error| Failure::usage(format!("--smtp: {error}")))?)),
-        None => None,
-    };
+    let smtp =
+        args.smtp.as_deref().map(Smtp::new).transpose().map_err(|error| Failure::usage(format!("--smtp: {error}")))?;
+    let smtp = smtp.map(|smtp| Arc::new(smtp.connections(args.smtp_connections)));
     let sender = sender(args.from, smtp.as_deref())?;
     crate::fonts::install(&args.fonts)?;
     crate::languages::install(args.languages.as_deref());

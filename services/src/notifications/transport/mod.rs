@@ -12,7 +12,7 @@ use super::mime::Email;
 #[cfg(not(madsim))]
 pub use directory::DirectoryTransport;
 #[cfg(not(madsim))]
-pub use smtp::{Smtp, SmtpUrlError};
+pub use smtp::{SMTP_CONNECTIONS, Smtp, SmtpUrlError};
 
 /// The reason why an email was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -20,6 +20,9 @@ pub enum DeliveryError {
     /// A transient failure, or an unknown outcome. The same email may be retried.
     #[error("{0}")]
     Later(String),
+    /// Like `Later`, and the cause may be the number of our connections.
+    #[error("{0}")]
+    Busy(String),
     /// The server rejects the sender, not the recipient. The email waits until an operator has fixed the cause.
     #[error("{0}")]
     Refused(String),

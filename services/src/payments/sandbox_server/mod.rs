@@ -8,15 +8,15 @@
 //!
 //! It is not Stripe: routes that the client does not use are 404.
 
+pub mod conditions;
 mod connect;
 
-use std::collections::VecDeque;
-use std::sync::{Arc, Mutex};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::sync::Arc;
+use std::time::{SystemTime, UNIX_EPOCH};
 
-use axum::extract::{DefaultBodyLimit, Form, Path, Query, Request, State};
+use axum::extract::{DefaultBodyLimit, Form, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
-use axum::middleware::{Next, from_fn};
+
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
@@ -25,7 +25,6 @@ use holdfast_ledger::card_amounts;
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use super::provider::{
     Charge, ChargeStatus, Dispute, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, RefundTag,
@@ -93,30 +92,6 @@ pub fn routes(sandbox: Arc<Sandbox>) -> Router {
 pub fn bank(sandbox: Arc<Sandbox>) -> Router {
     let page = get(challenge).post(decide).layer(DefaultBodyLimit::max(BODY_BYTES_MAX));
     Router::new().route("/sandbox/bank/{id}", page.with_state(sandbox))
-}
-
-/// Rejects the requests to the API beyond `per_second` in any second with 429, as Stripe does
-/// (<https://docs.stripe.com/rate-limits>).
-pub fn rate_limited(routes: Router, per_second: usize) -> Router {
-    let accepted = Arc::new(Mutex::new(VecDeque::<Instant>::new()));
-    let admit = move || {
-        let mut accepted = accepted.lock().expect("no panic while requests are counted");
-        while accepted.front().is_some_and(|at| at.elapsed() >= Duration::from_secs(1)) {
-            accepted.pop_front();
-        }
-        (accepted.len() < per_second).then(|| accepted.push_back(Instant::now())).is_some()
-    };
-    routes.layer(from_fn(move |request: Request, next: Next| {
-        let is_admitted = !request.uri().path().starts_with("/v1/") || admit();
-        async move {
-            match is_admitted {
-                true => Ok(next.run(request).await),
-                false => {
-                    Err(ErrorResponse(StatusCode::TOO_MANY_REQUESTS, "invalid_request_error", "rate_limit".into()))
-                }
-            }
-        }
-    }))
 }
 
 /// `GET /sandbox/charges`: the book.

@@ -233,7 +233,7 @@ impl Stripe {
     }
 
     async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Response, ProviderError> {
-        let _in_progress = self.pace.enter(endpoint).await;
+        let in_progress = self.pace.enter(endpoint).await;
         let unreachable = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
         let response = request.send().await;
         let works =
@@ -244,7 +244,7 @@ impl Stripe {
         let repeated = response.headers().get("idempotent-replayed");
         let is_repeated = repeated.is_some_and(|value| value.as_bytes() == b"true");
         let response = Response { status, is_repeated, body: response.bytes().await.map_err(unreachable)? };
-        self.pace.note(response.is_rate_limited());
+        in_progress.finish(response.is_rate_limited());
         Ok(response)
     }
 
@@ -285,6 +285,10 @@ impl PaymentProvider for Stripe {
 
     fn payments_per_s(&self) -> u32 {
         self.pace.payments_per_s()
+    }
+
+    fn can_serve_alone(&self) -> bool {
+        self.pace.is_shared() && !self.is_failing()
     }
 
     fn share_rate(&self, instances: usize) {

@@ -12,6 +12,7 @@ use holdfast_ledger::id::PaymentId;
 use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::row::{PaymentRow, Revision};
 use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_services::payments::sandbox_server::conditions::Conditions;
 use holdfast_services::payments::{PaymentProgress, Saga, Settings, sandbox_server};
 use holdfast_testkit::clock;
 use tower::ServiceExt;
@@ -101,7 +102,7 @@ async fn the_events_of_its_own_steps_cost_the_service_no_request() {
 
 #[tokio::test(start_paused = true)]
 async fn a_rate_limited_sandbox_rejects_the_excess_of_each_second() {
-    let routes = sandbox_server::rate_limited(sandbox_server::routes(Arc::default()), 2);
+    let routes = Conditions { rate: Some(2), ..Conditions::default() }.apply_to(sandbox_server::routes(Arc::default()));
     let status = async |path: &str| {
         let request = Request::get(path).header("authorization", "Bearer sk_test_1").body(Body::empty()).unwrap();
         routes.clone().oneshot(request).await.unwrap().status().as_u16()
@@ -113,4 +114,19 @@ async fn a_rate_limited_sandbox_rejects_the_excess_of_each_second() {
         assert_eq!(status("/livez").await, 200);
         tokio::time::advance(Duration::from_secs(1)).await;
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sandbox_with_live_limits_rejects_the_excess_of_an_endpoint_and_of_the_requests_in_progress() {
+    let conditions = Conditions { has_latency: true, ..Conditions::LIVE };
+    let routes = conditions.apply_to(sandbox_server::routes(Arc::default()));
+    let rejected = async |path: &str| {
+        let send = |_| {
+            routes.clone().oneshot(Request::post(format!("/v1/payment_intents{path}")).body(Body::empty()).unwrap())
+        };
+        let responses = futures_util::future::join_all((0..30).map(send)).await;
+        responses.iter().flatten().filter(|response| response.status() == 429).count()
+    };
+    assert_eq!(tokio::join!(biased; rejected(""), rejected("/pi_1/confirm"), rejected("/pi_1/capture")), (5, 5, 30));
+    assert_eq!(conditions.payments_per_s(), Some(50.0 / 2.6));
 }

@@ -79,7 +79,8 @@ async fn measure(args: &CostArgs, dir: &Path, report: &mut Report) -> Result<(),
         program: callgrind.launcher(),
         nodes: 1,
         broker: Some(broker),
-        provider_rate: None,
+        conditions: Default::default(),
+        payments: 1,
         idle_timeout: Duration::ZERO,
     };
     say_aside!("starting a node and the services under Callgrind …");

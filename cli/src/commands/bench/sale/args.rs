@@ -4,7 +4,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, value_parser};
+use holdfast_services::payments::sandbox_server::conditions::Conditions;
 
+use super::buyer::PARTY;
+
+/// A sample's buyers for each second of `--seconds`, and their maximum.
+const BUYERS_PER_SECOND: u32 = 10;
+const BUYERS_MAX: u32 = 600;
 /// The default loads, as multiples of the capacity.
 const LOADS: [u32; 3] = [1, 2, 10];
 
@@ -29,9 +35,18 @@ pub struct SaleArgs {
     /// Capacity in buyers per second; only the loads are measured then [default: the throughput of the sell-out]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=100_000))]
     pub capacity: Option<u32>,
-    /// Requests per second that the payment provider accepts; a payment takes three [default: no limit]
+    /// Requests per second that the payment provider accepts; a payment takes three [default: the limits of a live Stripe key]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=100_000))]
     pub provider_rate: Option<u32>,
+    /// Let the provider and the mail server respond at once, without a live key's limits, so that the CPU limits the sale
+    #[arg(long)]
+    pub instant: bool,
+    /// Instances of the payments service
+    #[arg(long, default_value_t = 1, value_name = "N", value_parser = value_parser!(u32).range(1..=9))]
+    pub payments: u32,
+    /// The program of the nodes and services, such as an older release [default: this one]
+    #[arg(long, value_name = "FILE")]
+    pub holdfast: Option<PathBuf>,
     /// Put a waiting room before each load. Those who still wait in it 15 seconds after the load give up
     #[arg(long)]
     pub room: bool,
@@ -49,6 +64,25 @@ pub struct SaleArgs {
 impl SaleArgs {
     pub fn loads(&self) -> &[u32] {
         if self.load.is_empty() { &LOADS } else { &self.load }
+    }
+
+    pub fn conditions(&self) -> Conditions {
+        match self.provider_rate {
+            None if !self.instant => Conditions { has_latency: true, ..Conditions::LIVE },
+            rate => {
+                Conditions { rate: rate.map(|rate| rate as usize), has_latency: !self.instant, ..Conditions::default() }
+            }
+        }
+    }
+
+    /// Returns the number of buyers for the parts that are no whole sale.
+    pub fn sample(&self) -> u32 {
+        ((self.seats + self.standing) / PARTY / 2).min(self.seconds * BUYERS_PER_SECOND).min(BUYERS_MAX)
+    }
+
+    /// Returns the names of the page's section and of its chart.
+    pub fn section(&self) -> (&'static str, &'static str) {
+        if self.room { ("holdfast bench sale with a room", "sales-room") } else { ("holdfast bench sale", "sales") }
     }
 
     pub fn duration(&self) -> Duration {

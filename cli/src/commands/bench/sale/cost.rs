@@ -11,9 +11,6 @@ use super::stadium;
 use super::stage::{Crowd, Stage};
 use crate::failure::Failure;
 
-/// Buyers for each second of `--seconds`, and their maximum.
-const BUYERS_PER_SECOND: u32 = 10;
-const BUYERS_MAX: u32 = 600;
 const BUYERS_IN_FLIGHT: usize = 32;
 
 #[derive(Serialize)]
@@ -23,7 +20,7 @@ pub struct StageCost {
 }
 
 pub async fn measure(site: &Site, args: &SaleArgs) -> Result<Vec<StageCost>, Failure> {
-    let count = ((args.seats + args.standing) / PARTY / 2).min(args.seconds * BUYERS_PER_SECOND).min(BUYERS_MAX);
+    let count = args.sample();
     say_aside!("measuring the CPU time of {count} buyers, stage by stage …");
     let show = stadium::publish(site, args.seats, args.standing, false).await?.id;
     site.wait_until_idle().await;

@@ -3,13 +3,14 @@
 //! [Buyers](buyer) use the shop's pages from the first request to their email. A run has three parts, each with a new
 //! show:
 //!
-//! 1. The CPU time of one buyer, by stage and process ([`cost`]).
+//! 1. The CPU time of one buyer, by stage and process ([`cost`]), and the throughput of a [`backlog`] of emails.
 //! 2. A few buyers at a time buy until nothing is left. Their throughput is the capacity.
 //! 3. For each load, buyers arrive at that multiple of the capacity, even if earlier ones still wait ([`on_sale`]).
 //!
 //! The benchmark shares the machine with the processes. It reports its own CPU time, and how late it let buyers arrive.
 
 mod args;
+mod backlog;
 mod browser;
 pub(super) mod buyer;
 mod chart;
@@ -17,6 +18,7 @@ mod cost;
 mod mailbox;
 mod on_sale;
 mod pool;
+mod provider;
 pub(super) mod report;
 mod room;
 pub(super) mod site;
@@ -35,7 +37,7 @@ use report::Report;
 use site::{Site, SitePlan};
 
 pub async fn run(args: SaleArgs) -> Result<(), Failure> {
-    let section = if args.room { "holdfast bench sale with a room" } else { "holdfast bench sale" };
+    let (section, _) = args.section();
     let page = args.write.as_deref().map(|path| Page::open(path, section)).transpose()?;
     let mut report = Report::default();
     let ended = in_temp_dir(async |dir: &Path| measure(&args, dir, page.as_ref(), &mut report).await).await;
@@ -53,10 +55,14 @@ pub async fn run(args: SaleArgs) -> Result<(), Failure> {
 async fn measure(args: &SaleArgs, dir: &Path, page: Option<&Page>, report: &mut Report) -> Result<(), Failure> {
     let site = Site::start(SitePlan::of(args)?, dir).await?;
     report.has_services = site.mailbox.is_some();
+    report.possible = args.conditions().payments_per_s().filter(|_| report.has_services);
     if let Some(capacity) = args.capacity {
         report.capacity = capacity.into();
     } else {
         report.costs = cost::measure(&site, args).await?;
+        if !args.instant {
+            report.backlog_per_s = backlog::measure(&site, args).await?;
+        }
         let (tally, capacity) = on_sale::sell_out(&site, args).await?;
         (report.sell_out, report.capacity) = (Some(tally), capacity);
     }
@@ -70,7 +76,6 @@ async fn measure(args: &SaleArgs, dir: &Path, page: Option<&Page>, report: &mut 
 }
 
 fn write(page: &Page, args: &SaleArgs, report: &Report, remark: &str) -> Result<(), Failure> {
-    let chart =
-        page.put_chart(if args.room { "sales-room" } else { "sales" }, chart::TITLE, &chart::sales(&report.loads))?;
+    let chart = page.put_chart(args.section().1, chart::TITLE, &chart::sales(&report.loads))?;
     Ok(page.put(&(report.markdown(args) + &chart + remark))?)
 }

@@ -4,7 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_services::payments::sandbox_server::conditions::RequestCounts;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -76,9 +78,7 @@ pub async fn under_load(site: &Site, args: &SaleArgs, load: u32, capacity: f64) 
     sale.room = args.room.then(|| Room::watch(site.browser(0), &show, closes + TIMEOUT, &mut polling));
     let releases = (0..).zip(holders).map(|(number, holder)| release(holder, sale.start + RELEASE_INTERVAL * number));
     let releases: JoinSet<_> = releases.collect();
-    for number in 0..buyers {
-        sale.arrive(number).await?;
-    }
+    sale.tally.captures_per_s = sale.arrive_all(buyers).await?;
     let (joined, recovery) = tokio::join!(sale.join_visits(), recovery(site, &show, normal));
     joined?;
     sale.tally.recovery = recovery;
@@ -100,6 +100,7 @@ struct OnSale<'a> {
     room: Option<Room>,
     start: Instant,
     cpu_before: CpuUs,
+    requests_before: RequestCounts,
     streams: Arc<Streams>,
     visits: JoinSet<Visit>,
     tally: Tally,
@@ -114,6 +115,7 @@ impl<'a> OnSale<'a> {
             site,
             show,
             room: None,
+            requests_before: requests(site).await?,
             start,
             cpu_before,
             streams,
@@ -141,6 +143,20 @@ impl<'a> OnSale<'a> {
         });
     }
 
+    /// Lets all buyers of the open loop arrive. Returns the provider's captures per second after the first third.
+    async fn arrive_all(&mut self, buyers: usize) -> Result<Option<f64>, Failure> {
+        let (from, until) = (self.start + self.tally.duration / 3, self.start + self.tally.duration);
+        let rate = OptionFuture::from(self.site.provider().map(|provider| provider.capture_rate(from, until)));
+        let arrivals = async {
+            for number in 0..buyers {
+                self.arrive(number).await?;
+            }
+            Ok(())
+        };
+        let (rate, arrived) = tokio::join!(rate, arrivals);
+        arrived.and(rate.transpose())
+    }
+
     /// Lets a buyer of the open loop arrive when they are due.
     async fn arrive(&mut self, number: usize) -> Result<(), Failure> {
         let due = self.start + Duration::from_secs_f64(number as f64 / self.tally.rate);
@@ -160,6 +176,11 @@ impl<'a> OnSale<'a> {
 
     fn count(&mut self, joined: Result<Visit, JoinError>) -> Result<(), Failure> {
         let visit = joined.map_err(|error| Failure::failed(format!("a buyer's task: {error}")))?;
+        if let (Ok(order), Some(sent), Some(provider)) =
+            (&visit.result, visit.timeline.payment_sent, self.site.provider())
+        {
+            self.tally.beyond_provider.add((visit.ended - sent).saturating_sub(provider.latency(order)));
+        }
         self.tally.add(self.start, visit);
         Ok(())
     }
@@ -183,7 +204,10 @@ impl<'a> OnSale<'a> {
 
     /// Completes the tally. Fails unless the ledger has sold what the buyers saw, and no more than there is.
     async fn finish(self, args: &SaleArgs) -> Result<Tally, Failure> {
-        let OnSale { site, show, cpu_before, streams, mut tally, .. } = self;
+        let OnSale { site, show, requests_before, cpu_before, streams, mut tally, .. } = self;
+        let requests = requests(site).await?;
+        tally.provider_requests = requests.requests - requests_before.requests;
+        tally.provider_rejected = requests.rejected - requests_before.rejected;
         tally.cpu_us = site.cpu_us().since(&cpu_before, tally.bought());
         tally.streams = streams.opened.load(Ordering::Relaxed);
         tally.streams_rejected = streams.rejected.load(Ordering::Relaxed);
@@ -201,6 +225,13 @@ impl<'a> OnSale<'a> {
             true => Ok(tally),
             false => Err(Failure::failed(format!("{bought} buyers got {PARTY} tickets each, and {sold} are sold"))),
         }
+    }
+}
+
+async fn requests(site: &Site) -> Result<RequestCounts, Failure> {
+    match site.provider() {
+        Some(provider) => provider.counts().await,
+        None => Ok(RequestCounts::default()),
     }
 }
 

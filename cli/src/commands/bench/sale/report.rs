@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use comfy_table::{CellAlignment, Table, presets};
+use holdfast_services::payments::sandbox_server::conditions::ChargeRequest;
 use serde_json::{Value, json};
 
 use super::args::SaleArgs;
 use super::buyer::{PARTY, TIMEOUT};
 use super::cost::StageCost;
+use super::mailbox::{ACCEPTING, ROUND_TRIP};
 use super::on_sale::CLOSED_LOOP_BUYERS;
 use super::site::{CpuUs, Role};
 use super::tally::Tally;
@@ -19,6 +21,9 @@ pub struct Report {
     pub has_services: bool,
     /// Buyers per second.
     pub capacity: f64,
+    /// The purchases per second that the provider's limits allow.
+    pub possible: Option<f64>,
+    pub backlog_per_s: Option<f64>,
     pub costs: Vec<StageCost>,
     pub sell_out: Option<Tally>,
     pub loads: Vec<Tally>,
@@ -32,6 +37,7 @@ impl Report {
     pub fn json(&self) -> Value {
         json!({
             "capacity": self.capacity, "services": self.has_services, "stages": self.costs,
+            "possible_per_second": self.possible, "backlog_emails_per_second": self.backlog_per_s,
             "sell_out": self.sell_out.as_ref().map(Tally::json),
             "parts": self.loads.iter().map(Tally::json).collect::<Vec<_>>(),
         })
@@ -47,10 +53,9 @@ impl Report {
     fn setup(&self, args: &SaleArgs) -> String {
         let SaleArgs { nodes, seats, standing, seconds, .. } = args;
         let (version, cores) = (env!("CARGO_PKG_VERSION"), std::thread::available_parallelism().map_or(1, usize::from));
-        let services = match (self.has_services, args.provider_rate) {
-            (false, _) => "There was no broker: the nodes took the payments, and no emails were sent.".into(),
-            (true, None) => "The provider has no rate limit.".into(),
-            (true, Some(rate)) => format!("The provider accepts {rate} requests per second."),
+        let services = match self.has_services {
+            false => "There was no broker: the nodes took the payments, and no emails were sent.".into(),
+            true => self.services(args),
         };
         let room = if args.room { " Before that, they wait in a waiting room." } else { "" };
         format!(
@@ -59,6 +64,35 @@ impl Report {
              Each load lasts {seconds} s, and its buyers wait at most {} s for the page and the lock.{room}\n",
             TIMEOUT.as_secs()
         )
+    }
+
+    fn services(&self, args: &SaleArgs) -> String {
+        let (conditions, mut lines) = (args.conditions(), vec![format!("Payments services: {}.", args.payments)]);
+        if conditions.has_latency {
+            let [create, confirm, capture] = ChargeRequest::ALL.map(|request| request.mean_latency().as_secs_f64());
+            lines.push(format!("The provider takes {create} s to create, {confirm} s to confirm and {capture} s to capture, each ± 50 %."));
+            let [round_trip, accepting] = [ROUND_TRIP, ACCEPTING].map(|latency| latency.as_millis());
+            lines.push(format!(
+                "The mail server takes {round_trip} ms for a round trip, and {accepting} ms to accept an email."
+            ));
+        } else {
+            lines.push("The provider and the mail server respond at once.".into());
+        }
+        lines.push(match (conditions.rate, conditions.endpoint_rate.zip(conditions.in_progress)) {
+            (None, _) => "The provider has no rate limit.".into(),
+            (Some(rate), None) => format!("The provider accepts {rate} requests per second."),
+            (Some(rate), Some((each, places))) => format!(
+                "The provider accepts {rate} requests per second, {each} at each endpoint, and {places} at a time."
+            ),
+        });
+        lines.extend(self.possible.map(|rate| format!("That allows {rate:.1} purchases per second.")));
+        lines.extend(self.backlog_per_s.map(|rate| format!("A backlog of emails drained at {rate:.0} per second.")));
+        lines.join("\n")
+    }
+
+    fn of_possible(&self, per_s: f64) -> String {
+        self.possible
+            .map_or(format!("{per_s:.1}"), |possible| format!("{per_s:.1} ({:.0} %)", 100.0 * per_s / possible))
     }
 
     fn cost_table(&self) -> String {
@@ -111,13 +145,19 @@ impl Report {
             ("found it sold out", tally.lost.count().to_string()),
             ("gave up", counts(&tally.gave_up)),
             ("failed", tally.failed.values().sum::<u64>().to_string()),
-            ("purchases per second", format!("{:.1}", tally.throughput())),
+            ("purchases per second", self.of_possible(tally.throughput())),
+            (
+                "captures per second after a third",
+                tally.captures_per_s.map_or("–".into(), |rate| self.of_possible(rate)),
+            ),
+            ("rejected by the provider", of(tally.provider_rejected, tally.provider_requests)),
             ("relative to the first load", under_load(relative)),
             ("sold out after", tally.sold_out_after().map_or("not sold out".into(), seconds)),
             ("arrival to page (p50 / p99 / max)", tally.page.text()),
             ("winners: arrival to lock", tally.locked.text()),
             ("winners: arrival to tickets", tally.paid.text()),
             ("winners: payment to tickets", tally.payment.text()),
+            ("… less the provider's own time", tally.beyond_provider.text()),
             ("winners: payment to email", tally.email.text()),
             ("losers: arrival to result", tally.lost.text()),
             ("rejections, by step", counts(&tally.rejections)),

@@ -18,6 +18,8 @@ use crate::commands::bench::http::error_code;
 
 /// The interval between two polls of the status, and between two attempts to enter a full room.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The room's page polls this often near the front, so visitors do not all learn of their turn at once.
+const PAGE_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Default)]
 struct Status {
@@ -66,6 +68,7 @@ impl Room {
         if is_sold_out.ok_or(Exit::GaveUp(Step::Room))? {
             return Err(Exit::SoldOut);
         }
+        sleep(PAGE_POLL_INTERVAL.mul_f64(rand::random())).await;
         let token = json!({ "token": joined["token"] }).to_string();
         while Instant::now() < self.closes {
             // A request is not abandoned when the room closes, because its pass would stay unused.

@@ -1,7 +1,6 @@
 //! The processes of an on-sale, with default settings: nodes, the broker, both services and a payment provider.
 //!
-//! The provider is the sandbox, behind Stripe's API. Where no `nats-server` is installed, the nodes run alone. They then
-//! take payments themselves, and no emails are sent.
+//! Where no `nats-server` is installed, the nodes run alone. They then take payments themselves, and no emails are sent.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -9,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_measure::usage;
+use holdfast_services::payments::sandbox_server::conditions::Conditions;
 use serde::Serialize;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
@@ -17,6 +17,7 @@ use super::args::SaleArgs;
 use super::browser::Browser;
 use super::mailbox::Mailbox;
 use super::pool::Pool;
+use super::provider::Provider;
 use crate::client::Client;
 use crate::commands::bench::http::Target;
 use crate::commands::bench::prepare::TIMEOUT;
@@ -24,7 +25,6 @@ use crate::failure::Failure;
 use crate::node::open_files::OpenFiles;
 use crate::testbed::cluster::{Cluster, Plan};
 use crate::testbed::deployment::{Deployment, DeploymentPlan};
-use crate::testbed::guard::Guarded;
 use crate::testbed::tools;
 
 /// Connections of all buyers. Each needs at most two, and none during a backoff.
@@ -78,8 +78,9 @@ pub struct SitePlan {
     pub nodes: usize,
     /// The nats-server program; `None` for nodes alone.
     pub broker: Option<PathBuf>,
-    /// Requests per second that the provider accepts.
-    pub provider_rate: Option<u32>,
+    /// Those of the provider. With its latency, the mail server has one too.
+    pub conditions: Conditions,
+    pub payments: usize,
     /// The longest wait for the processes to become idle.
     pub idle_timeout: Duration,
 }
@@ -97,12 +98,20 @@ impl SitePlan {
             }
         };
         let idle_timeout = args.duration().min(IDLE_TIMEOUT_MAX);
-        Ok(SitePlan { program, nodes: args.nodes as usize, broker, provider_rate: args.provider_rate, idle_timeout })
+        let program = args.holdfast.clone().unwrap_or(program);
+        Ok(SitePlan {
+            program,
+            nodes: args.nodes as usize,
+            broker,
+            conditions: args.conditions(),
+            payments: args.payments as usize,
+            idle_timeout,
+        })
     }
 }
 
 enum Processes {
-    All { deployment: Box<Deployment>, provider: Guarded },
+    All { deployment: Box<Deployment>, provider: Box<Provider> },
     NodesOnly(Box<Cluster>),
 }
 
@@ -122,8 +131,8 @@ impl Site {
     pub async fn start(plan: SitePlan, dir: &Path) -> Result<Site, Failure> {
         let files = OpenFiles::claim().limit.saturating_sub(OTHER_FILES);
         let connections_max = files.clamp(CONNECTIONS_MIN, CONNECTIONS_MAX) as usize;
-        let outbox = dir.join("outbox");
-        let processes = Processes::start(&plan, dir, &outbox).await?;
+        let mailbox = Mailbox::listen(plan.conditions.has_latency).await?;
+        let processes = Processes::start(&plan, dir, &mailbox.url).await?;
         let urls = processes.cluster().urls();
         let connections = Arc::new(Semaphore::new(connections_max));
         let pool = |target| Arc::new(Pool::new(target, connections.clone(), connections_max / IDLE_PART / urls.len()));
@@ -131,7 +140,7 @@ impl Site {
             pools: urls.iter().map(|url| Target::parse(url).map(pool)).collect::<Result<_, _>>()?,
             pids: processes.pids().await?,
             client: Client::new(&urls, TIMEOUT)?,
-            mailbox: matches!(processes, Processes::All { .. }).then(|| Mailbox::watch(outbox)),
+            mailbox: matches!(processes, Processes::All { .. }).then_some(mailbox),
             processes,
             connections,
             connections_reserved: connections_max / RESERVED_PART,
@@ -147,6 +156,13 @@ impl Site {
     /// Returns whether the benchmark has a connection for another buyer.
     pub fn has_connections(&self) -> bool {
         self.connections.available_permits() > self.connections_reserved
+    }
+
+    pub fn provider(&self) -> Option<&Provider> {
+        match &self.processes {
+            Processes::All { provider, .. } => Some(provider),
+            Processes::NodesOnly(_) => None,
+        }
     }
 
     pub fn pids(&self) -> &[(Role, u32)] {
@@ -186,24 +202,14 @@ impl Site {
 }
 
 impl Processes {
-    async fn start(plan: &SitePlan, dir: &Path, outbox: &Path) -> Result<Processes, Failure> {
-        let cannot_start = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", dir.display()));
-        let program = &plan.program;
-        let nodes = Plan { program: program.clone(), dir: dir.into(), nodes: plan.nodes, flags: Vec::new() };
+    async fn start(plan: &SitePlan, dir: &Path, smtp: &str) -> Result<Processes, Failure> {
+        let nodes = Plan { program: plan.program.clone(), dir: dir.into(), nodes: plan.nodes, flags: Vec::new() };
         let Some(broker) = plan.broker.clone() else {
             return Ok(Processes::NodesOnly(Box::new(Cluster::start(nodes).await?)));
         };
-        let key = dir.join("provider.key");
-        std::fs::create_dir_all(dir).and_then(|()| std::fs::write(&key, "sk_test_bench")).map_err(cannot_start)?;
-        let rate = plan.provider_rate.unwrap_or(0).to_string();
-        let mut flags = vec!["payments", "sandbox", "--listen", "127.0.0.1:0"];
-        flags.extend(plan.provider_rate.map(|_| ["--rate-limit", &rate]).into_iter().flatten());
-        let mut provider = Guarded::start(program, program, flags, &[], &dir.join("provider.log"))?;
-        let ready = provider.wait_for_line("ready: ", TIMEOUT).await?;
-        let (url, key) = (ready.rsplit(' ').next().unwrap_or_default(), key.display().to_string());
-        let flags = ["--provider", "stripe", "--stripe-url", url, "--stripe-key-file", &key, "--provider-rate", &rate];
-        let payments = (1, flags.map(str::to_string).to_vec());
-        let notifications = (1, vec!["--outbox".into(), outbox.display().to_string()]);
+        let provider = Box::new(Provider::start(plan.conditions, dir).await?);
+        let payments = (plan.payments, provider.flags.clone());
+        let notifications = (1, vec!["--smtp".into(), smtp.into()]);
         let deployment = Deployment::start(DeploymentPlan { nodes, broker, payments, notifications }).await?;
         Ok(Processes::All { deployment: Box::new(deployment), provider })
     }
@@ -222,7 +228,7 @@ impl Processes {
         let mut pids: Vec<_> = nodes.map(|(index, node)| (role(index), node.pid())).collect();
         pids.push((Role::Benchmark, Some(std::process::id())));
         if let Processes::All { deployment, provider } = self {
-            pids.extend([(Role::Broker, deployment.broker.pid()), (Role::Provider, Some(provider.pid()))]);
+            pids.extend([(Role::Broker, deployment.broker.pid()), (Role::Provider, Some(provider.process.pid()))]);
             pids.extend(deployment.payments.iter().map(|worker| (Role::Payments, worker.pid())));
             pids.extend(deployment.notifications.iter().map(|worker| (Role::Notifications, worker.pid())));
         }

@@ -64,14 +64,23 @@ impl<'a> Crowd<'a> {
 
     /// Lets all buyers take a stage, with at least `interval` between their starts. A payment ends with its email.
     pub async fn take(&mut self, stage: Stage, interval: Duration) -> Result<(), Failure> {
+        self.act(stage, interval).await?;
+        if stage == Stage::Payment { self.wait_for_emails().await } else { Ok(()) }
+    }
+
+    /// Like [`Crowd::take`], without the emails.
+    pub async fn act(&mut self, stage: Stage, interval: Duration) -> Result<(), Failure> {
         let begun = Instant::now();
         let steps = stream::iter(self.buyers.iter_mut().zip(0..)).map(|(buyer, number)| async move {
             sleep_until(begun + interval * number).await;
             stage.take(buyer).await
         });
         let steps = steps.buffer_unordered(self.in_flight);
-        steps.try_collect::<()>().await.map_err(|exit| Failure::failed(format!("{}: {exit:?}", stage.title())))?;
-        if let Some(mailbox) = self.site.mailbox.as_ref().filter(|_| stage == Stage::Payment) {
+        steps.try_collect::<()>().await.map_err(|exit| Failure::failed(format!("{}: {exit:?}", stage.title())))
+    }
+
+    pub async fn wait_for_emails(&self) -> Result<(), Failure> {
+        if let Some(mailbox) = &self.site.mailbox {
             let orders: Vec<&str> = self.buyers.iter().map(|buyer| buyer.order.as_str()).collect();
             if mailbox.confirmations(&orders).await.contains(&None) {
                 return Err(Failure::failed("a buyer has paid and got no email"));

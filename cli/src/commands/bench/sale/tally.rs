@@ -82,6 +82,12 @@ pub struct Tally {
     /// From submitting the payment: to the tickets, and to the email.
     pub payment: Latencies,
     pub email: Latencies,
+    /// The part of `payment` that is not the provider's own latency.
+    pub beyond_provider: Latencies,
+    pub provider_requests: u64,
+    pub provider_rejected: u64,
+    /// In the last two thirds of a load, when a waiting room has reached its pace.
+    pub captures_per_s: Option<f64>,
     pub streams: u64,
     pub streams_rejected: u64,
     /// From the last arrival until latency was back to normal. `None`: not within the limit.
@@ -174,6 +180,8 @@ impl Tally {
             "payment": self.payment.json(), "email": self.email.json(), "tickets_sold": self.tickets_sold,
             "sales": self.sales, "sales_per_second": self.throughput(), "sold_out_ms": self.sold_out_after().map(ms),
             "cpu_us": self.cpu_us,
+            "beyond_provider": self.beyond_provider.json(), "captures_per_second": self.captures_per_s,
+            "provider": { "requests": self.provider_requests, "rejected": self.provider_rejected },
         })
     }
 }

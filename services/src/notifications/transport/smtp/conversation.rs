@@ -76,11 +76,17 @@ impl Server {
 
     /// Sends one email. Calls `on_ready` once the server has greeted, and has accepted encryption and login.
     pub(super) fn send(&self, envelope: &Envelope, bytes: &[u8], on_ready: impl FnOnce()) -> Result<(), DeliveryError> {
-        let mut connection = match self.reuse() {
+        // The server may have closed an idle connection. Nothing is sent by then, so a new one starts over.
+        let reused = self.reuse().and_then(|mut idle| begin(&mut idle, envelope, bytes).is_ok().then_some(idle));
+        let is_begun = reused.is_some();
+        let mut connection = match reused {
             Some(connection) => connection,
             None => self.connect(envelope).map_err(|error| rejection::of_server(&error))?,
         };
         on_ready();
+        if !is_begun {
+            begin(&mut connection, envelope, bytes)?;
+        }
         // After a failure the connection is closed without QUIT, for which a silent server would make us wait again.
         transact(&mut connection, envelope, bytes)?;
         self.idle().push((Instant::now(), connection));
@@ -99,9 +105,7 @@ impl Server {
     fn reuse(&self) -> Option<SmtpConnection> {
         let mut idle = self.idle();
         idle.retain(|(since, _)| since.elapsed() < IDLE_MAX);
-        let (_, mut connection) = idle.pop()?;
-        drop(idle);
-        connection.test_connected().then_some(connection)
+        idle.pop().map(|(_, connection)| connection)
     }
 
     fn connect(&self, envelope: &Envelope) -> Result<SmtpConnection, Error> {
@@ -136,7 +140,8 @@ fn tls_parameters(host: &str) -> Result<TlsParameters, Error> {
     parameters.build()
 }
 
-fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {
+/// Names the sender of an email.
+fn begin(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {
     let is_ascii = |address: &lettre::Address| AsRef::<str>::as_ref(address).is_ascii();
     let (is_sender_ascii, is_reader_ascii) = (envelope.from().is_none_or(is_ascii), envelope.to().iter().all(is_ascii));
     let mut parameters = Vec::new();
@@ -150,8 +155,13 @@ fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) 
     if !bytes.is_ascii() {
         parameters.push(MailParameter::Body(MailBodyParameter::EightBitMime));
     }
+    let named = connection.command(Mail::new(envelope.from().cloned(), parameters));
+    named.map(drop).map_err(|error| rejection::of_server(&error))
+}
+
+/// Sends the recipients and the content of an email that has begun.
+fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {
     let of_server = |error| rejection::of_server(&error);
-    connection.command(Mail::new(envelope.from().cloned(), parameters)).map_err(of_server)?;
     for recipient in envelope.to() {
         connection
             .command(Rcpt::new(recipient.clone(), Vec::new()))

@@ -8,6 +8,7 @@
 //! caller stops waiting.
 
 mod conversation;
+mod places;
 mod rejection;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,9 +18,10 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use lettre::address::Envelope;
-use tokio::sync::{Semaphore, oneshot};
+use tokio::sync::oneshot;
 
 use self::conversation::Server;
+use self::places::{Place, Places};
 use super::{DeliveryError, EmailTransport};
 use crate::notifications::mime::Email;
 
@@ -27,13 +29,13 @@ use crate::notifications::mime::Email;
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
 /// A server that has not greeted within this part of the timeout is reported, while the attempt continues.
 const GREETING_DIVISOR: u32 = 20;
-/// The maximum number of concurrent connections.
-const CONNECTIONS_MAX: usize = 4;
+/// The default number of concurrent connections. At 0.4 s for each email, they send 60 a second.
+pub const SMTP_CONNECTIONS: u16 = 24;
 
 /// An SMTP server.
 pub struct Smtp {
     server: Arc<Server>,
-    places: Semaphore,
+    places: Places,
     /// The last attempt has failed for a reason that concerns all emails.
     is_blocked: AtomicBool,
     /// The envelope of the last attempt, if that got no connection.
@@ -63,10 +65,15 @@ impl Smtp {
         let server = Arc::new(Server::new(url, step).map_err(SmtpUrlError)?);
         Ok(Smtp {
             server,
-            places: Semaphore::new(CONNECTIONS_MAX),
+            places: Places::new(SMTP_CONNECTIONS),
             is_blocked: AtomicBool::new(false),
             unconnected: Mutex::default(),
         })
+    }
+
+    /// Sets the highest number of concurrent connections.
+    pub fn connections(self, count: u16) -> Smtp {
+        Smtp { places: Places::new(count), ..self }
     }
 
     /// Returns whether the server is on this machine. Such a server usually accepts emails from `localhost`.
@@ -94,8 +101,9 @@ impl Smtp {
         self.unconnected.lock().expect("nothing panics while it holds the envelope")
     }
 
-    /// Sends an email on a separate thread, which the process does not join at exit.
-    async fn send_on_thread(&self, email: Email) -> Result<(), DeliveryError> {
+    /// Sends an email on a separate thread, which the process does not join at exit. Returns `None` if it has to wait for
+    /// one of the other connections.
+    async fn send_on_thread(&self, email: Email, place: Place<'_>) -> Option<Result<(), DeliveryError>> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
         let ((ready_tx, ready_rx), (result_tx, result_rx)) = (oneshot::channel(), oneshot::channel());
         let (server, envelope) = (self.server.clone(), email.envelope().clone());
@@ -104,23 +112,39 @@ impl Smtp {
             let _ =
                 result_tx.send(server.send(email.envelope(), email.bytes(), || ready_tx.send(()).unwrap_or_default()));
         };
-        std::thread::Builder::new().name("smtp".into()).spawn(conversation).map_err(|_| broken())?;
-        self.watch_greeting(ready_rx, envelope).await;
-        result_rx.await.map_err(|_| broken())?
+        if std::thread::Builder::new().name("smtp".into()).spawn(conversation).is_err() {
+            return Some(Err(broken()));
+        }
+        let is_rejected = self.watch_greeting(ready_rx, &envelope).await;
+        let result = result_rx.await.unwrap_or_else(|_| Err(broken()));
+        if matches!(result, Err(DeliveryError::Busy(_))) && place.withhold() {
+            return None;
+        }
+        if is_rejected {
+            self.note_unconnected(&envelope);
+        }
+        Some(result)
     }
 
-    /// Notes a server that cannot be reached, or that stays silent, as one does that expects TLS at once.
-    async fn watch_greeting(&self, ready: oneshot::Receiver<()>, envelope: Envelope) {
+    /// Returns whether this is news.
+    fn note_unconnected(&self, envelope: &Envelope) -> bool {
+        *self.unconnected() = Some(envelope.clone());
+        !self.is_blocked.swap(true, Ordering::Relaxed)
+    }
+
+    /// Notes a server that stays silent, as one does that expects TLS at once. Returns whether the connection has failed.
+    async fn watch_greeting(&self, ready: oneshot::Receiver<()>, envelope: &Envelope) -> bool {
         let timeout = self.server.step_timeout / GREETING_DIVISOR;
         let greeted = tokio::time::timeout(timeout, ready).await;
-        let is_connected = matches!(greeted, Ok(Ok(())));
-        *self.unconnected() = (!is_connected).then_some(envelope);
-        if !is_connected && !self.is_blocked.swap(true, Ordering::Relaxed) && greeted.is_err() {
+        if greeted == Ok(Ok(())) {
+            *self.unconnected() = None;
+        } else if greeted.is_err() && self.note_unconnected(envelope) {
             tracing::error!(
                 "emails wait: the SMTP server has not greeted within {timeout:?}; check the host and the port in \
                  --smtp, and use smtps:// for a port that expects TLS at once"
             );
         }
+        matches!(greeted, Ok(Err(_)))
     }
 
     fn note(&self, handed_over: &Result<(), DeliveryError>) {
@@ -131,7 +155,7 @@ impl Smtp {
                 }
             }
             Err(DeliveryError::Refused(_)) => self.is_blocked.store(true, Ordering::Relaxed),
-            Err(DeliveryError::Later(_)) => {}
+            Err(DeliveryError::Later(_) | DeliveryError::Busy(_)) => {}
         }
     }
 }
@@ -139,10 +163,13 @@ impl Smtp {
 impl EmailTransport for Smtp {
     fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
-            let _place = self.places.acquire().await.expect("the places are never closed");
-            let handed_over = self.send_on_thread(email.clone()).await;
-            self.note(&handed_over);
-            handed_over
+            loop {
+                let place = self.places.take(email.can_wait).await;
+                if let Some(handed_over) = self.send_on_thread(email.clone(), place).await {
+                    self.note(&handed_over);
+                    return handed_over;
+                }
+            }
         }
         .boxed()
     }

@@ -25,6 +25,8 @@ const WORDS_ABOUT_THE_SENDER: [&str; 3] = ["relay", "sender", "authenticat"];
 const TABLE_OF_RECIPIENTS: &str = "relay recipient table";
 /// The enhanced code of a server whose own configuration is wrong (RFC 3463).
 const MISCONFIGURED: &str = "4.3.5";
+/// The replies to too many connections: the usual one, and that of Exchange Online.
+const BUSY: [u16; 2] = [421, 432];
 /// The length limit of a reply in the log.
 const REPLY_CHARACTERS_MAX: usize = 200;
 
@@ -51,6 +53,8 @@ pub(super) fn of_server(error: &Error) -> DeliveryError {
     if error.is_permanent() || names_the_sender(&reply) || enhanced_code(&reply).as_deref() == Some(MISCONFIGURED) {
         let words: String = without_addresses(&reply).chars().take(REPLY_CHARACTERS_MAX).collect();
         DeliveryError::Refused(format!("the SMTP server replied {code} {words}"))
+    } else if BUSY.contains(&code.into()) {
+        DeliveryError::Busy(codes(code, &reply))
     } else {
         DeliveryError::Later(codes(code, &reply))
     }
