@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use clap::{Args, value_parser};
 use holdfast_measure::page::Page;
+use holdfast_measure::process::Guarded;
 use hyper::StatusCode;
 use rustix::process::Signal;
 use tokio::task::JoinSet;
@@ -16,7 +17,6 @@ use tokio::time::{interval, sleep, timeout};
 
 use crate::Outcome;
 use crate::http::Http;
-use crate::machine::process::Process;
 use crate::machine::{WorkDir, output_of, processors, whole_path};
 use crate::report::cells::grouped;
 use crate::report::median;
@@ -53,7 +53,7 @@ pub struct FailoverArgs {
 
 /// Three nodes of a replicated system.
 trait Cluster {
-    fn process(&self, node: usize) -> &Process;
+    fn process(&self, node: usize) -> &Guarded;
     async fn leads(&self, node: usize) -> Outcome<bool>;
     /// Returns a write through a node, which resolves when it is acknowledged.
     fn write(&self, node: usize) -> impl Future<Output = Outcome<()>> + Send + 'static;
@@ -150,7 +150,7 @@ async fn first_write(cluster: &impl Cluster, nodes: &[usize]) {
 }
 
 impl Cluster for HoldfastCluster {
-    fn process(&self, node: usize) -> &Process {
+    fn process(&self, node: usize) -> &Guarded {
         HoldfastCluster::process(self, node)
     }
 
@@ -169,7 +169,7 @@ impl Cluster for HoldfastCluster {
 }
 
 impl Cluster for EtcdCluster {
-    fn process(&self, node: usize) -> &Process {
+    fn process(&self, node: usize) -> &Guarded {
         EtcdCluster::process(self, node)
     }
 

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 pub use holdfast_measure::http::Response as Reply;
 use holdfast_measure::http::{self, Sender};
+use holdfast_measure::process::Guarded;
 use hyper::header::HeaderValue;
 use hyper::{Method, StatusCode, Uri};
 
 use crate::Outcome;
-use crate::machine::process::Process;
 
 /// How long a program may take until it responds as expected.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
@@ -86,7 +86,7 @@ pub async fn prepare(
 
 /// Polls until the response is good, while the process that was just started runs. `what` names the wait in the error.
 pub async fn wait_for(
-    started: &mut Process,
+    started: &mut Guarded,
     place: (SocketAddr, &str),
     what: &str,
     is_good: impl Fn(&Reply) -> bool,
@@ -95,14 +95,14 @@ pub async fn wait_for(
 }
 
 /// Waits until a node that was started again on its directory is ready.
-pub async fn wait_for_restart(started: &mut Process, address: SocketAddr) -> Outcome<()> {
+pub async fn wait_for_restart(started: &mut Guarded, address: SocketAddr) -> Outcome<()> {
     let is_ready = |reply: &Reply| reply.status == StatusCode::OK;
     wait_up_to(RESTART_TIMEOUT, started, (address, "/readyz"), "a node is ready again", is_ready).await
 }
 
 async fn wait_up_to(
     timeout: Duration,
-    started: &mut Process,
+    started: &mut Guarded,
     (address, path): (SocketAddr, &str),
     what: &str,
     is_good: impl Fn(&Reply) -> bool,

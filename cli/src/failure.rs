@@ -169,6 +169,12 @@ impl fmt::Display for Failure {
     }
 }
 
+impl From<holdfast_measure::process::StartError> for Failure {
+    fn from(error: holdfast_measure::process::StartError) -> Failure {
+        Failure::cannot_start(error.to_string())
+    }
+}
+
 impl From<Exit> for ExitCode {
     fn from(exit: Exit) -> ExitCode {
         ExitCode::from(exit as u8)

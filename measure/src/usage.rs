@@ -104,6 +104,19 @@ fn written_bytes(pid: u32) -> Option<u64> {
     }
 }
 
+/// Returns the context switches of all processes of this machine so far. Those of one process would lack the threads
+/// that have ended.
+pub fn context_switches() -> Option<u64> {
+    fs::read_to_string("/proc/stat").ok()?.lines().find_map(|line| line.strip_prefix("ctxt "))?.parse().ok()
+}
+
+/// Returns the TCP segments with data that this machine has sent so far. On loopback, that is one for each write.
+pub fn tcp_messages() -> Option<u64> {
+    let text = fs::read_to_string("/proc/net/netstat").ok()?;
+    let mut rows = text.lines().filter(|line| line.starts_with("TcpExt:")).map(str::split_whitespace);
+    rows.next()?.zip(rows.next()?).find(|(name, _)| *name == "TCPOrigDataSent")?.1.parse().ok()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,11 +2,11 @@
 
 mod directory;
 pub mod disk;
-pub mod process;
 
 pub use directory::WorkDir;
 
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -51,4 +51,9 @@ pub fn processors() -> (usize, String) {
     let text = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model = text.lines().find_map(|line| line.strip_prefix("model name")?.split_once(':'));
     (count, model.map_or("unknown model", |(_, model)| model.trim()).to_string())
+}
+
+/// Returns whether this process runs as root. Some servers do not run as root.
+pub fn is_root() -> bool {
+    std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0)
 }

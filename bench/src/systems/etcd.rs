@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use holdfast_measure::process::Guarded;
 use hyper::StatusCode;
 use tonic::transport::{Channel, Endpoint};
 
@@ -14,7 +15,6 @@ use super::etcd_wire::{Compare, Etcd, Put, Range, Txn};
 use crate::Outcome;
 use crate::http::{Http, wait_for};
 use crate::load::{Client, Measured, Response, Turn, drive};
-use crate::machine::process::Process;
 use crate::machine::{first_file, free_ports, output_of, path_directories};
 use crate::work::{LOCK_S, PRICE, buyer};
 
@@ -39,7 +39,7 @@ pub struct EtcdCluster {
 
 struct Node {
     client: SocketAddr,
-    process: Process,
+    process: Guarded,
 }
 
 impl EtcdCluster {
@@ -68,7 +68,7 @@ impl EtcdCluster {
             let mut command = vec![program.display().to_string()];
             command.extend(flags.into_iter().map(|(flag, value)| format!("--{flag}={value}")));
             let log = dir.join(format!("etcd-{at}.log"));
-            let process = Process::guarded(holdfast, &command, &VARIABLES, &log)?;
+            let process = Guarded::start(holdfast, command[0].as_ref(), &command[1..], &VARIABLES, &log)?;
             nodes.push(Node { client: address, process });
         }
         let mut channels = Vec::with_capacity(NODES);
@@ -78,7 +78,7 @@ impl EtcdCluster {
         Ok(EtcdCluster { channels, version, tickets: 0, nodes })
     }
 
-    pub fn process(&self, node: usize) -> &Process {
+    pub fn process(&self, node: usize) -> &Guarded {
         &self.nodes[node].process
     }
 

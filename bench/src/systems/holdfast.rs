@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use holdfast_measure::member::Member;
+use holdfast_measure::process::Guarded;
 use hyper::StatusCode;
 use hyper::header::{HeaderValue, SET_COOKIE};
 use serde::Deserialize;
@@ -15,7 +17,6 @@ use crate::Outcome;
 use crate::http::{Http, Reply, prepare, wait_for, wait_for_restart};
 use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::free_ports;
-use crate::machine::process::Process;
 use crate::work::{PAGE_TICKETS, PRICE, Work, buyer};
 
 /// Connections that sign buyers up.
@@ -30,19 +31,12 @@ const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub struct HoldfastCluster {
-    nodes: Vec<Node>,
+    nodes: Vec<Member>,
+    program: PathBuf,
+    flags: Vec<String>,
     /// Sellers and buyers so far, which makes their addresses unique.
     sellers: usize,
     buyers: usize,
-}
-
-struct Node {
-    http: SocketAddr,
-    operator: SocketAddr,
-    program: PathBuf,
-    args: Vec<String>,
-    log: PathBuf,
-    process: Process,
 }
 
 /// The tickets and the buyers of one turn.
@@ -60,11 +54,11 @@ struct Created {
 #[derive(Deserialize)]
 struct Status {
     ready: bool,
-    members: Vec<Member>,
+    members: Vec<MemberView>,
 }
 
 #[derive(Deserialize)]
-struct Member {
+struct MemberView {
     voter: bool,
 }
 
@@ -77,21 +71,15 @@ impl HoldfastCluster {
     /// Starts a cluster like [`start`](HoldfastCluster::start), whose nodes have these further flags.
     pub async fn start_with(program: &Path, dir: &Path, count: usize, flags: &[&str]) -> Outcome<HoldfastCluster> {
         std::fs::create_dir(dir)?;
-        let mut nodes: Vec<Node> = Vec::with_capacity(count);
+        let mut nodes: Vec<Member> = Vec::with_capacity(count);
+        let passwords = PASSWORD_FLAGS.iter().filter(|_| !flags.contains(&PASSWORD_FLAGS[0]));
+        let flags: Vec<String> = passwords.chain(flags).map(|flag| flag.to_string()).collect();
         for number in 1..=count {
-            let [http, peer, operator] = free_ports::<3>()?.map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
-            let data = dir.join(format!("node-{number}")).display().to_string();
-            let mut args = vec!["serve".to_string(), "--data".into(), data, "--http".into(), http.to_string()];
-            args.extend(["--peer".into(), peer.to_string(), "--operator".into(), operator.to_string()]);
-            let passwords = PASSWORD_FLAGS.iter().filter(|_| !flags.contains(&PASSWORD_FLAGS[0]));
-            args.extend(passwords.chain(flags).chain(&["--stop-with-stdin"]).map(|flag| flag.to_string()));
-            match nodes.first() {
-                None => args.push("--bootstrap".into()),
-                Some(first) => args.extend(["--join".into(), first.operator.to_string()]),
-            }
+            let mut node = Member::plan(dir, number, Member::joining(&nodes))?;
             // Logs are outside the data directories, which are removed.
-            let log = PathBuf::from(format!("{}-{number}.log", dir.display()));
-            let mut process = Process::start(program, &args, &log)?;
+            node.log = PathBuf::from(format!("{}-{number}.log", dir.display()));
+            let (http, operator) = (node.http, node.operator);
+            let process = node.start(program, &flags)?;
             let first = nodes.first().map_or(operator, |first| first.operator);
             // The second node votes only once the third one has joined.
             let all_vote = |reply: &Reply| {
@@ -100,26 +88,25 @@ impl HoldfastCluster {
                     it.ready && it.members.iter().filter(|member| member.voter || number < count).count() == number
                 })
             };
-            wait_for(&mut process, (first, "/cluster/status"), "all nodes vote", all_vote).await?;
+            wait_for(process, (first, "/cluster/status"), "all nodes vote", all_vote).await?;
             let is_ready = |reply: &Reply| reply.status == StatusCode::OK;
-            wait_for(&mut process, (http, "/readyz"), "a node is ready", is_ready).await?;
-            nodes.push(Node { http, operator, program: program.to_path_buf(), args, log, process });
+            wait_for(process, (http, "/readyz"), "a node is ready", is_ready).await?;
+            nodes.push(node);
         }
-        Ok(HoldfastCluster { nodes, sellers: 0, buyers: 0 })
+        Ok(HoldfastCluster { nodes, program: program.into(), flags, sellers: 0, buyers: 0 })
     }
 
     /// Ends a node at once, starts it again on its directory, and returns the time until it is ready.
     pub async fn restart(&mut self, number: usize) -> Outcome<Duration> {
         let node = &mut self.nodes[number];
-        node.process.stop();
-        let began = Instant::now();
-        node.process = Process::start(&node.program, &node.args, &node.log)?;
-        wait_for_restart(&mut node.process, node.http).await?;
+        node.process = None;
+        let (http, began) = (node.http, Instant::now());
+        wait_for_restart(node.start(&self.program, &self.flags)?, http).await?;
         Ok(began.elapsed())
     }
 
-    pub fn process(&self, node: usize) -> &Process {
-        &self.nodes[node].process
+    pub fn process(&self, node: usize) -> &Guarded {
+        self.nodes[node].process.as_ref().expect("every node was started")
     }
 
     /// Returns whether a node reports that it leads.
@@ -130,7 +117,7 @@ impl HoldfastCluster {
     }
 
     pub fn processes(&self) -> Vec<u32> {
-        self.nodes.iter().map(|node| node.process.pid()).collect()
+        self.nodes.iter().filter_map(Member::pid).collect()
     }
 
     /// Returns the number of orders that a node counts, once it counts at least `expected` or has had time enough to.

@@ -4,10 +4,10 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use holdfast_measure::process::Guarded;
 use rustix::process::Signal;
 
 use crate::Outcome;
-use crate::machine::process::{self, Process};
 use crate::machine::{first_file, output_of, path_directories};
 
 /// The user that Debian's package makes. PostgreSQL does not run as root.
@@ -67,20 +67,22 @@ impl Programs {
     }
 
     /// Starts a server on its files. `more`: settings besides those that all servers have.
-    pub fn serve(&self, holdfast: &Path, data: &Path, port: u16, more: &[String], log: &Path) -> Outcome<Process> {
+    pub fn serve(&self, holdfast: &Path, data: &Path, port: u16, more: &[String], log: &Path) -> Outcome<Guarded> {
         let mut command = self.as_user("postgres");
         let data = data.display().to_string();
         command.extend(["-D".into(), data, "-p".into(), port.to_string(), "-h".into(), "127.0.0.1".into()]);
         let settings = SETTINGS.into_iter().chain(more.iter().map(String::as_str));
         command.extend(settings.flat_map(|setting| ["-c".to_string(), setting.to_string()]));
         // SIGQUIT ends it without a checkpoint, and lets it free its shared memory.
-        Ok(Process::guarded(holdfast, &command, &[], log)?.ended_by(Signal::QUIT))
+        // A server that runs as another user must be able to enter the directory that it starts in.
+        command.splice(..0, ["-C".into(), "/".into()]);
+        Ok(Guarded::start(holdfast, Path::new("env"), &command, &[], log)?.ended_by(Signal::QUIT))
     }
 
     /// Returns the beginning of a command that runs a program as the server's user, where this process is root.
     fn as_user(&self, program: &str) -> Vec<String> {
         let mut command = Vec::new();
-        if process::is_root() {
+        if crate::machine::is_root() {
             let group = format!("--regid={USER}");
             command.extend(["setpriv".to_string(), format!("--reuid={USER}"), group, "--clear-groups".to_string()]);
         }

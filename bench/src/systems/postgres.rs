@@ -8,6 +8,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use holdfast_measure::process::Guarded;
 use sqlx_core::connection::{ConnectOptions, Connection};
 use sqlx_core::row::Row;
 use sqlx_postgres::{PgConnectOptions, PgConnection, PgSslMode};
@@ -16,7 +17,6 @@ use super::instance::{Programs, USER};
 use super::{hall, sql};
 use crate::Outcome;
 use crate::load::{Client, Measured, Response, Turn, drive};
-use crate::machine::process::{self, Process};
 use crate::machine::{free_ports, output_of};
 use crate::work::{Work, buyer};
 
@@ -33,9 +33,9 @@ pub struct PostgresServer {
     pub version: String,
     /// The highest id of a ticket or counter so far.
     tickets: i64,
-    process: Process,
+    process: Guarded,
     /// The servers that copy each change.
-    standbys: Vec<Process>,
+    standbys: Vec<Guarded>,
 }
 
 impl PostgresServer {
@@ -47,7 +47,7 @@ impl PostgresServer {
         let password = format!("{:032x}", rand::random::<u128>());
         let secret = dir.join("password");
         std::fs::write(&secret, &password)?;
-        if process::is_root() {
+        if crate::machine::is_root() {
             output_of(Path::new("chown"), &["-R", &format!("{USER}:{USER}"), &dir.to_string_lossy()])?;
         }
         let data = dir.join("data");
@@ -100,7 +100,7 @@ impl PostgresServer {
             if ready == self.standbys.len() {
                 return Ok(());
             }
-            if let Some(words) = self.standbys.iter_mut().find_map(Process::exit_log) {
+            if let Some(words) = self.standbys.iter_mut().find_map(Guarded::exit_log) {
                 return Err(format!("a standby of PostgreSQL has ended: {words}").into());
             }
             if started.elapsed() > START_TIMEOUT {
@@ -111,7 +111,7 @@ impl PostgresServer {
     }
 
     pub fn processes(&self) -> Vec<u32> {
-        self.standbys.iter().chain([&self.process]).map(Process::pid).collect()
+        self.standbys.iter().chain([&self.process]).map(Guarded::pid).collect()
     }
 
     /// Returns the first of `count` new ids.
@@ -225,7 +225,7 @@ fn replication(standbys: &[&str]) -> Vec<String> {
 }
 
 /// Connects to a server that is starting.
-async fn connect(options: &PgConnectOptions, process: &mut Process) -> Outcome<PgConnection> {
+async fn connect(options: &PgConnectOptions, process: &mut Guarded) -> Outcome<PgConnection> {
     let started = Instant::now();
     loop {
         let error = match PgConnection::connect_with(options).await {

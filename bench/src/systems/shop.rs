@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
+use holdfast_measure::process::Guarded;
 use hyper::StatusCode;
 use serde::Deserialize;
 
@@ -12,12 +13,11 @@ use crate::Outcome;
 use crate::http::{Http, Reply, wait_for};
 use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::free_ports;
-use crate::machine::process::Process;
 use crate::work::{Work, buyer};
 
 pub struct Shop {
     address: SocketAddr,
-    process: Process,
+    process: Guarded,
 }
 
 impl Shop {
@@ -28,7 +28,8 @@ impl Shop {
         let database = postgres.port.to_string();
         let listen = address.to_string();
         let command = [program.as_str(), "service", "--listen", &listen, "--database-port", &database];
-        let mut process = Process::guarded(holdfast, &command, &[(PASSWORD, &postgres.password)], log)?;
+        let mut process =
+            Guarded::start(holdfast, command[0].as_ref(), &command[1..], &[(PASSWORD, &postgres.password)], log)?;
         let is_up = |reply: &Reply| reply.status == StatusCode::OK;
         wait_for(&mut process, (address, "/livez"), "the service before PostgreSQL", is_up).await?;
         Ok(Shop { address, process })

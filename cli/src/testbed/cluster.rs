@@ -3,14 +3,13 @@
 //! Each node is this same binary, started as `serve` with a pipe on its standard input. When the parent ends, however
 //! it ends, the pipe closes and the node stops. So children never outlive it.
 
-use std::fs::File;
 use std::io;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use holdfast_measure::ports::free_addresses;
+use holdfast_measure::member::Member;
+use holdfast_measure::process::{Guarded, last_line};
 use holdfast_services::payments::sandbox_server::ChargeView;
 use serde_json::Value;
 
@@ -24,8 +23,6 @@ const FORM_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for a status request, so that a dying node does not delay the others' status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 const BOOK_TIMEOUT: Duration = Duration::from_secs(10);
-/// Timeout for a node to stop on request.
-const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval between two checks of the nodes.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
@@ -39,21 +36,6 @@ pub struct Plan {
     pub nodes: usize,
     /// Further flags for every node.
     pub flags: Vec<String>,
-}
-
-/// One node's process, running or not.
-pub struct Member {
-    pub http: SocketAddr,
-    pub operator: SocketAddr,
-    pub data: PathBuf,
-    /// The file with the node's standard error.
-    pub log: PathBuf,
-    /// Variables of the node's environment.
-    pub env: Vec<(&'static str, String)>,
-    pub peer: SocketAddr,
-    /// The flags for its start on a new directory.
-    start: Vec<String>,
-    child: Option<Child>,
 }
 
 /// Nodes on loopback. Dropping it kills them.
@@ -89,11 +71,7 @@ impl Cluster {
         }
         let mut cluster = Cluster { members: Vec::new(), operators, net, plan };
         for number in 1..=cluster.plan.nodes {
-            let start = match cluster.members.first() {
-                None => vec!["--bootstrap".into()],
-                Some(first) => vec!["--join".into(), first.operator.to_string()],
-            };
-            cluster.grow(start)?;
+            cluster.grow(Member::joining(&cluster.members))?;
             if number == 1 {
                 // The others join through the first.
                 cluster.wait_for("the first node leads", |all| all[0].as_ref().is_some_and(|s| s.ready)).await?;
@@ -111,7 +89,7 @@ impl Cluster {
         let mut member = Member::plan(&self.plan.dir, index + 1, start).map_err(to_failure)?;
         if let Some(net) = &mut self.net {
             let door = net.door(index, member.peer).map_err(to_failure)?;
-            member.start.extend(["--peer-advertise".into(), door.to_string()]);
+            member.own_flags.extend(["--peer-advertise".into(), door.to_string()]);
         }
         self.members.push(member);
         self.restart(index)?;
@@ -120,16 +98,10 @@ impl Cluster {
 
     /// Restarts a stopped node on its old directory.
     pub fn restart(&mut self, index: usize) -> Result<(), Failure> {
-        let member = &mut self.members[index];
-        assert!(member.child.is_none(), "only a stopped node is started");
-        let child = member
-            .command(&self.plan.program)
-            .and_then(|mut command| command.args(&member.start).args(&self.plan.flags).spawn())
-            .map_err(|error| Failure::cannot_start(format!("{}: {error}", self.plan.program.display())))?;
+        let process = self.members[index].start(&self.plan.program, &self.plan.flags)?;
         if let Some(net) = &self.net {
-            net.runs(index, child.id());
+            net.runs(index, process.pid());
         }
-        member.child = Some(child);
         Ok(())
     }
 
@@ -143,40 +115,18 @@ impl Cluster {
 
     /// Ends a node at once, as `kill -9` does.
     pub fn kill(&mut self, index: usize) {
-        if let Some(mut child) = self.members[index].child.take() {
-            // Neither call can fail for a child that has not been waited for.
-            let _ = child.kill();
-            let _ = child.wait();
-        }
+        self.members[index].process = None;
     }
 
     /// Asks a node to stop and returns its exit code; `None` if a signal ended it, which is ours if it takes too long.
     /// Blocks.
     pub fn stop(&mut self, index: usize) -> io::Result<Option<i32>> {
-        match self.members[index].child.take() {
-            Some(mut child) => {
-                drop(child.stdin.take());
-                let asked = Instant::now();
-                while asked.elapsed() < STOP_TIMEOUT {
-                    if let Some(status) = child.try_wait()? {
-                        return Ok(status.code());
-                    }
-                    std::thread::sleep(POLL_INTERVAL);
-                }
-                child.kill()?;
-                child.wait().map(|status| status.code())
-            }
-            None => Ok(None),
-        }
+        self.members[index].process.take().map_or(Ok(None), |process| Ok(process.stop()?.code()))
     }
 
     /// Ends all nodes gracefully, at the same time.
     pub fn stop_all(&mut self) {
-        for member in &mut self.members {
-            if let Some(child) = &mut member.child {
-                drop(child.stdin.take());
-            }
-        }
+        self.members.iter_mut().flat_map(|member| &mut member.process).for_each(Guarded::ask_to_stop);
         for index in 0..self.members.len() {
             let _ = self.stop(index);
         }
@@ -191,7 +141,7 @@ impl Cluster {
     pub async fn status(&self) -> Vec<Option<StatusView>> {
         let mut all = Vec::with_capacity(self.members.len());
         for member in &self.members {
-            all.push(if member.child.is_some() { self.status_of(member.operator).await } else { None });
+            all.push(if member.is_running() { self.status_of(member.operator).await } else { None });
         }
         all
     }
@@ -262,7 +212,7 @@ impl Cluster {
             }
             if started.elapsed() > FORM_TIMEOUT {
                 let logs = self.plan.dir.display();
-                let last_lines: Vec<String> = self.members.iter().map(Member::last_log_line).collect();
+                let last_lines: Vec<String> = self.members.iter().map(|member| last_line(&member.log)).collect();
                 return Err(Failure::cannot_start(format!(
                     "waited {FORM_TIMEOUT:?} until {what}; see the logs in {logs}, which end with {last_lines:?}"
                 )));
@@ -281,53 +231,6 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         (0..self.members.len()).for_each(|index| self.kill(index));
-    }
-}
-
-impl Member {
-    fn plan(dir: &Path, number: usize, start: Vec<String>) -> io::Result<Member> {
-        std::fs::create_dir_all(dir)?;
-        let [http, peer, operator] = free_addresses()?;
-        let data = dir.join(format!("node-{number}"));
-        let log = dir.join(format!("node-{number}.log"));
-        Ok(Member { http, peer, operator, data, log, env: Vec::new(), start, child: None })
-    }
-
-    fn command(&self, program: &Path) -> io::Result<Command> {
-        let log = File::options().create(true).append(true).open(&self.log)?;
-        let mut command = Command::new(program);
-        // The variables of the test's environment are not for this node.
-        for (name, _) in std::env::vars_os() {
-            if name.to_string_lossy().starts_with("HOLDFAST_") && name != "HOLDFAST_LOG" {
-                command.env_remove(name);
-            }
-        }
-        command
-            .envs(self.env.iter().map(|(name, value)| (name, value)))
-            .arg("serve")
-            .arg("--data")
-            .arg(&self.data)
-            .args(["--http", &self.http.to_string()])
-            .args(["--peer", &self.peer.to_string()])
-            .args(["--operator", &self.operator.to_string()])
-            .arg("--stop-with-stdin")
-            .stdin(Stdio::piped())
-            .stdout(log.try_clone()?)
-            .stderr(log);
-        Ok(command)
-    }
-
-    fn last_log_line(&self) -> String {
-        std::fs::read_to_string(&self.log).unwrap_or_default().lines().last().unwrap_or_default().to_string()
-    }
-
-    pub fn is_running(&self) -> bool {
-        self.child.is_some()
-    }
-
-    /// Returns the process id of a running node.
-    pub fn pid(&self) -> Option<u32> {
-        self.child.as_ref().map(Child::id)
     }
 }
 

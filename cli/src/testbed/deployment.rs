@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use holdfast_measure::process::Guarded;
 use rustix::process::Signal;
 
 use crate::failure::Failure;
 use crate::testbed::cluster::{Cluster, Plan};
-use crate::testbed::guard::Guarded;
 use crate::testbed::nats_server::NatsServer;
 
 /// Timeout for a service to become ready.

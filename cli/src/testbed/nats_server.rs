@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use holdfast_measure::ports::free_addresses;
+use holdfast_measure::process::Guarded;
 use rustix::process::Signal;
 
 use crate::failure::Failure;
-use crate::testbed::guard::Guarded;
 
 /// Timeout for a broker to become ready. It reads its store first.
 const START_TIMEOUT: Duration = Duration::from_secs(30);

@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_cli::testbed::cluster::Cluster;
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
 use holdfast_measure::ports::free_port;
+use holdfast_measure::process::Guarded;
 use reqwest::{Client, Method};
 use rustix::process::Signal;
 use serde_json::{Value, json};

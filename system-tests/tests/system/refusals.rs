@@ -8,9 +8,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use holdfast_cli::testbed::cluster::{Cluster, Plan};
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::nats_server::NatsServer;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use serde_json::{Value, json};
 
 use crate::support::people::{Locked, People};

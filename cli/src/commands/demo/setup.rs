@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use holdfast_measure::process::Guarded;
 use holdfast_services::payments::sandbox_server::ChargeView;
 
 use super::{OPERATOR, PASSWORD, SELLER};
 use crate::failure::Failure;
 use crate::testbed::cluster::Plan;
 use crate::testbed::deployment::{Deployment, DeploymentPlan};
-use crate::testbed::guard::Guarded;
 use crate::testbed::stream_audit::{self, Scan};
 use crate::testbed::tools;
 

@@ -1,7 +1,7 @@
 //! A member drains before it is removed, and can be named by its address.
 
 use holdfast_cli::testbed::cluster::Cluster;
-use holdfast_cli::testbed::guard::Guarded;
+use holdfast_measure::process::Guarded;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{done, has_problem, id, readyz, refused, until, voters};

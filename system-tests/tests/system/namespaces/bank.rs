@@ -4,7 +4,7 @@
 use std::net::Ipv4Addr;
 use std::path::Path;
 
-use holdfast_cli::testbed::guard::Guarded;
+use holdfast_measure::process::Guarded;
 use holdfast_services::payments::sandbox_server::ChargeView;
 
 use super::front::{Front, trusted_pair};

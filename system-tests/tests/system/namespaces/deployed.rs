@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use serde_json::{Value, json};
 
 use super::bank::{self, Provider};

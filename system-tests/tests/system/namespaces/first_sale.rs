@@ -5,8 +5,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 
 use super::bank::{self, Provider};
 use super::front::{Front, trusted_pair};

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::net::Ipv4Addr;
 use std::path::Path;
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use rcgen::CertifiedKey;
 
 use crate::support::{WAIT, program};

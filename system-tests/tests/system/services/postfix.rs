@@ -1,7 +1,7 @@
 //! Setup errors of a real mail server: an operator sees each of them, and no email is lost.
 
 use holdfast_cli::client::ApiRequest;
-use holdfast_cli::testbed::guard::Guarded;
+use holdfast_measure::process::Guarded;
 use serde_json::json;
 
 use super::{Shop, until};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 
 use super::{WAIT, program};
 

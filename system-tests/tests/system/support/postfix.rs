@@ -3,8 +3,8 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use tempfile::TempDir;
 
 use super::{WAIT, program, skip};

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use rustix::process::Signal;
 
 use super::{WAIT, program};

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_cli::testbed::guard::Guarded;
 use holdfast_cli::testbed::tools;
+use holdfast_measure::process::Guarded;
 use serde_json::Value;
 
 use super::{TIMEOUT, WAIT, http, program};

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_cli::testbed::guard::Guarded;
+use holdfast_measure::process::Guarded;
 use http_body_util::{BodyExt, Full};
 use hyper::header::HeaderValue;
 use hyper::service::service_fn;

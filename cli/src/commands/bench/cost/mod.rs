@@ -2,8 +2,10 @@
 //!
 //! One node and both services run under Callgrind. Buyers take their turns one at a time and at fixed intervals, because
 //! the size of a batch would depend on the machine. So the counts leave out what batches save, and what followers cost.
+//! A second table has the work of the [`kernel`] for three nodes.
 
 mod callgrind;
+mod kernel;
 mod meter;
 mod report;
 
@@ -13,11 +15,12 @@ use std::time::Duration;
 use clap::{Args, value_parser};
 use holdfast_ledger::limits::LOCKS_PER_USER_MAX;
 use holdfast_measure::page::Page;
+use holdfast_services::payments::sandbox_server::conditions::Conditions;
 use serde_json::json;
 
 use super::prepare::{create_tickets, in_temp_dir, sign_up_users};
 use super::sale::buyer::PARTY;
-use super::sale::site::{Site, SitePlan};
+use super::sale::site::{IDLE_TIMEOUT_MAX, Site, SitePlan};
 use super::sale::stadium;
 use super::sale::stage::{Crowd, Stage};
 use crate::client::ApiRequest;
@@ -32,6 +35,8 @@ use report::Report;
 const WARM_UP: u32 = 6;
 /// So many locks are measured for each buyer, because one costs little.
 const LOCKS_PER_BUYER: u32 = 5;
+/// So many times as many buyers are measured without Callgrind.
+const KERNEL_BUYERS_FACTOR: u32 = 10;
 /// The time for one lock with its events. It is several times what Callgrind needs, like those of the stages.
 const LOCK_INTERVAL: Duration = Duration::from_millis(80);
 
@@ -48,6 +53,9 @@ pub struct CostArgs {
     /// Buyers, one after the other
     #[arg(long, default_value_t = 30, value_name = "N", value_parser = value_parser!(u32).range(1..=150))]
     buyers: u32,
+    /// Count only the work of the kernel, which needs no Valgrind
+    #[arg(long, conflicts_with_all = ["profiles", "write"])]
+    kernel_only: bool,
     /// Keep the profile of each stage and process in this directory, for callgrind_annotate
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
@@ -64,24 +72,42 @@ pub async fn run(args: CostArgs) -> Result<(), Failure> {
     let mut report = Report::default();
     let ended = in_temp_dir(async |dir: &Path| measure(&args, dir, &mut report).await).await;
     // A release without shows has locks, and no purchase of this kind.
-    if !report.lock.0.is_empty() {
-        say!("{}", report.markdown().trim_end());
+    let counted = if report.lock.0.is_empty() { String::new() } else { report.markdown() + "\n" };
+    let tables = counted + &report.kernel;
+    if !tables.is_empty() {
+        say!("{}", tables.trim_end());
     }
     ended?;
-    page.map_or(Ok(()), |page| Ok(page.put(&report.markdown())?))
+    page.map_or(Ok(()), |page| Ok(page.put(&tables)?))
 }
 
 async fn measure(args: &CostArgs, dir: &Path, report: &mut Report) -> Result<(), Failure> {
     let own = std::env::current_exe().map_err(|error| Failure::cannot_start(format!("this program: {error}")))?;
     let broker = tools::find("nats-server", &own)?;
-    let callgrind = Callgrind::prepare(args.holdfast.as_deref().unwrap_or(&own), dir).await?;
+    let plan = SitePlan {
+        program: args.holdfast.clone().unwrap_or(own),
+        nodes: 3,
+        broker: Some(broker),
+        conditions: Conditions { has_latency: true, ..Conditions::LIVE },
+        payments: 1,
+        idle_timeout: IDLE_TIMEOUT_MAX,
+    };
+    if !args.kernel_only {
+        under_callgrind(args, plan.clone(), dir, report).await?;
+    }
+    let site = Site::start(plan, &dir.join("kernel")).await?;
+    report.kernel = kernel::measure(&site, args.buyers * KERNEL_BUYERS_FACTOR, dir).await?;
+    Ok(())
+}
+
+async fn under_callgrind(args: &CostArgs, plan: SitePlan, dir: &Path, report: &mut Report) -> Result<(), Failure> {
+    let callgrind = Callgrind::prepare(&plan.program, dir).await?;
     let plan = SitePlan {
         program: callgrind.launcher(),
         nodes: 1,
-        broker: Some(broker),
-        conditions: Default::default(),
-        payments: 1,
+        conditions: Conditions::default(),
         idle_timeout: Duration::ZERO,
+        ..plan
     };
     say_aside!("starting a node and the services under Callgrind …");
     let site = Site::start(plan, dir).await?;

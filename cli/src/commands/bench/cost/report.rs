@@ -10,6 +10,8 @@ pub struct Report {
     /// What timers cause in a second.
     pub idle: Counts,
     pub lock: Counts,
+    /// The table of the kernel's work.
+    pub kernel: String,
     /// The stages of a purchase, by their titles.
     pub stages: Vec<(&'static str, Counts)>,
 }

@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::time::Duration;
 
+use holdfast_measure::process::Guarded;
 use holdfast_services::payments::sandbox_server::conditions::{ChargeRequest, Conditions, RequestCounts};
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::{ApiRequest, Client};
 use crate::commands::bench::prepare::TIMEOUT;
 use crate::failure::Failure;
-use crate::testbed::guard::Guarded;
 
 pub struct Provider {
     pub process: Guarded,

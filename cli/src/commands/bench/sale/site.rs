@@ -39,7 +39,7 @@ const OTHER_FILES: u64 = 500;
 /// The processes are idle if they use no more CPU time than this in one sample.
 const IDLE_SAMPLE: Duration = Duration::from_millis(250);
 const IDLE_US_MAX: u64 = 30_000;
-const IDLE_TIMEOUT_MAX: Duration = Duration::from_secs(30);
+pub const IDLE_TIMEOUT_MAX: Duration = Duration::from_secs(30);
 
 /// The role of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -73,6 +73,7 @@ impl CpuUs {
 }
 
 /// The processes to start.
+#[derive(Clone)]
 pub struct SitePlan {
     pub program: PathBuf,
     pub nodes: usize,
@@ -156,6 +157,15 @@ impl Site {
     /// Returns whether the benchmark has a connection for another buyer.
     pub fn has_connections(&self) -> bool {
         self.connections.available_permits() > self.connections_reserved
+    }
+
+    /// Waits for the confirmations of these orders, if there is a mail server.
+    pub async fn wait_for_emails(&self, orders: impl Iterator<Item = &str>) -> Result<(), Failure> {
+        let Some(mailbox) = &self.mailbox else { return Ok(()) };
+        match mailbox.confirmations(&orders.collect::<Vec<_>>()).await.contains(&None) {
+            true => Err(Failure::failed("a buyer has paid and got no email")),
+            false => Ok(()),
+        }
     }
 
     pub fn provider(&self) -> Option<&Provider> {

@@ -80,12 +80,6 @@ impl<'a> Crowd<'a> {
     }
 
     pub async fn wait_for_emails(&self) -> Result<(), Failure> {
-        if let Some(mailbox) = &self.site.mailbox {
-            let orders: Vec<&str> = self.buyers.iter().map(|buyer| buyer.order.as_str()).collect();
-            if mailbox.confirmations(&orders).await.contains(&None) {
-                return Err(Failure::failed("a buyer has paid and got no email"));
-            }
-        }
-        Ok(())
+        self.site.wait_for_emails(self.buyers.iter().map(|buyer| buyer.order.as_str())).await
     }
 }

@@ -1,0 +1,97 @@
+//! What a purchase asks of the kernel, with three nodes and all other processes at their normal speed.
+//!
+//! Buyers arrive at about the rate that Stripe allows. They do so twice, because tracing system calls causes context
+//! switches. Timers and batches count as they occur.
+
+use std::path::Path;
+use std::process::Stdio;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::try_join_all;
+use holdfast_measure::usage;
+use rustix::process::{Pid, Signal, kill_process};
+use tokio::process::Command;
+use tokio::time::{Instant, sleep, sleep_until};
+
+use crate::commands::bench::sale::buyer::{Buyer, HOLDER_TIMEOUT, PARTY};
+use crate::commands::bench::sale::report::table;
+use crate::commands::bench::sale::site::{Role, Site};
+use crate::commands::bench::sale::stadium;
+use crate::failure::Failure;
+
+const BUYERS_PER_SECOND: u32 = 16;
+/// The time that strace gets for attaching to all threads.
+const ATTACHING: Duration = Duration::from_millis(500);
+
+/// Returns the table of the counts.
+pub async fn measure(site: &Site, buyers: u32, dir: &Path) -> Result<String, Failure> {
+    say_aside!("counting the kernel's work for {buyers} purchases …");
+    let show = stadium::publish(site, 2 * buyers * PARTY, buyers * PARTY, false).await?.id;
+    site.wait_until_idle().await;
+    let read = || {
+        let counts = usage::context_switches().zip(usage::tcp_messages());
+        let (switches, messages) = counts.ok_or_else(|| Failure::failed("the kernel's counters cannot be read"))?;
+        Ok::<_, Failure>([site.cpu_us().total(), switches, messages])
+    };
+    let before = read()?;
+    sell(site, &show, buyers).await?;
+    let after = read()?;
+    let summary = traced(site, &dir.join("system-calls"), sell(site, &show, buyers)).await?;
+    let rows = [
+        ("CPU time, in µs", after[0].saturating_sub(before[0])),
+        ("system calls", calls(&summary, &["total"])),
+        ("… of these, syncs", calls(&summary, &["fsync", "fdatasync"])),
+        ("context switches of the machine", after[1] - before[1]),
+        ("messages over TCP", after[2] - before[2]),
+    ];
+    let header = vec![format!("three nodes, {BUYERS_PER_SECOND} buyers a second"), "whole purchase".into()];
+    Ok(table(
+        header,
+        rows.into_iter().map(|(title, count)| vec![title.into(), format!("{:.0}", count as f64 / f64::from(buyers))]),
+    ))
+}
+
+async fn sell(site: &Site, show: &str, buyers: u32) -> Result<(), Failure> {
+    let begun = Instant::now();
+    let buy = async |number: u32| {
+        let (due, number) = (begun + Duration::from_secs(1) * number / BUYERS_PER_SECOND, number as usize);
+        sleep_until(due).await;
+        Buyer::new(site.browser(number), show, number, due + HOLDER_TIMEOUT, Arc::default()).visit(due).await.result
+    };
+    let orders =
+        try_join_all((0..buyers).map(buy)).await.map_err(|exit| Failure::failed(format!("a buyer: {exit:?}")))?;
+    site.wait_for_emails(orders.iter().map(String::as_str)).await
+}
+
+/// Returns strace's summary of the system calls of all processes during `work`.
+async fn traced(site: &Site, file: &Path, work: impl Future<Output = Result<(), Failure>>) -> Result<String, Failure> {
+    let failed = |error: std::io::Error| Failure::failed(format!("strace: {error}"));
+    let pids = site.pids().iter().filter(|(role, _)| *role != Role::Benchmark).map(|(_, pid)| format!("-p{pid}"));
+    let mut command = Command::new("strace");
+    command.args(["-f", "-qq", "-c", "-U", "calls,name", "-o"]).arg(file).args(pids).stdin(Stdio::null());
+    let mut strace = command.kill_on_drop(true).spawn().map_err(failed)?;
+    sleep(ATTACHING).await;
+    let running =
+        strace.try_wait().map_err(failed)?.map_or(strace.id(), |_| None).and_then(|id| Pid::from_raw(id as i32));
+    let pid = running.ok_or_else(|| Failure::failed("strace may not attach: see kernel.yama.ptrace_scope"))?;
+    work.await?;
+    kill_process(pid, Signal::INT).map_err(|error| failed(error.into()))?;
+    strace.wait().await.and_then(|_| std::fs::read_to_string(file)).map_err(failed)
+}
+
+fn calls(summary: &str, names: &[&str]) -> u64 {
+    let rows = summary.lines().filter_map(|line| line.trim().split_once(' '));
+    rows.filter(|(_, name)| names.contains(name)).filter_map(|(count, _)| count.parse::<u64>().ok()).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn calls_are_added_up_by_name() {
+        let summary = "    calls syscall\n--------- -------\n  70 futex\n  20 fdatasync\n   3 fsync\n  93 total\n";
+        assert_eq!([calls(summary, &["total"]), calls(summary, &["fsync", "fdatasync"])], [93, 23]);
+    }
+}
