@@ -30,9 +30,6 @@ const WRITE_LEASE: Duration = Duration::from_millis(100);
 /// With more reads in flight, they are limited even without a payment. Otherwise the first payments of an on-sale would
 /// wait behind all pages that arrived before them.
 const READS_UNLIMITED_MAX: usize = 128;
-/// A waiting payment is polled after this fraction of its wait, up to the maximum.
-const POLL_DIVISOR: u32 = 8;
-const POLL_INTERVAL_MAX: Duration = Duration::from_millis(250);
 /// The mean duration of a turn follows about this many of the last ones.
 const TURNS_AVERAGED: u64 = 16;
 
@@ -62,7 +59,6 @@ struct Counted<'a>(&'a AtomicUsize);
 
 /// A buyer who waits for the decision about their payment, until this is dropped.
 pub struct WaitingPayment<'a> {
-    since: Instant,
     _counted: Counted<'a>,
 }
 
@@ -94,7 +90,7 @@ impl Priority {
 
     /// Records that a buyer waits for their payment.
     pub fn payment(&self) -> WaitingPayment<'_> {
-        WaitingPayment { since: Instant::now(), _counted: Counted::new(&self.payments) }
+        WaitingPayment { _counted: Counted::new(&self.payments) }
     }
 
     /// Returns whether a request of this kind needs a slot now.
@@ -152,14 +148,6 @@ impl Priority {
             Arrival::Stream | Arrival::Look => &self.reads,
             Arrival::Begin => &self.writes,
         }
-    }
-}
-
-impl WaitingPayment<'_> {
-    /// Returns the time until the payment is read again. It grows with the wait, because reading thousands of slow
-    /// payments after every log entry would take the CPU that their steps need.
-    pub fn poll_interval(&self) -> Duration {
-        (self.since.elapsed() / POLL_DIVISOR).min(POLL_INTERVAL_MAX)
     }
 }
 

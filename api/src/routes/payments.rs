@@ -21,11 +21,11 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
+use holdfast_raft::state::RowWatch;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use std::borrow::Cow;
-use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep_until};
 use utoipa::ToSchema;
 use utoipa_axum::routes;
 
@@ -45,8 +45,6 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, IfNoneMatchParam, Problem};
 
-/// The minimum interval between two polls of a pending payment. Without it, every entry would wake every waiter.
-const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// The `Retry-After` of a pending payment, in seconds.
 const RETRY_AFTER_S: u64 = 2;
 /// The original application's message.
@@ -293,13 +291,14 @@ fn token(raw: Raw, field_errors: &mut FieldErrors) -> Option<String> {
 
 /// Waits until the ledger has the result of a payment, for at most the configured `payment_wait`.
 async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Response, ApiError> {
-    let waiting = app.priority.payment();
+    let _waiting = app.priority.payment();
     let deadline = Instant::now() + app.settings.payment_wait;
     let take = |subject| match subject {
         Subject::Payment { payment, order } => Some((payment, order)),
         _ => None,
     };
     let mut seen = app.result_of(done, take, |state| payment_and_order(state, id)).await?;
+    let mut watch: Option<RowWatch> = None;
     loop {
         let (payment, order) = seen.value.ok_or_else(|| ApiError::not_found("payment_not_found"))?;
         let index = seen.index;
@@ -316,21 +315,27 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
             Decision::Open => {}
         }
         let undecided = || Ok(undecided(id, &payment, &order, index));
-        let left = deadline.saturating_duration_since(Instant::now());
-        // Entries without commands, such as membership changes, raise the node's applied index but not the ledger's.
-        // While such an entry is the last, the wait below returns immediately, so its timers alone would never fire.
-        if left.is_zero() || app.node.is_removed() {
-            return undecided();
-        }
+        let changed = async {
+            match watch.take() {
+                Some(watch) => watch.changed().await,
+                // The first result may be the leader's, and this node may not have the payment yet.
+                None => {
+                    app.node.applied_beyond(index - 1).await;
+                }
+            }
+        };
         tokio::select! {
             biased;
-            _ = app.node.applied_beyond(index) => {}
-            () = sleep(left) => return undecided(),
+            () = sleep_until(deadline) => return undecided(),
             () = app.removed() => return undecided(),
+            () = changed => {}
         }
-        sleep(POLL_INTERVAL.max(waiting.poll_interval())).await;
-        seen = match app.read_own(index, |state| payment_and_order(state, id)).await {
-            Ok(seen) => seen,
+        let read = |state: &Ledger| Ok((payment_and_order(state, id)?, state.store().watch([id.0])));
+        seen = match app.read_own(index, read).await {
+            Ok(Reading { value: (value, begun), index, now_ms, extensions_max, version }) => {
+                watch = Some(begun);
+                Reading { value, index, now_ms, extensions_max, version }
+            }
             // The payment has begun, and continues even if this node stops.
             Err(_) => return undecided(),
         };

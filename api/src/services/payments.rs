@@ -169,7 +169,8 @@ impl PaymentAndOrder {
 
 impl<'a> PaymentRow<'a> {
     fn new(id: PaymentId, found: &'a PaymentAndOrder, now_ms: u64) -> PaymentRow<'a> {
-        let PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider } = found;
+        let PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider, guest_email } =
+            found;
         let rows = |is_ours: bool| {
             let refunds = refunds.iter().filter(|(_, it)| (it.channel == RefundChannel::Ledger) == is_ours);
             refunds
@@ -189,7 +190,7 @@ impl<'a> PaymentRow<'a> {
             currency: payment.currency,
             fence: fence_text(payment.fence),
             token: payment.token.as_deref(),
-            guest_email: found.guest_email.as_deref(),
+            guest_email: guest_email.as_deref(),
             intent_id: payment.intent_id.as_deref(),
             action_url: payment.action_url.as_deref(),
             failure: payment.failure.as_deref(),

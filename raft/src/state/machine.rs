@@ -133,6 +133,9 @@ impl StateMachine {
             }
         };
         self.shared.publish_applied(Some(log_id));
+        if applied.is_some() {
+            self.shared.read(|held| held.state.store().wake_watchers());
+        }
         Ok(applied)
     }
 }

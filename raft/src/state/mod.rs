@@ -46,12 +46,14 @@ mod page_cache;
 mod rebuild;
 mod starts;
 pub(crate) mod store;
+mod watches;
 
 pub(crate) use machine::panic_message;
 pub use machine::{SnapshotBuilder, StateMachine};
 pub(crate) use offline::OfflineState;
 pub use rebuild::LogSpan;
 pub use store::StateStore;
+pub use watches::RowWatch;
 
 /// openraft's handle to a running node, over this state.
 pub type Raft = openraft::Raft<TypeConfig, StateMachine>;

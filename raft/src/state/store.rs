@@ -11,6 +11,7 @@ use std::iter::Peekable;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
+use holdfast_ledger::id::Id;
 use holdfast_ledger::storage::store::{Order, Read, StoreError, Write};
 use holdfast_ledger::storage::tables::Table;
 
@@ -20,6 +21,7 @@ use super::key::Key;
 use super::overlay::{Changes, Overlay, Row};
 use super::page_cache::{Page, PageCache, PageRequest};
 use super::starts::{Start, Starts};
+use super::watches::{RowWatch, Watches};
 use crate::engine::{EngineError, SharedEngine};
 use crate::runtime::WatchReceiver;
 
@@ -44,6 +46,7 @@ pub struct StateStore {
     ends: Mutex<Ends>,
     /// The rows that the current entry replaced in the active generation; `None`: there was no row.
     undo: Vec<(Table, Key, Option<Row>)>,
+    watches: Watches,
 }
 
 fn store_error(error: EngineError) -> StoreError {
@@ -55,7 +58,17 @@ impl StateStore {
     pub fn new(engine: SharedEngine, cache_bytes_max: usize) -> StateStore {
         let cache = Mutex::new(RowCache::new(cache_bytes_max));
         let (active, starts, ends) = (Overlay::default(), Mutex::default(), Mutex::default());
-        StateStore { engine, active, frozen: None, cache, pages: Mutex::default(), starts, ends, undo: Vec::new() }
+        StateStore {
+            engine,
+            active,
+            frozen: None,
+            cache,
+            pages: Mutex::default(),
+            starts,
+            ends,
+            undo: Vec::new(),
+            watches: Watches::default(),
+        }
     }
 
     /// Returns the engine's channel; see [`Engine::released`](crate::engine::Engine::released).
@@ -97,6 +110,16 @@ impl StateStore {
     /// Begins an entry. Earlier changes can no longer be undone.
     pub fn begin_entry(&mut self) {
         self.undo.clear();
+    }
+
+    /// Watches orders, payments or users. No entry is applied during a read, so no change after that read is missed.
+    pub fn watch(&self, ids: impl IntoIterator<Item = Id>) -> RowWatch {
+        self.watches.watch(ids)
+    }
+
+    /// Wakes those who watch a row that the last entry has changed.
+    pub(super) fn wake_watchers(&self) {
+        self.watches.wake(self.undo.iter().map(|(table, key, _)| (*table, key)));
     }
 
     /// Undoes the changes of the current entry.

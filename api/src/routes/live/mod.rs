@@ -23,11 +23,12 @@ use axum::body::Body;
 use axum::extract::FromRequestParts;
 use axum::response::Response;
 use bytes::Bytes;
-use futures_util::{StreamExt, stream};
+use futures_util::{FutureExt, StreamExt, stream};
 use holdfast_ledger::lineage::is_before_restore;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
+use holdfast_raft::state::RowWatch;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode, header};
 use serde::Deserialize;
@@ -67,6 +68,11 @@ pub trait Watched: Send + Sync + 'static {
 
     /// Returns what is new since the last call. It must be fast, because no entry is applied meanwhile.
     fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError>;
+
+    /// Returns the watch of the rows that the last poll has read. Without one, any entry leads to the next poll.
+    fn take_watch(&mut self) -> Option<RowWatch> {
+        None
+    }
 
     /// Returns the maximum interval between two polls, which applies while no entry is applied.
     fn poll_interval(&self) -> Duration {
@@ -243,7 +249,11 @@ impl<W: Watched> Running<W> {
     async fn wait(&mut self, index: u64) -> WakeReason {
         let silent = KEEP_ALIVE.saturating_sub(self.said_at.elapsed());
         let longest = silent.min(self.watched.poll_interval()).min(LEADER_CHECK_INTERVAL);
-        let applied = timeout(longest, self.app.node.applied_beyond(index));
+        let changed = match self.watched.take_watch() {
+            Some(watch) => watch.changed().left_future(),
+            None => self.app.node.applied_beyond(index).map(drop).right_future(),
+        };
+        let applied = timeout(longest, changed);
         let stopping = async {
             match &mut self.stopping {
                 // An error means that the sender was dropped: the server stops, too.

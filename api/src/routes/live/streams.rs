@@ -6,6 +6,7 @@ use holdfast_ledger::entities::{Order, Payment, Refund};
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::state::RowWatch;
 use utoipa_axum::routes;
 
 use super::availability::{__path_availability, availability};
@@ -86,7 +87,7 @@ async fn of_order(
     let (order, changed_at) = seen.value;
     let order = owned(order, &caller, seen.index)?;
     let known = known_version(changed_at.map(|index| (order.version, index)), reader.resumes_within(seen.index));
-    Ok(respond(app, reader, OrderWatched { id, known, sent: None }))
+    Ok(respond(app, reader, OrderWatched { id, known, sent: None, watch: None }))
 }
 
 /// Returns the log index of the last change of an order and of its last payment; `None` if it is no longer retained.
@@ -149,6 +150,7 @@ struct OrderWatched {
     /// The version that the reader has seen before the stream began.
     known: Option<u64>,
     sent: Option<OrderSent>,
+    watch: Option<RowWatch>,
 }
 
 /// The values of an order that were sent last: its version, and what its last payment changes without a new one.
@@ -161,8 +163,15 @@ struct OrderSent {
 }
 
 impl Watched for OrderWatched {
+    fn take_watch(&mut self) -> Option<RowWatch> {
+        self.watch.take()
+    }
+
     fn poll(&mut self, app: &App, state: &Ledger) -> Result<Vec<Frame>, StoreError> {
         let Some(order) = query::order(state, self.id)? else { return Ok(Vec::new()) };
+        // The end of a session changes its user.
+        let rows = [self.id.0, order.user.0].into_iter().chain(order.payments.last().map(|payment| payment.0));
+        self.watch = Some(state.store().watch(rows));
         let (action_url, refund) =
             last_payment(state, &order)?.map_or((None, None), |payment| (payment.action_url, payment.refund));
         let now = Some(OrderSent { version: order.version, action_url, refund });
