@@ -451,12 +451,19 @@ impl App {
         idempotency: Option<IdempotencyKey>,
         command: Command,
     ) -> Result<Result<Done, RefusedCommand>, ApiError> {
-        let result = tokio::select! {
+        self.propose_together(vec![Submitted { actor, idempotency, command }]).await
+    }
+
+    /// Proposes commands that share one log entry, and returns the result of the last.
+    pub async fn propose_together(&self, commands: Vec<Submitted>) -> Result<Result<Done, RefusedCommand>, ApiError> {
+        let results = tokio::select! {
             biased;
-            result = self.node.propose(Submitted { actor, idempotency, command }) => result,
+            results = self.node.propose_many(commands) => results,
             () = self.removed() => Err(Unavailable::Unknown),
         };
-        let result = result.inspect_err(|_| count("unavailable"))?;
+        let mut results = results.inspect_err(|_| count("unavailable"))?;
+        let result = results.pop().ok_or(Unavailable::Unknown)?;
+        results.iter().filter(|earlier| earlier.outcome.settled.is_ok()).for_each(|_| count("done"));
         let decided_at = result.outcome.decided_at;
         Ok(match result.outcome.settled {
             Ok(reply) => {

@@ -3,7 +3,7 @@
 //! For each user, the ledger stores the key with a hash of its command and with the result. So a retry gets the
 //! original response from any node, even after a failover.
 
-use holdfast_ledger::command::{Command, IdempotencyKey, RefundPart};
+use holdfast_ledger::command::{Command, IdempotencyKey, RefundPart, Submitted};
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::storage::codec;
@@ -67,6 +67,21 @@ pub async fn once_for(
     let key = key(headers, request)?;
     precondition::check(app, caller, headers, key.as_ref(), &command).await?;
     app.propose(caller.actor(), key, command).await
+}
+
+/// Like [`once`], for a request without `If-Match`. `first` goes before `command` in its log entry, whatever its result.
+pub async fn once_after(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    first: Command,
+    command: Command,
+) -> Result<Result<Done, RefusedCommand>, ApiError> {
+    let commands = [(None, first), (key(headers, &codec::encode(&command))?, command)];
+    app.propose_together(
+        commands.map(|(idempotency, command)| Submitted { actor: caller.actor(), idempotency, command }).into(),
+    )
+    .await
 }
 
 /// Returns the command that the same request becomes in a cluster below version 6.

@@ -216,34 +216,36 @@ pub async fn pay(
     let order = field_errors.require(order, "orderId", BAD_VALUE);
     let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut field_errors));
     let order = field_errors.settle(order)?;
-    if let Some(email) = email {
-        let is_payable = |state: &Ledger| {
-            let own = query::order(state, order)?.filter(|order| order.user == caller.signed_in.user);
-            Ok(own.is_some_and(|order| match order.status {
-                OrderStatus::Created => state.meta().now_ms < order.deadline_ms,
-                // A free order is complete at once if its guest has given an address before.
-                OrderStatus::Complete => order.total_minor() == 0,
-                _ => false,
-            }))
-        };
-        if let Some(email) = users::given_address(&app, &caller, email, is_payable).await? {
-            let command = Command::SetOrderEmail { order, email, tagged: Default::default() };
-            match app.propose(caller.actor(), None, command).await? {
-                Ok(Done { reply: Reply::Holder { user }, .. }) => (caller, free) = (caller.as_holder(user), None),
-                Err(rejected) if matches!(rejected.refusal, Refusal::Invalid { .. } | Refusal::TooMany { .. }) => {
-                    return Err(rejected.into());
-                }
-                // A concurrent request has changed the order, and the payment's own result says how.
-                Err(_) => caller = holder::of(&app, caller, Some(order.0)).await?,
-                Ok(_) => {}
+    let mut address = match email {
+        Some(email) => address_command(&app, &caller, order, email).await?,
+        None => None,
+    };
+    // A guest's first address leaves the order with them, so the payment need not wait for that result.
+    let has_address =
+        |state: &Ledger| Ok(query::personal(state, caller.signed_in.user)?.is_some_and(|it| !it.email.is_empty()));
+    let goes_alone = |_: &mut Command| {
+        free.is_some() || headers.contains_key(header::IF_MATCH) || app.node.read_now(has_address) != Ok(false)
+    };
+    if let Some(command) = address.take_if(goes_alone) {
+        match app.propose(caller.actor(), None, command).await? {
+            Ok(Done { reply: Reply::Holder { user }, .. }) => (caller, free) = (caller.as_holder(user), None),
+            Err(rejected) if matches!(rejected.refusal, Refusal::Invalid { .. } | Refusal::TooMany { .. }) => {
+                return Err(rejected.into());
             }
+            // A concurrent request has changed the order, and the payment's own result says how.
+            Err(_) => caller = holder::of(&app, caller, Some(order.0)).await?,
+            Ok(_) => {}
         }
     }
     if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
         return orders::respond(&app, StatusCode::OK, order, seen, None).await;
     }
     let command = token.map_or(Command::ConfirmOrder { order }, |token| Command::BeginPayment { order, token });
-    let done = match idempotency::once(&app, &caller, &headers, command).await? {
+    let result = match address {
+        Some(address) => idempotency::once_after(&app, &caller, &headers, address, command).await?,
+        None => idempotency::once(&app, &caller, &headers, command).await?,
+    };
+    let done = match result {
         Ok(done) => done,
         // The order is free, but this node had not applied it yet when `free_order` read it.
         Err(rejected) if matches!(rejected.refusal, Refusal::NothingToPay { .. }) => {
@@ -258,6 +260,26 @@ pub async fn pay(
         Reply::Payment { payment: id, .. } => Ok(marked(wait_for_decision(&app, id, &done).await?, done.replayed)),
         _ => orders::respond_to_command(&app, StatusCode::OK, &done).await,
     }
+}
+
+/// Returns the command that gives an order the address which came with its payment, if one is needed.
+async fn address_command(
+    app: &App,
+    caller: &Caller,
+    order: OrderId,
+    email: String,
+) -> Result<Option<Command>, ApiError> {
+    let is_payable = |state: &Ledger| {
+        let own = query::order(state, order)?.filter(|order| order.user == caller.signed_in.user);
+        Ok(own.is_some_and(|order| match order.status {
+            OrderStatus::Created => state.meta().now_ms < order.deadline_ms,
+            // A free order is complete at once if its guest has given an address before.
+            OrderStatus::Complete => order.total_minor() == 0,
+            _ => false,
+        }))
+    };
+    let email = users::given_address(app, caller, email, is_payable).await?;
+    Ok(email.map(|email| Command::SetOrderEmail { order, email, tagged: Default::default() }))
 }
 
 /// Returns the caller's order if its total is 0. A request with a token never waits for this node to catch up.

@@ -16,7 +16,6 @@ use super::show;
 use crate::Outcome;
 use crate::http::{Http, Reply, prepare, wait_for, wait_for_restart};
 use crate::load::{Client, Measured, Response, Turn, drive};
-use crate::machine::free_ports;
 use crate::work::{PAGE_TICKETS, PRICE, Work, buyer};
 
 /// Connections that sign buyers up.

@@ -10,8 +10,9 @@ use std::time::Duration;
 use holdfast_raft::node::{Node, Options, StartError};
 use tokio::runtime::{Builder, Handle, Runtime};
 
-/// The bounds of the number of threads. They only pass messages on, because apply and the disks get other threads.
-const THREADS_MIN: usize = 2;
+/// The threads only pass messages on, because apply and the disks get other threads. A message wakes an idle one too,
+/// so they are few.
+const CORES_PER_THREAD: usize = 2;
 const THREADS_MAX: usize = 4;
 
 /// It outlives the main runtime, whose tasks use the node until they are dropped.
@@ -26,7 +27,8 @@ fn handle() -> std::io::Result<Handle> {
     if let Some(runtime) = &*runtime {
         return Ok(runtime.handle().clone());
     }
-    let threads = std::thread::available_parallelism().map_or(0, usize::from).clamp(THREADS_MIN, THREADS_MAX);
+    let cores = std::thread::available_parallelism().map_or(0, usize::from);
+    let threads = (cores / CORES_PER_THREAD).clamp(1, THREADS_MAX);
     let built = Builder::new_multi_thread().worker_threads(threads).thread_name("replication").enable_all().build()?;
     Ok(runtime.insert(built).handle().clone())
 }

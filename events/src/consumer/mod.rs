@@ -129,6 +129,11 @@ pub trait Handler: Send + Sync + 'static {
     /// Handles one event. It may be delivered more than once, in rare cases after it succeeded.
     fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>>;
 
+    /// Returns whether the other workers are to get all events for now.
+    fn stands_by(&self) -> bool {
+        false
+    }
+
     /// Handles an event whose predecessors have not arrived. `seen` is the last handled version, if there is one.
     fn gap<'a>(&'a self, _received: &'a Received, _seen: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {
         std::future::ready(Ok(OnGap::Later)).boxed()

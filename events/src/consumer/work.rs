@@ -22,6 +22,8 @@ use crate::{dead, wire};
 
 /// How long a fetch waits for a first message. Then the worker checks for a new lineage.
 const FETCH_WAIT: Duration = Duration::from_secs(2);
+/// The interval at which a worker checks whether it still stands by.
+const STANDBY_POLL: Duration = Duration::from_millis(200);
 /// The backoff before a worker retries after a missing stream or an unreachable broker.
 const RECONNECT: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
 /// Maximum number of messages whose failures are counted. Beyond it, counting starts again for the oldest.
@@ -148,7 +150,12 @@ impl Work<'_> {
         lineage: Option<u16>,
     ) -> Result<(), BrokerError> {
         loop {
-            let fetch = pull.fetch(self.consumer.settings.batch_max, FETCH_WAIT);
+            let fetch = async {
+                while self.consumer.handler.stands_by() {
+                    sleep(STANDBY_POLL).await;
+                }
+                pull.fetch(self.consumer.settings.batch_max, FETCH_WAIT).await
+            };
             let Some(Some(fetched)) = unless_stopped(stop, unless_stopped(ended, fetch)).await else { return Ok(()) };
             let fetched = fetched?;
             if lineage.is_some() && self.outage.ended() {

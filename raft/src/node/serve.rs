@@ -23,8 +23,7 @@ use crate::network::message::{
     VoteReply, method,
 };
 use crate::network::pieces::Assembly;
-use crate::proposer::GroupResult;
-use crate::proposer::batch;
+use crate::proposer::{GroupResult, batch};
 use crate::raise::RaiseMessage;
 use crate::response::ManageError;
 use crate::session::{Handler, Hello, Lane, PeerFailure, PeerResponse};

@@ -4,7 +4,7 @@
 //! acknowledged without waiting for the steps, so a slow provider or a busy cluster does not delay the events of other
 //! payments. The sweeper retries steps that fail, and those of an instance that dies.
 //!
-//! The broker gives an event to any instance. One that does not own the payment hands the event back.
+//! The broker gives an event to any instance but a standby. One that does not own the payment hands the event back.
 
 use std::time::Duration;
 
@@ -38,6 +38,10 @@ impl Handler for EventHandler {
             Some(_) => {}
         }
         std::future::ready(handled).boxed()
+    }
+
+    fn stands_by(&self) -> bool {
+        self.saga.stands_by()
     }
 
     fn gap<'a>(&'a self, _received: &'a Received, _seen: Option<u64>) -> BoxFuture<'a, Result<OnGap, HandlerError>> {

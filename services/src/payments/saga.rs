@@ -156,6 +156,10 @@ impl Saga {
         self.0.reconciled_since.subscribe()
     }
 
+    pub(super) fn stands_by(&self) -> bool {
+        self.0.partition.stands_by()
+    }
+
     /// Returns the number of instances that are alive, if another one owns the payment.
     pub(super) fn other_owner_among(&self, payment: PaymentId) -> Option<u64> {
         (!self.0.partition.owns(payment)).then(|| self.0.partition.instances())
@@ -163,7 +167,7 @@ impl Saga {
 
     /// Returns whether this instance owns a payment, or has the time to help with a neglected one.
     fn is_responsible(&self, row: &PaymentRow) -> bool {
-        let may_help = self.0.slots.is_nearly_idle() && !self.0.partition.stands_by();
+        let may_help = self.0.slots.is_nearly_idle() && !self.stands_by();
         self.0.partition.owns(row.id) || row.idle_ms >= NEGLECTED_MS && may_help
     }
 
@@ -246,7 +250,7 @@ impl Saga {
         loop {
             sleep(RATE_INTERVAL).await;
             let rate = self.0.provider.payments_per_s();
-            if self.0.slots.in_flight() > 0 && !self.0.partition.stands_by() && rate.min(self.0.gate.rate()) < highest {
+            if self.0.slots.in_flight() > 0 && !self.stands_by() && rate.min(self.0.gate.rate()) < highest {
                 self.0.gate.set_rate(rate);
             }
         }

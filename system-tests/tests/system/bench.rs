@@ -20,7 +20,7 @@ fn buyers_of(part: &Value) -> u64 {
     let sum = |name: &str| part[name].as_object().expect("counts").values().map(count).sum::<u64>();
     assert_eq!(sum("failed"), 0, "{part}");
     assert_eq!(count(&part["bought"]) + count(&part["lost"]) + sum("gave_up"), count(&part["buyers"]), "{part}");
-    for latency in ["winners_paid", "payment", "email"] {
+    for latency in ["winners_paid", "payment", "beyond_provider", "email"] {
         assert_eq!(part[latency]["count"], part["bought"], "{latency}: {part}");
     }
     assert_eq!(part["sales"].as_array().expect("a list").iter().map(count).sum::<u64>(), part["bought"], "{part}");
@@ -47,6 +47,8 @@ fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
     let sell_out = &report["sell_out"];
     assert!(buyers_of(sell_out) > 6 && sell_out["sold_out_ms"].is_u64(), "{sell_out}");
     assert_eq!([&sell_out["bought"], &sell_out["tickets_sold"]], [6, 12], "{sell_out}");
+    assert!(sell_out["provider"]["requests"].as_u64() >= Some(12), "{sell_out}");
+    assert!(report["backlog_emails_per_second"].as_f64() > Some(0.0), "{report}");
     let stages = report["stages"].as_array().expect("a list");
     let names: Vec<&Value> = stages.iter().map(|stage| &stage["stage"]).collect();
     assert_eq!(names, ["page", "lock", "checkout", "payment", "tickets"]);
@@ -60,7 +62,7 @@ fn a_stadium_is_sold_out_and_the_page_gets_its_tables_and_chart() {
 
 #[test]
 fn buyers_get_their_tickets_through_a_waiting_room() {
-    let report = sale("--seats 8 --standing 4 --seconds 1 --capacity 4 --load 1 --room");
+    let report = sale("--seats 8 --standing 4 --seconds 1 --capacity 4 --load 1 --room --instant --payments 2");
     let part = &report["parts"][0];
     assert_eq!(buyers_of(part), 4, "{part}");
     assert!(part["tickets_sold"].as_u64() >= Some(2), "{part}");

@@ -101,7 +101,7 @@ impl Pacer {
     /// Within the provider's rate, a queue drains by itself. It means congestion only if it outlasts a burst.
     fn provider_is_congested(&mut self, load: &Load) -> bool {
         let (ages_ms, is_within_rate) = (&load.authorization_ages_ms, self.per_s <= load.provider_per_s);
-        let has_queue = self.has_queue(ages_ms) && !(is_within_rate && ages_ms.len() <= IN_PROGRESS_MAX);
+        let has_queue = self.has_queue(ages_ms) && (load.provider_per_s == 0 || ages_ms.len() > IN_PROGRESS_MAX);
         self.queued_s = if has_queue { self.queued_s + 1 } else { 0 };
         self.queued_s > if is_within_rate { BURST_S } else { 0 }
     }

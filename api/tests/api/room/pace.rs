@@ -45,7 +45,7 @@ fn within_the_providers_rate_only_a_lasting_queue_lowers_the_pace() {
     let paces = |provider_per_s, queued_s| {
         let mut pacer = Pacer::new(None);
         let load = |second| {
-            let authorization_ages_ms = vec![if second < queued_s { 1_500 } else { 100 }; 20];
+            let authorization_ages_ms = vec![if second < queued_s { 1_500 } else { 100 }; 60];
             Load { authorization_ages_ms, provider_per_s, ..backlog() }
         };
         [0, 1, 2, 3].map(|second| pacer.next(&load(second), 10))
@@ -54,6 +54,13 @@ fn within_the_providers_rate_only_a_lasting_queue_lowers_the_pace() {
     assert_eq!(paces(10, 4), [10, 10, 10, 7], "the provider has become slower");
     assert_eq!(paces(9, 1)[0], 7, "an operator has raised the ceiling");
     assert_eq!(paces(0, 1)[0], 7, "the rate is not known");
+}
+
+#[test]
+fn authorisations_in_progress_are_no_queue_and_the_pace_follows_the_providers_rate() {
+    let (mut pacer, rates) = (Pacer::new(Some(19)), [19, 19, 19, 19, 19, 18, 19, 9]);
+    let load = |provider_per_s| Load { authorization_ages_ms: vec![1_000; 35], provider_per_s, ..backlog() };
+    assert_eq!(rates.map(|rate| pacer.next(&load(rate), rate)), rates);
 }
 
 #[test]

@@ -38,7 +38,12 @@ fn lock_end_ms(mailer: &Mailer, received: &Received) -> Option<u64> {
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
     let Some(end_ms) = lock_end_ms(mailer, received) else { return Ok(()) };
     let id = OrderId(about.entity);
-    let origin = found(mailer.api.get::<OriginView>(&format!("/api/services/orders/{id}")).await)?;
+    // The origin never changes, so any state that has the order will do.
+    let path = format!("/api/services/orders/{id}");
+    let origin = match mailer.api.get::<OriginView>(&format!("{path}?consistency=stale")).await {
+        Ok(origin) => Some(origin),
+        Err(_) => found(mailer.api.get(&path).await)?,
+    };
     if !origin.is_some_and(|origin| origin.from_waiting_list) {
         return Ok(());
     }

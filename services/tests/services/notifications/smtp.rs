@@ -22,6 +22,12 @@ enum Says {
     SenderUnverified,
     /// No reply: the connection closes, and it is unknown whether the email was accepted.
     Nothing,
+    /// Accepts the email and closes the connection, as a server does that limits the emails of each.
+    Last,
+    /// 421, in reply to `RCPT TO`.
+    Busy,
+    /// Accepts the email only after another connection was told [`Says::Busy`], and has closed.
+    AfterBusy,
 }
 
 /// Replies according to its script, then accepts everything. Keeps every complete email, accepted or not. It shares the
@@ -31,6 +37,7 @@ struct Server {
     script: Arc<Mutex<Vec<Says>>>,
     tries: Arc<Mutex<Vec<(String, bool)>>>,
     greetings: Arc<Mutex<Vec<String>>>,
+    was_busy: Arc<tokio::sync::Notify>,
 }
 
 impl Server {
@@ -81,6 +88,12 @@ impl Server {
                 "MAIL" | "NOOP" | "RSET" => "250 ok\r\n",
                 "RCPT" => {
                     says = self.next();
+                    if says == Says::Busy {
+                        connection.write_all(b"421 4.7.0 too many connections\r\n").await?;
+                        connection.read_line(&mut line).await?;
+                        self.was_busy.notify_one();
+                        return Ok(());
+                    }
                     if says == Says::Never {
                         self.had("Message-ID: refused", false);
                         "550 no such mailbox\r\n"
@@ -92,12 +105,17 @@ impl Server {
                     connection.write_all(b"354 go on\r\n").await?;
                     let mut email = String::new();
                     while !email.ends_with("\r\n.\r\n") && connection.read_line(&mut email).await? > 0 {}
-                    self.had(&email, says == Says::Taken);
+                    self.had(&email, matches!(says, Says::Taken | Says::Last | Says::AfterBusy));
                     match says {
                         Says::Nothing => return Ok(()),
                         Says::SenderUnverified => "550 The from address does not match a verified identity\r\n",
                         Says::Later => "451 try later\r\n",
-                        Says::Taken | Says::Never => "250 taken\r\n",
+                        Says::Last => return connection.write_all(b"250 taken\r\n").await,
+                        Says::AfterBusy => {
+                            self.was_busy.notified().await;
+                            "250 taken\r\n"
+                        }
+                        Says::Busy | Says::Taken | Says::Never => "250 taken\r\n",
                     }
                 }
                 "QUIT" => {
@@ -271,4 +289,26 @@ async fn an_email_outlasts_a_thousand_deferrals() {
     running.publish(&expired()).await;
     tokio::time::sleep(Duration::from_secs(1_200)).await;
     assert_eq!(post.names().len(), 1);
+}
+
+#[tokio::test]
+async fn a_server_that_limits_or_closes_connections_gets_each_email_once() {
+    for (script, connections) in [([Says::Last, Says::Last], 1), ([Says::AfterBusy, Says::Busy], 2)] {
+        let counters = PrometheusBuilder::new().build_recorder();
+        let _recording = metrics::set_default_local_recorder(&counters);
+        let (server, url) = Server::start(&script).await;
+        let smtp = Arc::new(Smtp::new(&url).expect("a URL").connections(connections));
+        let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
+        running.publish(&locked()).await;
+        running.publish(&expired()).await;
+        until("both emails", async || server.tries().len() >= 2).await;
+        running.end().await;
+        assert_eq!(server.tries().iter().map(|(_, taken)| *taken).collect::<Vec<_>>(), [true, true]);
+        assert!(!smtp.is_blocked());
+        let is_retry = |line: &str| line.contains("outcome=\"later\"") && !line.ends_with(" 0");
+        assert!(
+            connections > 1 || !counters.handle().render().lines().any(is_retry),
+            "a closed connection is no failure"
+        );
+    }
 }

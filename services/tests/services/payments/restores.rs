@@ -17,18 +17,23 @@ use holdfast_services::client::{Api, InProcess, Signed, Unreachable};
 use holdfast_services::payments::PaymentProgress;
 use holdfast_services::payments::provider::{Charge, ChargeStatus, Dispute, PaymentProvider};
 use holdfast_services::payments::sandbox::Sandbox;
+use holdfast_services::payments::sandbox_server;
+use holdfast_services::payments::stripe::Stripe;
+use holdfast_testkit::client::{Client, a_ticket_and_a_buyer};
 use holdfast_testkit::clock;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use super::world::{World, key, usual};
 
+fn charge(order: OrderId, payment: PaymentId) -> Charge {
+    let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
+    Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token, guest_email: None }
+}
+
 /// Creates a charge of 20 dollars for an order behind the ledger's back, and returns its id.
 async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
-    let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
-    let charge =
-        Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token, guest_email: None };
-    sandbox.create_intent(&format!("{order}:lost"), &charge).await.expect("created")
+    sandbox.create_intent(&format!("{order}:lost"), &charge(order, payment)).await.expect("created")
 }
 
 /// The same, and captures it.
@@ -141,4 +146,29 @@ async fn an_authorisation_records_the_charge_that_the_ledger_has_lost() {
     assert_eq!([&row["intentId"], &row["next"]], ["pi_lost", "capture"]);
     let other = api.post::<Value>(&path, &json!({ "fence": fence, "intentId": "pi_other" })).await;
     assert_eq!(other.unwrap_err().code(), Some("payment_conflict"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_guests_address_goes_to_stripe_with_the_charge_and_returns_after_a_restore() {
+    let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let guest_with_order = async || {
+        let ((ticket, _), mut guest) = (a_ticket_and_a_buyer(&world.url).await, Client::anonymous(&world.url));
+        guest.post("/api/users/guest", json!({})).await.is(201);
+        (guest.order(&ticket).await, guest)
+    };
+    let ((order, mut lost), (later_order, mut later)) = (guest_with_order().await, guest_with_order().await);
+    let charge =
+        Charge { guest_email: Some("lost@example.org".into()), ..charge(order.parse().unwrap(), PaymentId(lost_id())) };
+    sandbox.capture("", &sandbox.create_intent("lost:1", &charge).await.unwrap()).await.unwrap();
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    let payment = json!({ "orderId": later_order, "token": "tok_visa", "email": "later@example.org" });
+    let payment = later.post("/api/payments", payment).await.is(202).body;
+
+    let url = super::stripe::serve(sandbox_server::routes(sandbox.clone())).await;
+    world.start(Arc::new(Stripe::new(&url, "sk_test_1").unwrap()));
+    let path = format!("/api/payments/{}", payment["id"].as_str().unwrap());
+    let payment = later.until(&path, |response| response.body["status"] == "captured").await.body;
+    assert_eq!(sandbox.known(payment["intentId"].as_str().unwrap()).unwrap().guest_email.unwrap(), "later@example.org");
+    assert_eq!(lost.get(&format!("/api/orders/{order}")).await.body["status"], "complete");
+    assert_eq!(lost.get("/api/users/me").await.body["email"], "lost@example.org");
 }

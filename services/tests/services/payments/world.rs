@@ -32,7 +32,7 @@ pub fn usual() -> Policy {
 pub struct World {
     pub node: Node,
     pub router: Router,
-    url: String,
+    pub url: String,
 }
 
 impl World {

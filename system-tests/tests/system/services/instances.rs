@@ -19,13 +19,13 @@ const AT_ONCE: usize = 100;
 
 impl Shop {
     /// Opens a shop with a live key and Stripe's own limits.
-    async fn live(nodes: usize, instances: usize) -> Shop {
+    async fn live(nodes: usize, instances: usize, flags: &[&str]) -> Shop {
         let dir = TestDir::new();
         let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
         let mut shop = Shop::with_nodes(dir, stripe, nodes, &[]).await;
         std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
         for _ in 0..instances {
-            shop.pay_with(&PUBLIC_URL).await;
+            shop.pay_with(&[&PUBLIC_URL, flags].concat()).await;
         }
         shop.counts_instances(instances).await;
         shop
@@ -56,36 +56,45 @@ impl Shop {
         self.requests(|row| row["endpoint"] == endpoint && row["status"] == 200).await.len()
     }
 
-    async fn is_reconciled(&self, locks: &[Locked]) {
+    async fn is_reconciled(&self, locks: &[Locked], earlier: usize) {
         stream::iter(locks).for_each_concurrent(8, |locked| locked.settled("captured")).await;
         let report: Value = self.reconcile().await.1;
-        assert_eq!((&report["differences"], &report["captured"]), (&json!([]), &json!(locks.len())), "{report}");
+        assert_eq!(
+            (&report["differences"], &report["captured"]),
+            (&json!([]), &json!(earlier + locks.len())),
+            "{report}"
+        );
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn three_instances_divide_the_payments_and_repeat_hardly_any_request() {
-    let shop = Shop::live(1, 3).await;
+/// Lets 60 buyers pay, and returns the captures of each instance.
+async fn captures_by_instance(shop: &Shop) -> Vec<f64> {
     let locks = shop.locks(60).await;
     shop.charge(&locks).await;
-    shop.is_reconciled(&locks).await;
+    shop.is_reconciled(&locks, 0).await;
     let requests = join_all(["create", "confirm", "capture"].map(|endpoint| shop.accepted(endpoint))).await;
     // On a busy machine, an instance may help with a payment that has waited for long.
     assert!(requests.iter().all(|count| (60..75).contains(count)), "{requests:?}");
-    for instance in &shop.deployment.payments {
-        let captured = metric(instance, "holdfast_payments_steps_total", &["capture", "recorded"]).await;
-        assert!(captured >= 5.0, "{captured} captures");
-    }
+    let captures = |instance| metric(instance, "holdfast_payments_steps_total", &["capture", "recorded"]);
+    join_all(shop.deployment.payments.iter().map(captures)).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_payments_of_a_killed_instance_go_to_the_others() {
-    let mut shop = Shop::live(3, 3).await;
+async fn instances_with_their_own_rates_divide_the_payments_and_repeat_hardly_any_request() {
+    let captures = captures_by_instance(&Shop::live(1, 3, &["--provider-rate", "8"]).await).await;
+    assert!(captures.iter().all(|count| *count >= 5.0), "{captures:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_instance_uses_the_shared_limits_and_a_standby_takes_over_when_it_is_killed() {
+    let mut shop = Shop::live(3, 3, &[]).await;
+    let captures = captures_by_instance(&shop).await;
+    let active = captures.iter().position(|count| *count >= 45.0).unwrap_or_else(|| panic!("{captures:?}"));
     let locks = shop.locks(20).await;
-    drop(shop.deployment.payments.remove(0));
+    drop(shop.deployment.payments.remove(active));
     shop.charge(&locks).await;
     shop.counts_instances(2).await;
-    shop.is_reconciled(&locks).await;
+    shop.is_reconciled(&locks, 60).await;
 }
 
 /// `make bench-provider`
@@ -97,7 +106,7 @@ async fn measure_purchases_within_stripes_limits() {
         "| instances | buyers | purchases per second | requests per purchase | rejected with 429 |\n|---|---|---|---|---|"
     );
     for instances in [1, 3] {
-        let shop = Shop::live(1, instances).await;
+        let shop = Shop::live(1, instances, &[]).await;
         let locks = shop.locks(BUYERS).await;
         let (before, begun) = (shop.requests(|_| true).await.len(), Instant::now());
         shop.charge(&locks).await;
@@ -105,6 +114,6 @@ async fn measure_purchases_within_stripes_limits() {
         let each = (shop.requests(|_| true).await.len() - before) as f64 / BUYERS as f64;
         let rejected = shop.requests(|row| row["status"] == 429).await.len();
         println!("| {instances} | {BUYERS} | {per_s:.1} | {each:.2} | {rejected} |");
-        shop.is_reconciled(&locks).await;
+        shop.is_reconciled(&locks, 0).await;
     }
 }

@@ -78,7 +78,7 @@ mod tests {
             Counts(roles.map(|(role, count)| (Quantity::Instructions(role), count)).into())
         };
         let stages = vec![("page", counts(1e6, -1e3)), ("payment", counts(2e6, 4e6))];
-        let text = Report { idle: counts(1e4, 0.0), lock: counts(5e5, 0.0), stages }.markdown();
+        let text = Report { idle: counts(1e4, 0.0), lock: counts(5e5, 0.0), stages, kernel: String::new() }.markdown();
         let cells = |line: usize| text.lines().nth(line).expect("a row").replace(' ', "");
         assert_eq!(cells(2), "|millioninstructions|0.50|1.00|6.00|7.00|0.01|");
         assert_eq!(cells(4), "|…ofpayments|0.00|0.00|4.00|4.00|0.00|");

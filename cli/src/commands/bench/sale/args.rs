@@ -82,7 +82,11 @@ impl SaleArgs {
 
     /// Returns the names of the page's section and of its chart.
     pub fn section(&self) -> (&'static str, &'static str) {
-        if self.room { ("holdfast bench sale with a room", "sales-room") } else { ("holdfast bench sale", "sales") }
+        match (self.room, self.instant) {
+            (true, _) => ("holdfast bench sale with a room", "sales-room"),
+            (false, true) => ("holdfast bench sale without latencies", "sales-instant"),
+            (false, false) => ("holdfast bench sale", "sales"),
+        }
     }
 
     pub fn duration(&self) -> Duration {

@@ -5,7 +5,6 @@
 use serde::Serialize;
 
 use super::args::SaleArgs;
-use super::buyer::PARTY;
 use super::site::{CpuUs, Site};
 use super::stadium;
 use super::stage::{Crowd, Stage};

@@ -20,6 +20,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// If no further email arrives for this long, the others are reported as missing.
 const SILENCE_MAX: Duration = Duration::from_secs(90);
 const BUFFER_BYTES: usize = 64 << 10;
+const HEADERS_BYTES_MAX: usize = 4 << 10;
 
 pub struct Mailbox {
     pub url: String,
@@ -115,9 +116,9 @@ impl Server {
 
     /// Reads an email. The id of a confirmation is `confirmed.ORDER.VERSION@DOMAIN`.
     async fn accept(&self, connection: &mut BufReader<TcpStream>) -> io::Result<()> {
-        let mut email = String::new();
-        while !email.ends_with("\r\n.\r\n") {
-            if connection.read_line(&mut email).await? == 0 {
+        let mut email = Vec::new();
+        while !email.ends_with(b"\r\n.\r\n") {
+            if connection.read_until(b'\n', &mut email).await? == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
         }
@@ -125,7 +126,10 @@ impl Server {
         self.delay(ACCEPTING).await;
         let mut arrivals = self.arrivals();
         arrivals.emails += 1;
-        if let Some(order) = email.split_once("<confirmed.").and_then(|(_, rest)| rest.split('.').next()) {
+        if let Some(order) = String::from_utf8_lossy(&email[..email.len().min(HEADERS_BYTES_MAX)])
+            .split_once("<confirmed.")
+            .and_then(|(_, rest)| rest.split('.').next())
+        {
             arrivals.confirmations.entry(order.to_string()).or_insert_with(Instant::now);
         }
         Ok(())
