@@ -159,6 +159,7 @@ screens: tools-browser
 RELEASE := $(CARGO_TARGET_DIR)/release
 MEASURED := $(or $(OF),$(RELEASE)/holdfast)
 WRITE := $(if $(OF),,--write docs/reference/PERFORMANCE.md)
+BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
 bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders
 
 bench-build: setup-release tools-bench tools-run
@@ -170,12 +171,14 @@ bench-compare: bench-build
 	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" \
 		$(if $(QUICK),--rounds 3 --minutes 6) $(if $(ONLY),--only $(ONLY),$(WRITE))
 
+# The provider allows 19 purchases per second, so only a sale without its latencies has a whole stadium.
 bench-sale: bench-build
-	"$(MEASURED)" bench sale $(if $(QUICK),--seconds 30) $(WRITE)
+	$(BENCH_SALE) --seats 2000 --standing 400 --seconds 30 --load 1
+	$(BENCH_SALE) --instant $(if $(QUICK),--seconds 30)
 
-# The provider allows eight purchases per second, so a whole stadium would take an hour.
 bench-room: bench-build
-	"$(MEASURED)" bench sale --room --provider-rate 25 --seats 1000 --standing 200 $(if $(QUICK),--seconds 30) $(WRITE)
+	$(BENCH_SALE) --room --capacity 19 --load 2 --seconds 90
+	$(BENCH_SALE) --room --capacity 19 --load 2 --seconds 90 --payments 3
 
 bench-failover: bench-build
 	"$(RELEASE)/holdfast-bench" failover --holdfast "$(MEASURED)" --times $(if $(QUICK),5,10) $(WRITE)

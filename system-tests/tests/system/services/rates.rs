@@ -12,6 +12,7 @@ use super::{Shop, agree, intent_of, until};
 use crate::support::TIMEOUT;
 use crate::support::TestDir;
 use crate::support::stand_in::StandIn;
+use crate::support::stripe::Stripe;
 
 /// Number of buyers at the same time.
 const AT_ONCE: usize = 60;
@@ -159,4 +160,25 @@ async fn a_waiting_room_lets_in_no_more_people_than_the_provider_can_charge() {
     let raise = ApiRequest::put("/api/operator/room-ceiling", json!({ "passesPerSecond": 8 }));
     shop.people.as_operator(raise).await.expect(200, "a ceiling").expect("set");
     until("the pace is the operator's", async || join_and_see(8).await).await;
+}
+
+/// Fifty requests in progress, of five seconds each, charge fewer than ten buyers a second.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_ceiling_of_waiting_rooms_follows_a_slow_provider() {
+    let dir = TestDir::new();
+    let bank = Stripe::bank(dir.path()).await;
+    let mut shop = Shop::with_nodes(dir, bank, 1, &[]).await;
+    std::fs::write(shop.dir.path().join("stripe.key"), "sk_live_1").expect("written");
+    shop.add_payments(&[]).await;
+    let ceiling = async || {
+        shop.people.as_operator(ApiRequest::get("/api/operator/room-ceiling")).await.body["passesPerSecond"]
+            .as_u64()
+            .expect("a rate")
+    };
+    until("the rate is recorded", async || ceiling().await == 20).await;
+    for _ in 0..70 {
+        let ticket = shop.people.sell(json!({ "title": "Seat", "price": 20 })).await.body;
+        shop.people.lock(ticket["id"].as_str().expect("an id")).await.pay("tok_slow_5000");
+    }
+    until("the rate is the measured one", async || ceiling().await < 10).await;
 }

@@ -83,6 +83,7 @@ impl SaleArgs {
     /// Returns the names of the page's section and of its chart.
     pub fn section(&self) -> (&'static str, &'static str) {
         match (self.room, self.instant) {
+            (true, _) if self.payments > 1 => ("holdfast bench sale with standbys", "sales-standbys"),
             (true, _) => ("holdfast bench sale with a room", "sales-room"),
             (false, true) => ("holdfast bench sale without latencies", "sales-instant"),
             (false, false) => ("holdfast bench sale", "sales"),
