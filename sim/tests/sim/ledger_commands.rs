@@ -43,6 +43,7 @@ const WITHOUT_EFFECT: &[&str] = &[
     // These need a restore or an upgrade.
     "RaiseLineage",
     "RaiseVersion",
+    "RecordLostAddress",
     "RecordReconciled",
     "ResumeSale",
     // These need a cluster without an operator.
