@@ -24,6 +24,8 @@ use crate::client::Signed;
 const PATH: &str = "/api/services/instances";
 /// An instance counts as alive for this many intervals after its report.
 const TTL_INTERVALS: u32 = 3;
+/// After so many reports without a position, the first instance may have died unnoticed, so nobody stands by.
+const UNTOLD_MAX: u32 = 10;
 
 /// An instance's position among all that are alive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,6 +38,11 @@ struct Position {
 impl Position {
     fn owns(self, payment: PaymentId) -> bool {
         xxh3_64(payment.as_bytes()) % self.sharers() == self.rank && !self.stands_by()
+    }
+
+    /// Returns the position after reports for which the leader has told none.
+    fn after(self, untold: u32) -> Position {
+        Position { has_standbys: self.has_standbys && untold < UNTOLD_MAX, ..self }
     }
 
     fn stands_by(self) -> bool {
@@ -95,9 +102,13 @@ impl Partition {
         takes_payments: impl Fn() -> bool,
         moved: impl Fn(),
     ) -> Infallible {
+        let mut untold = 0u32;
         loop {
-            if takes_payments()
-                && let Some(position) = self.report(self.interval * TTL_INTERVALS, provider.can_serve_alone()).await
+            let ttl = self.interval * TTL_INTERVALS;
+            let told = if takes_payments() { self.report(ttl, provider.can_serve_alone()).await } else { None };
+            untold = if told.is_some() { 0 } else { untold.saturating_add(1) };
+            let position = told.or_else(|| Some(self.position().as_ref()?.after(untold)));
+            if let Some(position) = position
                 && self.position().replace(position) != Some(position)
             {
                 info!(
@@ -143,5 +154,12 @@ mod tests {
             let owned = payments.iter().filter(|payment| position.owns(**payment)).count();
             assert!((900..1_100).contains(&owned), "{owned}");
         }
+    }
+
+    #[test]
+    fn a_standby_takes_its_part_once_the_leader_has_long_told_no_position() {
+        let standby = Position { rank: 1, count: 2, has_standbys: true };
+        let owns_any = |untold| (0..100).any(|index| standby.after(untold).owns(PaymentId(Id::mint(0, index, 0))));
+        assert_eq!([0, UNTOLD_MAX - 1, UNTOLD_MAX].map(owns_any), [false, false, true]);
     }
 }

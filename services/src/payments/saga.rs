@@ -244,13 +244,15 @@ impl Saga {
         self.0.partition.run(&*self.0.provider, || !self.has_wrong_provider(), || self.notify()).await
     }
 
-    /// Keeps the cluster's rate of payments up to date while the provider's latency limits it, and once afterwards.
+    /// Keeps the cluster's rate of payments up to date, also after a takeover. An instance with its own limits does so
+    /// only while the provider's latency lowers its rate, and once afterwards.
     async fn follow_rate(&self) -> Infallible {
         let highest = self.0.provider.payments_per_s();
         loop {
             sleep(RATE_INTERVAL).await;
             let rate = self.0.provider.payments_per_s();
-            if self.0.slots.in_flight() > 0 && !self.stands_by() && rate.min(self.0.gate.rate()) < highest {
+            let decides = self.0.provider.can_serve_alone() || rate.min(self.0.gate.rate()) < highest;
+            if decides && self.0.slots.in_flight() > 0 && !self.stands_by() {
                 self.0.gate.set_rate(rate);
             }
         }
