@@ -48,6 +48,7 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
     Line {
         order: order.into(),
         ledger: "key".into(),
+        guest_email: None,
         payment: payment_of(order),
         amount_minor: 500,
         currency: "USD".into(),
