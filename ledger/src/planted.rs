@@ -32,6 +32,8 @@ bugs! {
     AcknowledgeBeforeSync = "acknowledge-before-sync",
     /// A vote is granted, but not stored.
     ForgetVote = "forget-vote",
+    /// A vote is sent while it is still being stored.
+    VoteBeforeSync = "vote-before-sync",
     /// A leader that has removed a node continues to count a response in its place. An append counts as acknowledged
     /// even if a voter does not respond.
     CountRemovedNode = "count-removed-node",
@@ -177,6 +179,8 @@ bugs! {
     PaceStuckAtZero = "pace-stuck-at-zero",
     /// Votes and acknowledgements count from any process with a member's identity, also after the member has moved.
     CountAnyProcess = "count-any-process",
+    /// A member counts at its new address as soon as its move is in the log, before the move is committed.
+    CountUncommittedMove = "count-uncommitted-move",
     /// Elections and heartbeats make no allowance for slow disks, so a vote that is stored late is lost.
     DropLateVotes = "drop-late-votes",
     /// A leader whose heartbeats pass keeps leading, although it commits nothing.

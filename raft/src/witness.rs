@@ -28,8 +28,10 @@ pub enum Step<'a> {
     ReadEnds { request: RequestNumber, index: Option<u64> },
     /// Entries are added to the log. They are not durable yet.
     Appended { entries: &'a [Entry] },
-    /// The log reports the entries before `end`, and the vote, as durable.
-    Synced { end: Option<u64>, vote: Option<Vote> },
+    /// The log reports the entries before `end` as durable.
+    Synced { end: u64 },
+    /// openraft is told that this vote is durable, and may send it.
+    Voted { vote: Vote },
     /// An entry with commands has been applied, with this state as its result.
     Applied { log_id: LogId, batch: &'a Batch, applied: &'a Applied, state: &'a State<StateStore> },
     /// The state up to this entry is handed to its database, which may make it durable at any time.

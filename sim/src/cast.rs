@@ -4,7 +4,9 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use crate::clients::client::{Client, Clients};
-use crate::clients::{after_sale, errands, listings, racers, room, shows, staff, venue, workload};
+use crate::clients::{
+    after_sale, errands, listings, parties, private_sellers, racers, room, shows, staff, venue, workload,
+};
 use crate::schedule::{Schedule, Workload};
 use crate::setup::become_operator;
 use crate::world::clocks::elapsed;
@@ -40,8 +42,8 @@ pub enum Role {
     Racer,
     /// Asks for more than the rules allow.
     RuleBreaker,
-    /// Sends the rare commands.
-    Roamer,
+    /// Joins waiting lists.
+    Party,
     PrivateSeller,
 }
 
@@ -69,7 +71,7 @@ pub fn roles(work: &Workload) -> Vec<Role> {
         (Role::Patron, work.box_office.as_ref().map_or(0, |venue| venue.patrons)),
         (Role::Racer, pressing.racers),
         (Role::RuleBreaker, pressing.rule_breakers),
-        (Role::Roamer, pressing.roamers),
+        (Role::Party, pressing.parties),
         (Role::PrivateSeller, pressing.private_sellers),
     ];
     counts.into_iter().flat_map(|(role, count)| repeat_n(role, count as usize)).collect()
@@ -111,20 +113,18 @@ pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Sche
         Role::Patron => venue::attend(client, work, email).await,
         Role::Racer => racers::race(client, pressing.pause_ms, email).await,
         Role::RuleBreaker => errands::break_rules(client, pressing).await,
-        Role::PrivateSeller => errands::sell_privately(client, pressing).await,
-        Role::Roamer => errands::roam(client, pressing).await,
+        Role::PrivateSeller => private_sellers::sell(client, pressing.pause_ms).await,
+        Role::Party => parties::compete(client, pressing.pause_ms).await,
     }
 }
 
 /// Returns a client with the account that its role needs. `None` if it gave up.
 async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) -> Option<Client> {
     match role {
-        Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller => {
+        Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller | Role::PrivateSeller => {
             become_operator(number, email, clients).await
         }
-        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker | Role::Roamer | Role::PrivateSeller => {
-            Some(Client::new(number, clients).await)
-        }
+        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker => Some(Client::new(number, clients).await),
         Role::Buyer
         | Role::Lister
         | Role::Organiser
@@ -133,6 +133,7 @@ async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) ->
         | Role::Owner
         | Role::Clerk
         | Role::Patron
+        | Role::Party
         | Role::Racer => {
             let mut client = Client::new(number, clients).await;
             workload::sign_up(&mut client, email).await.then_some(client)

@@ -1,6 +1,6 @@
 //! The report of a run: its class, its findings, and its figures.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
@@ -11,6 +11,7 @@ use crate::finding::{Class, Finding};
 use crate::trace::{Recorded, Trace};
 use crate::world::Reached;
 use crate::world::environment::Environment;
+use crate::world::hard_states::HardState;
 
 /// The result of a run.
 #[derive(Debug, Clone)]
@@ -27,14 +28,13 @@ pub struct Report {
     pub leaders: usize,
     /// The number of acknowledged purchases.
     pub purchases: usize,
-    /// The last log index.
-    pub index: u64,
+    /// The number of committed entries with commands, also those that a restore has undone.
+    pub entries: usize,
     /// The situations in which faults struck.
     pub reached: BTreeSet<Reached>,
     /// The number of tickets that the linearizability checker searched, and of those that used up its budget.
     pub searched: (usize, usize),
-    /// The kinds of commands in the log, each with whether one of them has changed something.
-    pub commands: BTreeMap<String, bool>,
+    pub hard_states: BTreeSet<HardState>,
 }
 
 /// Results that are written during a run, so that they survive a panic.
@@ -42,7 +42,6 @@ pub struct Report {
 pub(crate) struct Progress {
     pub findings: Mutex<Vec<Finding>>,
     pub recovery: Mutex<Option<Duration>>,
-    pub index: Mutex<u64>,
     pub virtual_time: Mutex<Duration>,
     pub reached: Mutex<BTreeSet<Reached>>,
     pub searched: Mutex<(usize, usize)>,
@@ -79,6 +78,11 @@ pub(crate) fn report(
     let is_purchase = |call: &&Call| {
         matches!(call.request, Request::Pay { .. }) && call.answer.as_ref().is_some_and(|answer| answer.status == 201)
     };
+    let restored_ns = env.ended_lineages.all().first().map_or(u64::MAX, |end| end.until_ns);
+    let mut hard_states = env.hard_states().reached.clone();
+    if calls.iter().filter(is_purchase).any(|call| call.invoked_ns > restored_ns) {
+        hard_states.insert(HardState::PurchaseAfterRestore);
+    }
     Report {
         class: findings.first().map_or(Class::Passed, |finding| finding.class),
         findings,
@@ -90,8 +94,8 @@ pub(crate) fn report(
         purchases: calls.iter().filter(is_purchase).count(),
         calls,
         reached: progress.reached.lock().expect("the run has ended").clone(),
-        index: *progress.index.lock().expect("the run has ended"),
-        commands: env.witness.commands(),
+        entries: env.witness.entries(),
+        hard_states,
         searched: *progress.searched.lock().expect("the run has ended"),
     }
 }

@@ -73,7 +73,6 @@ fn run_here(schedule: &Schedule, keeps_lines: bool) -> (Report, Weak<Environment
         market: Mutex::default(),
         rooms: Mutex::default(),
         errands: Mutex::default(),
-        sent_mail: env.sent_mail.clone(),
         closing: Closing::default(),
     });
     let mut config = madsim::Config::default();
@@ -226,15 +225,11 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     evidence.rooms = RoomEvidence { clock_error_ms: schedule.clock_error_ms(), ..world.clients.rooms().clone() };
     evidence.inside = world.env.witness.evidence();
     evidence.errands = world.clients.errands().clone();
-    evidence.errands.has_roamers = schedule.workload.has_roamers();
-    evidence.errands.is_older_version = schedule.cluster.version.is_some();
     evidence.ended_lineages = world.env.ended_lineages.all();
     (evidence.calls, evidence.lost) = lineages::split(world.clients.history.calls().clone(), &evidence.ended_lineages);
     let policy = configuration(schedule).policy;
     evidence.order_tickets_max = Some(policy.tickets_per_order_max);
     evidence.user_locks_max = Some(policy.locks_per_user_max);
-    *progress.index.lock().expect("nothing panics while it reports") =
-        evidence.ends.iter().map(|end| end.index).max().unwrap_or(0);
     let survey = linearizability::survey(&evidence);
     *progress.searched.lock().expect("nothing panics while it reports") = (survey.tickets, survey.undecided);
     progress.add(checks::judge(&evidence));

@@ -16,7 +16,6 @@ use tokio::time::timeout;
 
 use crate::checks::lineages::EndedLineages;
 use crate::clients::client::{Client, Clients};
-use crate::clients::history::Call;
 use crate::clients::request::Request;
 use crate::clients::workload;
 use crate::random::stream;
@@ -84,6 +83,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         heard_events: HeardEvents::default(),
         archive: Archive::default(),
         witness: Default::default(),
+        hard_states: Mutex::default(),
         ended_lineages: EndedLineages::default(),
         trace,
         machines,
@@ -187,9 +187,7 @@ pub(crate) async fn become_operator(number: u32, email: &str, clients: Arc<Clien
     if !workload::sign_up(&mut operator, email).await {
         return None;
     }
-    let is_own = |call: &&Call| call.client == number && call.answer.as_ref().is_some_and(|answer| answer.status < 300);
-    let user = clients.history.calls().iter().filter(is_own).find_map(|call| call.answer.as_ref()?.id.clone());
-    let user = user?.parse().ok()?;
+    let user = operator.user.as_ref()?.parse().ok()?;
     let command = Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } };
     let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a client's own machine has a free port");
     let mut node = 0;

@@ -179,6 +179,9 @@ impl Writer {
                 }
                 gathered.vote = Some(vote);
                 gathered.synced = true;
+                if at_work(Bug::VoteBeforeSync) {
+                    return Callback::Done(done).complete(Ok(()));
+                }
                 gathered.callbacks.push(Callback::Done(done));
             }
             // Nobody relies on the committed position, so it needs no separate write. A lost one is determined again.
@@ -223,12 +226,12 @@ impl Writer {
             if let Some(end) = end {
                 writer.shared.held().recent.written(end);
                 writer.shared.raise_synced_end(end);
+                witness::report(Step::Synced { end });
             }
             if let Some(vote) = vote {
                 writer.shared.held().vote = Some(vote);
                 writer.advance_watermark()?;
             }
-            witness::report(Step::Synced { end, vote });
             Ok(())
         });
         for callback in callbacks {

@@ -68,6 +68,7 @@ impl Links {
         let metrics = raft.server_metrics();
         let metrics = metrics.borrow_watched();
         let (newest, committed) = (&*metrics.membership_config, &*metrics.committed_membership_config);
+        let committed = if at_work(Bug::CountUncommittedMove) { newest } else { committed };
         let votes = |stored: &StoredMembership| {
             stored.membership().get_joint_config().iter().any(|voters| voters.contains(&id))
         };

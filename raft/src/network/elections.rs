@@ -32,6 +32,7 @@ use crate::format::{self, LogIdRecord};
 use crate::log_store::LogStore;
 use crate::session::Lane;
 use crate::types::{Entry, LogId, NodeId, TypeConfig, Vote};
+use crate::witness::{self, Step};
 
 /// The longest canvass and the longest quiet, in election timeouts.
 const WAIT_ELECTIONS_MAX: u32 = 8;
@@ -215,6 +216,7 @@ impl RaftLogStorage<TypeConfig> for ElectingLog {
             true => self.stand(*vote, failed_terms).await?,
             false => self.log.save_vote(vote).await.map(|()| (TypeConfig::now() - began, false))?,
         };
+        witness::report(Step::Voted { vote: *vote });
         let is_slow = stored_in >= settings.slow_vote();
         if stored_in >= settings.election_max() / 4 && !vote.committed {
             tracing::warn!(

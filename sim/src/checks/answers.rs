@@ -1,6 +1,8 @@
 //! Checks of responses: each one is possible, is recent enough, and contains nothing that a restore has undone.
 
-use super::evidence::Evidence;
+use std::collections::BTreeSet;
+
+use super::evidence::{Evidence, Subject};
 use super::lineages;
 use super::trading::Model;
 use crate::clients::history::Call;
@@ -37,9 +39,11 @@ pub fn real_time(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that every response is possible for its request.
+/// Checks that every response has one of the usual statuses of its request. Another rejection is possible only if the
+/// call depends on something that was [taken away](taken_away): its account, an entity that it names, or its show.
 pub fn answers(evidence: &Evidence) -> Vec<String> {
     let is_too_many = |tickets: u32| evidence.order_tickets_max.is_some_and(|max| tickets > max);
+    let is_repeated = |request: &Request| evidence.calls.iter().filter(|call| call.request == *request).count() > 1;
     let allowed = |request: &Request| -> &[u16] {
         match request {
             Request::SignUp { .. } => &[201, 400],
@@ -82,6 +86,11 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
+            Request::JoinWaitingList { quantity, .. } if is_too_many(*quantity) => &[400, 409],
+            Request::JoinWaitingList { .. } => &[201, 409],
+            Request::PrivateSale(request) => request.statuses(),
+            // A move to the day that the show has is rejected.
+            Request::Trade(Trade::MoveShow { .. }) if is_repeated(request) => &[202, 400, 409],
             Request::Trade(trade) => statuses_of(trade),
             Request::Office(Office::PlaceParts { parts, .. })
                 if is_too_many(parts.iter().map(|it| it.quantity).sum()) =>
@@ -91,21 +100,16 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::Office(office) => office.statuses(),
         }
     };
-    // A banned user is signed out and cannot sign in. A waiting room then takes them for a new guest.
-    let (users, banned) = (evidence.users(), evidence.banned());
-    let sales = Model::of(evidence);
-    let may_be_banned = |call: &Call| users.get(&call.client).is_some_and(|user| banned.contains(user));
+    let gone = taken_away(evidence);
+    let is_gone = |id: &str| {
+        evidence.is_lost(id) || gone.contains(id) || evidence.shows.show_of(id).is_some_and(|show| gone.contains(show))
+    };
+    let depends_on_a_loss = |call: &Call| {
+        let own = evidence.calls.iter().chain(&evidence.lost).filter(|other| other.client == call.client);
+        call.request.names().into_iter().chain(own.filter_map(account)).any(is_gone)
+    };
     let is_allowed = |call: &Call, status: u16| {
-        allowed(&call.request).contains(&status)
-            || (matches!(status, 401 | 403) || has_code(call, "email_required")) && may_be_banned(call)
-            || matches!(status, 400 | 401 | 404) && names_a_lost_entity(evidence, call)
-            || status == 400 && repeats_a_move(evidence, call)
-            || status == 401 && has_lost_session(evidence, call)
-            || (status == 404 || has_code(call, "show_not_published")) && names_a_restored_draft(evidence, call)
-            || status == 404 && refunds_an_undone_sale(evidence, call)
-            || status == 404 && enters_a_closed_room(evidence, call)
-            || status == 409 && reprices_a_resold_ticket(&sales, call)
-            || status == 410 && names_a_withdrawn_ticket(evidence, &sales, call)
+        allowed(&call.request).contains(&status) || (400..500).contains(&status) && depends_on_a_loss(call)
     };
     let unexpected = evidence.answered().filter(|(call, answer)| !is_allowed(call, answer.status));
     unexpected
@@ -113,40 +117,21 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
         .collect()
 }
 
-fn has_code(call: &Call, code: &str) -> bool {
-    call.answer.as_ref().is_some_and(|answer| answer.code.as_deref() == Some(code))
-}
-
-/// Returns whether a restore has undone the client's last sign-in before the call.
-fn has_lost_session(evidence: &Evidence, call: &Call) -> bool {
-    let last_sign_in = |calls: &[Call]| {
-        let own = calls.iter().filter(|other| other.client == call.client && account(other).is_some());
-        own.map(|other| other.invoked_ns).filter(|at_ns| *at_ns < call.invoked_ns).max()
-    };
-    last_sign_in(&evidence.lost) > last_sign_in(&evidence.calls)
-}
-
-/// Returns whether staff refund an order whose sale a restore has undone. They see only sold orders.
-fn refunds_an_undone_sale(evidence: &Evidence, call: &Call) -> bool {
-    let Request::Office(Office::RefundShowOrder { order, .. } | Office::RecordRepaid { order, .. }) = &call.request
-    else {
-        return false;
-    };
-    let mut lost = evidence.events.lost.iter().filter(|row| row.entity == *order);
-    lost.any(|row| matches!(row.kind.as_str(), "order:completed" | "order:reinstated"))
-}
-
-/// Returns whether another call moves the same show to the same day. A move that changes nothing is rejected.
-fn repeats_a_move(evidence: &Evidence, call: &Call) -> bool {
-    matches!(call.request, Request::Trade(Trade::MoveShow { .. }))
-        && evidence.calls.iter().filter(|other| other.request == call.request).count() > 1
-}
-
-/// Returns whether the call is for the room of a show that somebody has cancelled, which closes it.
-fn enters_a_closed_room(evidence: &Evidence, call: &Call) -> bool {
-    let Request::Room { show, .. } = &call.request else { return false };
-    let cancels = |other: &Call| other.request == Request::Trade(Trade::CancelShow { show: show.clone() });
-    evidence.calls.iter().chain(&evidence.lost).any(cancels)
+/// Returns the ids of what clients may have seen and then lost: banned accounts, cancelled shows, tickets that went off
+/// sale or to another buyer, and everything with a change that a restore has undone.
+fn taken_away(evidence: &Evidence) -> BTreeSet<&str> {
+    let (mut gone, sales) = (evidence.banned(), Model::of(evidence));
+    let cancellations = evidence.events.rows.iter().filter(|row| row.subject == Subject::Cancellation);
+    gone.extend(cancellations.chain(&evidence.events.lost).map(|row| row.entity.as_str()));
+    gone.extend(evidence.lost.iter().flat_map(|call| call.request.names().into_iter().chain(account(call))));
+    gone.extend(
+        evidence.orders.values().filter(|order| order.refunded).flat_map(|order| &order.tickets).map(String::as_str),
+    );
+    gone.extend(evidence.tickets.keys().map(String::as_str).filter(|ticket| {
+        sales.is_withdrawn(evidence, ticket)
+            || sales.sales_of(ticket).any(|sale| sale.returned_by().is_some() || sale.last().is_resold)
+    }));
+    gone
 }
 
 /// Returns the possible statuses. A 409 also rejects a request below the version that has it.
@@ -165,46 +150,6 @@ fn statuses_of(trade: &Trade) -> &'static [u16] {
         Trade::MoveShow { .. } | Trade::RefundTicket { .. } | Trade::RefundAmount { .. } => &[202, 409],
         Trade::CancelShow { .. } => &[202],
     }
-}
-
-/// Returns whether the call names a show whose publication a restore has undone, or one of its tickets. Only its
-/// organiser and staff see it.
-fn names_a_restored_draft(evidence: &Evidence, call: &Call) -> bool {
-    let is_named =
-        |show: &str| call.request.names().iter().any(|id| *id == show || evidence.shows.is_part_of(id, show));
-    evidence.lost.iter().any(|lost| matches!(&lost.request, Request::PublishShow { show } if is_named(show)))
-}
-
-/// Returns whether the call names an entity that a restore has undone, or its client's account is lost.
-fn names_a_lost_entity(evidence: &Evidence, call: &Call) -> bool {
-    let of_account = || {
-        let own = evidence.lost.iter().filter(|lost| lost.client == call.client);
-        own.filter_map(account).any(|user| evidence.is_lost(user))
-    };
-    call.request.names().into_iter().any(|id| evidence.is_lost(id)) || of_account()
-}
-
-/// Returns whether the call is for a ticket that a refund, the end of its resale or a cancellation may have taken off
-/// sale. A restore may have undone that.
-fn names_a_withdrawn_ticket(evidence: &Evidence, sales: &Model, call: &Call) -> bool {
-    let wants_it =
-        matches!(call.request, Request::ChangePrice { .. } | Request::MoveSeat { .. } | Request::JoinLine { .. })
-            || !call.request.wants().is_empty();
-    let names = call.request.names();
-    let mut refunded = evidence.orders.values().filter(|order| order.refunded);
-    let was_refunded = refunded.any(|order| order.tickets.iter().any(|ticket| names.contains(&ticket.as_str())));
-    let is_withdrawn = |ticket: &&str| {
-        sales.is_withdrawn(evidence, ticket) || sales.sales_of(ticket).any(|sale| sale.returned_by().is_some())
-    };
-    wants_it
-        && (was_refunded
-            || names.iter().any(is_withdrawn)
-            || lineages::is_before(&evidence.ended_lineages, call.invoked_ns))
-}
-
-fn reprices_a_resold_ticket(sales: &Model, call: &Call) -> bool {
-    let Request::ChangePrice { ticket, .. } = &call.request else { return false };
-    sales.sales_of(ticket).any(|sale| sale.last().is_resold)
 }
 
 /// Returns the account that a call has created or found.

@@ -7,7 +7,7 @@ use holdfast_events::broker::Message;
 use holdfast_ledger::entities::{ChargeAccount, Journal};
 use serde_json::Value;
 
-use super::errands::ErrandEvidence;
+use super::errands::Exchange;
 use super::inside::evidence::InsideEvidence;
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
@@ -89,7 +89,7 @@ pub struct Evidence {
     pub rooms: RoomEvidence,
     pub venue: VenueEvidence,
     pub inside: InsideEvidence,
-    pub errands: ErrandEvidence,
+    pub errands: Vec<Exchange>,
     /// The codes that the ledger called valid during the run.
     pub probes: Vec<Probe>,
     /// The events of the run, and the results of programs that follow them.

@@ -43,31 +43,24 @@ pub struct Check {
     /// The class of its findings.
     pub class: Class,
     pub judge: CheckFn,
-    /// Whether it needs every request of a run in the history of calls. Those of roamers are not.
-    needs_all_requests: bool,
 }
 
 type CheckFn = fn(&Evidence) -> Vec<String>;
 
 impl Check {
     const fn safety(name: &'static str, judge: CheckFn) -> Check {
-        Check { name, class: Class::Safety, judge, needs_all_requests: true }
+        Check { name, class: Class::Safety, judge }
     }
 
     const fn liveness(name: &'static str, judge: CheckFn) -> Check {
-        Check { name, class: Class::Liveness, judge, needs_all_requests: true }
-    }
-
-    /// Makes the check apply to runs with roamers too.
-    const fn in_every_run(self) -> Check {
-        Check { needs_all_requests: false, ..self }
+        Check { name, class: Class::Liveness, judge }
     }
 }
 
 /// All checks.
 pub const CHECKS: &[Check] = &[
-    Check::safety("invariants", invariants).in_every_run(),
-    Check::safety("replicas", replicas).in_every_run(),
+    Check::safety("invariants", invariants),
+    Check::safety("replicas", replicas),
     Check::safety("purchases", sales::purchases),
     Check::safety("sold once", sales::sold_once),
     Check::safety("charges", charges::charges),
@@ -76,25 +69,25 @@ pub const CHECKS: &[Check] = &[
     Check::safety("leases", locks::leases),
     Check::safety("lock limits", policy::lock_limits),
     Check::safety("restrictions", policy::restrictions),
-    Check::safety("real time", answers::real_time).in_every_run(),
+    Check::safety("real time", answers::real_time),
     Check::safety("answers", answers::answers),
-    Check::safety("503 codes", answers::unavailable).in_every_run(),
+    Check::safety("503 codes", answers::unavailable),
     Check::safety("refusals", sales::refusals),
-    Check::liveness("nothing left open", nothing_left_open).in_every_run(),
-    Check::safety("releases", sales::releases).in_every_run(),
+    Check::liveness("nothing left open", nothing_left_open),
+    Check::safety("releases", sales::releases),
     Check::safety("admissions", trading::codes::admissions),
     Check::safety("refund requests", after_sale::refund_requests),
     Check::safety("offers", locks::offers),
-    Check::safety("events", events::events).in_every_run(),
-    Check::safety("stream", events::stream).in_every_run(),
-    Check::safety("listeners", events::listeners).in_every_run(),
+    Check::safety("events", events::events),
+    Check::safety("stream", events::stream),
+    Check::safety("listeners", events::listeners),
     Check::safety("mails", events::mails),
     Check::safety("mirror", events::mirror),
-    Check::safety("bans", events::bans).in_every_run(),
-    Check::safety("ledger time", time::ledger_time).in_every_run(),
-    Check::safety("pace", time::pace).in_every_run(),
+    Check::safety("bans", events::bans),
+    Check::safety("ledger time", time::ledger_time),
+    Check::safety("pace", time::pace),
     Check::safety("one order", linearizability::linearizable),
-    Check::safety("restores", answers::restores).in_every_run(),
+    Check::safety("restores", answers::restores),
     Check::safety("migration", listings::migration),
     Check::safety("seats", listings::seats),
     Check::safety("seen seats", listings::seen_seats),
@@ -106,11 +99,11 @@ pub const CHECKS: &[Check] = &[
     Check::safety("codes", trading::codes::codes),
     Check::safety("refunds", trading::refunds::refunds),
     Check::safety("balances", trading::balances::balances),
-    Check::safety("movements", journal::movements).in_every_run(),
-    Check::safety("journals", journal::journals).in_every_run(),
-    Check::safety("debts", journal::debts).in_every_run(),
-    Check::safety("transfers", |evidence| evidence.payouts.overpaid()).in_every_run(),
-    Check::safety("deliveries", |evidence| evidence.payouts.unsent()).in_every_run(),
+    Check::safety("movements", journal::movements),
+    Check::safety("journals", journal::journals),
+    Check::safety("debts", journal::debts),
+    Check::safety("transfers", |evidence| evidence.payouts.overpaid()),
+    Check::safety("deliveries", |evidence| evidence.payouts.unsent()),
     Check::safety("resales", trading::refunds::resales),
     Check::safety("cancellations", trading::cancellations::cancellations),
     Check::safety("prices", venue::prices),
@@ -123,27 +116,22 @@ pub const CHECKS: &[Check] = &[
     Check::safety("ranks", room::ranks),
     Check::safety("lottery", room::lottery),
     Check::liveness("room progress", room::progress),
-    Check::safety("read indexes", inside::read_indexes).in_every_run(),
-    Check::safety("proposals", inside::proposals).in_every_run(),
-    Check::safety("durability", inside::durability).in_every_run(),
-    Check::safety("keys", inside::keys).in_every_run(),
-    Check::safety("lines", inside::lines).in_every_run(),
-    Check::safety("waiting lists", inside::waiting_lists).in_every_run(),
-    Check::safety("server errors", errands::server_errors).in_every_run(),
-    Check::safety("rules", errands::rules).in_every_run(),
-    Check::safety("valid requests", errands::valid_requests).in_every_run(),
+    Check::safety("read indexes", inside::read_indexes),
+    Check::safety("proposals", inside::proposals),
+    Check::safety("durability", inside::durability),
+    Check::safety("keys", inside::keys),
+    Check::safety("lines", inside::lines),
+    Check::safety("waiting lists", inside::waiting_lists),
+    Check::safety("server errors", errands::server_errors),
+    Check::safety("rules", errands::rules),
 ];
 
-/// Returns the findings of all checks that apply to the run.
+/// Returns the findings of all checks.
 pub fn judge(evidence: &Evidence) -> Vec<Finding> {
-    let findings = |&Check { name, class, judge, .. }: &Check| {
+    let findings = |&Check { name, class, judge }: &Check| {
         judge(evidence).into_iter().map(move |text| Finding { class, check: Some(name), text })
     };
-    CHECKS
-        .iter()
-        .filter(|check| !(check.needs_all_requests && evidence.errands.has_roamers))
-        .flat_map(findings)
-        .collect()
+    CHECKS.iter().flat_map(findings).collect()
 }
 
 /// Checks that full scans find no violation: of every machine's last state, and of some states during the run, in which

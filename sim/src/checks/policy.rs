@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::evidence::{Evidence, Stage, Subject};
 
-/// The rejections by restrictions that only roamers set, or by dates that no run reaches.
+/// The rejections by restrictions that no client sets, or by dates that no run reaches.
 const UNFOUNDED_CODES: &[&str] = &[
     "account_too_new",
     "charge_too_old",

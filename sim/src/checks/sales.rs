@@ -136,7 +136,7 @@ fn parties(evidence: &Evidence) -> Parties<'_> {
     let mut parties = Parties::default();
     for call in &evidence.calls {
         let quantity: u32 = match &call.request {
-            Request::PlaceBest { quantity, .. } => *quantity,
+            Request::PlaceBest { quantity, .. } | Request::JoinWaitingList { quantity, .. } => *quantity,
             Request::Office(Office::PlaceParts { parts, .. }) => parts.iter().map(|part| part.quantity).sum(),
             _ => continue,
         };
@@ -144,7 +144,10 @@ fn parties(evidence: &Evidence) -> Parties<'_> {
         parties
             .answered
             .extend(call.answer.iter().filter(|answer| answer.status == 201).flat_map(|answer| answer.id.as_deref()));
-        *parties.open.entry((user, quantity as usize)).or_default() += i64::from(call.may_have_happened());
+        // A waiting list places its order later.
+        let waits = matches!(call.request, Request::JoinWaitingList { .. })
+            && call.answer.as_ref().is_some_and(|answer| answer.status == 201);
+        *parties.open.entry((user, quantity as usize)).or_default() += i64::from(waits || call.may_have_happened());
     }
     parties
 }

@@ -431,7 +431,7 @@ pub fn describe(schedule: &Schedule, report: &Report) {
         "calls: {}, purchases: {}, entries: {}, leaders: {}, recovery: {recovery}",
         report.calls.len(),
         report.purchases,
-        report.index,
+        report.entries,
         report.leaders
     );
     let (tickets, undecided) = report.searched;

@@ -14,6 +14,7 @@ use holdfast_sim::report::Report;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::Schedule;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
+use holdfast_sim::world::hard_states::{HARD_STATES, HardState};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
@@ -44,7 +45,10 @@ struct Tally {
     runs: u64,
     again: u64,
     virtual_time: Duration,
-    purchases: u64,
+    /// The number of purchases of each seed.
+    purchases: Vec<usize>,
+    /// The number of seeds that have reached each state.
+    hard_states: BTreeMap<HardState, u64>,
     recoveries: Vec<Duration>,
     /// Failing seeds, by class and the first words of the finding.
     failures: BTreeMap<(Class, String), Vec<u64>>,
@@ -132,7 +136,8 @@ impl Tally {
         self.runs += 1;
         self.again += u64::from(ran.repeats.is_some());
         self.virtual_time += report.virtual_time;
-        self.purchases += report.purchases as u64;
+        self.purchases.push(report.purchases);
+        report.hard_states.iter().for_each(|state| *self.hard_states.entry(*state).or_default() += 1);
         self.recoveries.extend(report.recovery);
         if ran.repeats == Some(false) {
             eprintln!("\nseed {seed}: two runs differ");
@@ -193,8 +198,14 @@ fn summary(tally: &Tally, began: Instant, cpu_s: f64) {
         memory_mib(),
         tally.again,
         tally.virtual_time.as_secs_f64(),
-        tally.purchases
+        tally.purchases.iter().sum::<usize>()
     );
+    let mut purchases = tally.purchases.clone();
+    purchases.sort_unstable();
+    println!("purchases of the median seed: {}", purchases.get(purchases.len() / 2).unwrap_or(&0));
+    for (state, description) in HARD_STATES {
+        println!("seeds with {description}: {}", tally.hard_states.get(&state).unwrap_or(&0));
+    }
     let mut recoveries = tally.recoveries.clone();
     recoveries.sort_unstable();
     if let Some(most) = recoveries.last() {

@@ -19,12 +19,11 @@ use super::office::Office;
 use super::request::Request;
 use super::trade::Trade;
 use super::wire::read;
-use crate::checks::errands::ErrandEvidence;
+use crate::checks::errands::Exchange;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::random::stream;
 use crate::trace::Trace;
 use crate::world::clocks::elapsed;
-use crate::world::listeners::RecordedEmail;
 use crate::world::members::{Members, http_addr};
 use crate::world::rpc::{HttpCall, HttpResponse, Propose};
 
@@ -58,9 +57,7 @@ pub struct Clients {
     pub market: Mutex<Market>,
     pub rooms: Mutex<RoomEvidence>,
     /// The responses to errands.
-    pub errands: Mutex<ErrandEvidence>,
-    /// The mail server, where clients read their emails.
-    pub sent_mail: Arc<RecordedEmail>,
+    pub errands: Mutex<Vec<Exchange>>,
     /// Whether the clients have to finish their work.
     pub closing: Arc<AtomicBool>,
 }
@@ -74,7 +71,7 @@ impl Clients {
         self.rooms.lock().expect("nothing panics while it holds the rooms")
     }
 
-    pub fn errands(&self) -> MutexGuard<'_, ErrandEvidence> {
+    pub fn errands(&self) -> MutexGuard<'_, Vec<Exchange>> {
         self.errands.lock().expect("nothing panics while it holds the errands")
     }
 
@@ -106,6 +103,10 @@ pub struct Client {
     calls: u64,
     /// The address that a guest gives with each payment.
     pub guest_email: Option<String>,
+    /// Whether its new tickets are ones that their seller sends.
+    pub sends_tickets: bool,
+    /// The id of its account.
+    pub user: Option<String>,
 }
 
 impl Client {
@@ -115,7 +116,19 @@ impl Client {
         let rng = stream(shared.seed, &format!("client {number}"));
         let after_sale = stream(shared.seed, &format!("client {number} after a sale"));
         let node = shared.members.next(number % shared.members.count() as u32);
-        Client { number, shared, endpoint, rng, after_sale, node, token: None, calls: 0, guest_email: None }
+        Client {
+            number,
+            shared,
+            endpoint,
+            rng,
+            after_sale,
+            node,
+            token: None,
+            calls: 0,
+            guest_email: None,
+            sends_tickets: false,
+            user: None,
+        }
     }
 
     pub fn number(&self) -> u32 {
@@ -163,6 +176,11 @@ impl Client {
         (self.calls + 1) * SEATS_APART
     }
 
+    /// Returns a number for a seat or a show that no other call of any client uses.
+    pub fn unique_number(&self) -> u64 {
+        (u64::from(self.number) << 41) + self.calls
+    }
+
     /// Retries until there is a response, and returns it with its body; `None` if the client gives up.
     pub async fn call(&mut self, request: Request) -> Option<(CallResult, Value)> {
         self.send(request, KEYLESS_PERCENT).await
@@ -188,6 +206,9 @@ impl Client {
         let is_payment = matches!(request, Request::Pay { .. });
         if let Some(email) = self.guest_email.as_deref().filter(|_| is_payment) {
             wire.body["email"] = email.into();
+        }
+        if self.sends_tickets && matches!(request, Request::CreateTicket { .. }) {
+            wire.body["delivery"] = "seller".into();
         }
         let wait = if is_payment { PAYMENT_WAIT } else { ATTEMPT_WAIT };
         let sent = request.clone();
@@ -218,6 +239,9 @@ impl Client {
                     self.shared.trace.note(format_args!("c{} gets {response:?}", self.number));
                     self.shared.history.end(number, response.clone(), elapsed().as_nanos() as u64);
                     self.token = http.token.or(self.token.take());
+                    if sent.opens_session() {
+                        self.user = response.id.clone().or(self.user.take());
+                    }
                     return Some((response, body));
                 }
                 self.shared.history.undecided(number, &response);

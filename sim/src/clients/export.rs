@@ -133,6 +133,10 @@ fn name(request: &Request) -> (&'static str, Value) {
             ("place-best", json!({"show": show, "category": category, "quantity": quantity}))
         }
         Request::Room { show, request } => ("room", json!({"show": show, "request": request})),
+        Request::JoinWaitingList { show, category, quantity } => {
+            ("join-waiting-list", json!({"show": show, "category": category, "quantity": quantity}))
+        }
+        Request::PrivateSale(request) => ("private-sale", json!({"request": request})),
         Request::BeginGuest => ("begin-guest", json!({})),
         Request::ClaimGuest => ("claim-guest", json!({})),
         Request::ListLocks => ("list-locks", json!({})),

@@ -1,6 +1,7 @@
 //! What clients tell each other outside the shop: links of transfers, listings, codes, and gates.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -46,6 +47,8 @@ pub struct Market {
     /// The gate of each organised show.
     pub gates: BTreeMap<String, Gate>,
     pub venue: Venue,
+    /// The show that parties compete for, its category, and the time until which they do.
+    pub tiny_show: Option<(String, String, Duration)>,
 }
 
 /// What the clients of the venue tell each other.

@@ -146,9 +146,13 @@ impl Office {
             Office::CreatePricedCategory { show: id, .. }
             | Office::RemoveStaff { invitation: id }
             | Office::AcceptInvitation { invitation: id, .. }
-            | Office::Issue { show: id, .. }
-            | Office::PlaceParts { show: id, .. }
             | Office::ReadReceipts { order: id } => vec![id],
+            Office::Issue { show, tickets: Issued::Seat(id) | Issued::Best(Part { category: id, .. }), .. } => {
+                vec![show, id]
+            }
+            Office::PlaceParts { show, parts, .. } => {
+                parts.iter().map(|part| &*part.category).chain([show.as_str()]).collect()
+            }
             Office::RefundShowOrder { show, order } | Office::RecordRepaid { show, order } => {
                 vec![show.as_str(), order.as_str()]
             }

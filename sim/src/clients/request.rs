@@ -5,6 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::office::Office;
+use super::private_sale::PrivateSale;
 use super::trade::{Code, Trade};
 
 /// A request of a client.
@@ -88,6 +89,8 @@ pub enum Request {
         limit: u32,
         #[serde(skip_serializing_if = "Option::is_none")]
         sale_starts: Option<String>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        sale_ends: Option<String>,
     },
     /// A standing category has a capacity.
     CreateCategory {
@@ -116,6 +119,12 @@ pub enum Request {
         category: Option<String>,
         quantity: u32,
     },
+    JoinWaitingList {
+        show: String,
+        category: String,
+        quantity: u32,
+    },
+    PrivateSale(PrivateSale),
     Room {
         show: String,
         request: RoomRequest,
@@ -168,10 +177,12 @@ impl Request {
         matches!(self, Request::SignUp { .. } | Request::SignIn { .. } | Request::BeginGuest)
     }
 
-    /// Returns the loose ticket whose seat the call changes, or the show whose date it does.
+    /// Returns the loose ticket whose seat or date the call changes, or the show whose date it does.
     pub fn moves(&self) -> Option<&str> {
         match self {
-            Request::MoveSeat { ticket: id, .. } | Request::Trade(Trade::MoveShow { show: id, .. }) => Some(id),
+            Request::MoveSeat { ticket: id, .. }
+            | Request::PrivateSale(PrivateSale::Backdate { ticket: id })
+            | Request::Trade(Trade::MoveShow { show: id, .. }) => Some(id),
             _ => None,
         }
     }
@@ -209,11 +220,13 @@ impl Request {
             | Request::ReadShow { show: id }
             | Request::Room { show: id, .. }
             | Request::PlaceBest { show: id, category: None, .. }
+            | Request::PrivateSale(PrivateSale::MarkSent { order: id } | PrivateSale::Backdate { ticket: id })
             | Request::Ban { user: id }
             | Request::Unban { user: id } => vec![id],
             Request::AdmitTicket { ticket, order } => vec![ticket.as_str(), order.as_str()],
             Request::AddSeats { show, category, .. }
             | Request::SetCapacity { show, category, .. }
+            | Request::JoinWaitingList { show, category, .. }
             | Request::PlaceBest { show, category: Some(category), .. } => {
                 vec![show.as_str(), category.as_str()]
             }

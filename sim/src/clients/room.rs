@@ -35,8 +35,8 @@ pub(super) fn now_ms() -> u64 {
     EPOCH_MS + elapsed().as_millis() as u64
 }
 
-/// Returns the start of a sale that begins after `lead_ms`.
-pub(super) fn sale_start(lead_ms: u64) -> String {
+/// Returns the time `lead_ms` from now, as the API takes it.
+pub(super) fn time_after(lead_ms: u64) -> String {
     rfc3339(now_ms() + lead_ms).as_str().into()
 }
 

@@ -46,8 +46,9 @@ pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Tradi
 
 async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
     let number = organiser.next_seat();
-    let sale_starts = shows.room.as_ref().map(|room| room::sale_start(room.opens_after_ms));
-    let show = succeed(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts }).await??;
+    let sale_starts = shows.room.as_ref().map(|room| room::time_after(room.opens_after_ms));
+    let show =
+        succeed(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts, sale_ends: None }).await??;
     let category = |capacity| Request::CreateCategory { show: show.clone(), capacity };
     let standing = succeed(organiser, category(Some(shows.standing))).await??;
     let mut seated = None;

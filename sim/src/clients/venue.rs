@@ -106,7 +106,8 @@ async fn publish(owner: &mut Client, venue: &BoxOffice) -> Option<String> {
     succeed(owner, Request::Office(Office::PutProfile)).await?;
     // The organiser of the other shows uses the multiples of the seats' distance.
     let number = owner.next_seat() + 1;
-    let show = succeed(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None }).await??;
+    let show = succeed(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None, sale_ends: None })
+        .await??;
     let category = |capacity| {
         Request::Office(Office::CreatePricedCategory { show: show.clone(), capacity, prices: prices(venue) })
     };

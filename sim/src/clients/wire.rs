@@ -43,7 +43,7 @@ fn listed(listing: &Listing) -> Value {
     })
 }
 
-fn show(number: u64, limit: u32, sale_starts: Option<&str>) -> Value {
+fn show(number: u64, limit: u32, sale_starts: Option<&str>, sale_ends: Option<&str>) -> Value {
     json!({
         "name": format!("Concert {number}"),
         "venue": "New Hall",
@@ -51,6 +51,7 @@ fn show(number: u64, limit: u32, sale_starts: Option<&str>) -> Value {
         "startsAt": STARTS_AT,
         "currency": "USD",
         "saleStartsAt": sale_starts,
+        "saleEndsAt": sale_ends,
         "ticketsPerBuyerMax": limit,
     })
 }
@@ -125,9 +126,12 @@ impl Request {
             Request::MoveSeat { ticket, listing } => {
                 wire("PUT", format!("/api/tickets/{ticket}"), listed(listing), true)
             }
-            Request::CreateShow { number, limit, sale_starts } => {
-                wire("POST", "/api/shows".into(), show(*number, *limit, sale_starts.as_deref()), true)
-            }
+            Request::CreateShow { number, limit, sale_starts, sale_ends } => wire(
+                "POST",
+                "/api/shows".into(),
+                show(*number, *limit, sale_starts.as_deref(), sale_ends.as_deref()),
+                true,
+            ),
             Request::CreateCategory { show, capacity } => {
                 wire("POST", format!("/api/shows/{show}/categories"), category(*capacity), true)
             }
@@ -144,6 +148,11 @@ impl Request {
                 let body = json!({"quantity": quantity, "categoryId": category});
                 wire("POST", format!("/api/shows/{show}/orders"), body, true)
             }
+            Request::JoinWaitingList { show, category, quantity } => {
+                let body = json!({"quantity": quantity, "categoryId": category});
+                wire("POST", format!("/api/shows/{show}/waiting-list"), body, true)
+            }
+            Request::PrivateSale(request) => request.wire(),
             Request::Room { show, request } => request.wire(show),
             Request::BeginGuest => wire("POST", "/api/users/guest".into(), Value::Null, false),
             Request::ClaimGuest => {

@@ -126,7 +126,12 @@ pub enum FaultKind {
     StartTwice { node: Target },
     /// The leader loses its link to a follower, and a copy of that follower replaces it. Then the leader and the copy lose
     /// their links to the others, which still reach the original. An operator replaces both when the time is up.
-    CopyBehindPartition { node: Target },
+    /// With `uncommitted`, they lose them before the others have the entry of the move.
+    CopyBehindPartition {
+        node: Target,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        uncommitted: bool,
+    },
     /// Every sync of every node takes this long, in milliseconds, and the leader is killed. Writes must resume.
     SlowFailover { sync_ms: u64 },
     /// A connection of the node falls silent at its first longer frame, and the node gets a longer entry. Writes must
@@ -281,7 +286,7 @@ impl FaultKind {
             FaultKind::StoreFaults { .. } => ("store_faults", Scope::Cluster),
             FaultKind::StoreLosesSegment { .. } => ("store_loses_segment", Scope::Cluster),
             FaultKind::StartTwice { node } => ("start_twice", Scope::Member(*node)),
-            FaultKind::CopyBehindPartition { node } => ("copy_behind_partition", Scope::Member(*node)),
+            FaultKind::CopyBehindPartition { node, .. } => ("copy_behind_partition", Scope::Member(*node)),
             FaultKind::SlowFailover { .. } => ("slow_failover", Scope::Cluster),
             FaultKind::LargeFramesLost { node, .. } => ("large_frames_lost", Scope::Node(*node)),
             FaultKind::SlowCatchUp { node, .. } => ("slow_catch_up", Scope::Node(*node)),

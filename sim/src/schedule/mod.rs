@@ -161,10 +161,6 @@ pub struct Workload {
 }
 
 impl Workload {
-    pub fn has_roamers(&self) -> bool {
-        self.pressing.as_ref().is_some_and(|pressing| pressing.roamers > 0 || pressing.private_sellers > 0)
-    }
-
     /// Returns the longest time of a lock. Its buyer can extend it once.
     pub fn lock_max(&self) -> Duration {
         Duration::from_millis(2 * self.lock_ttl_ms)

@@ -75,6 +75,7 @@ traps! {
     CutOffNodeBackdates in "waiting-room-on-a-node-that-is-cut-off" by "ranks",
     PaceStuckAtZero in "waiting-room-opens-on-slow-disks" by "room progress",
     CountAnyProcess in "copy-replaces-a-voter-behind-a-partition" by "observer",
+    CountUncommittedMove in "move-to-a-copy-stays-uncommitted" by "observer",
     DropLateVotes in "leader-dies-while-syncs-are-slow" by "liveness",
     KeepLeading in "leader-loses-large-frames" by "liveness",
     FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",

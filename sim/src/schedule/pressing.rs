@@ -1,4 +1,4 @@
-//! The part of a workload in which clients press: they work without pauses, break the rules, and send rare commands.
+//! The part of a workload in which clients press: they work without pauses, break the rules, wait for stock, and sell privately.
 
 use rand::RngExt;
 use rand::rngs::SmallRng;
@@ -12,17 +12,16 @@ pub struct Pressing {
     pub racers: u32,
     /// The number of clients who ask for more than the rules allow, and reuse idempotency keys for other requests.
     pub rule_breakers: u32,
-    /// The number of clients who send all the commands that no other client does. With one of them, the checks that
-    /// need every request of a run are left out.
-    pub roamers: u32,
-    /// Roamers who only sell tickets that they send, and are paid out.
+    /// The number of clients who compete for a tiny show and its waiting list.
+    #[serde(alias = "roamers")]
+    pub parties: u32,
+    /// The number of clients who sell tickets that they send, and are paid out.
     pub private_sellers: u32,
-    /// The mean pause between two bursts of a racer, and between two errands of the others, in milliseconds.
+    /// The mean pause between two bursts of a racer, and between two rounds of the others, in milliseconds.
     pub pause_ms: u64,
-    /// Percentage of an errand's requests that are sent again at another node, under the same key.
+    /// Percentage of a rule breaker's requests that are sent again at another node, under the same key.
     pub repeat_percent: u32,
-    /// Percentage of an errand's requests that another of its requests follows, out of order. Roamers do that in every
-    /// third errand.
+    /// Percentage of a rule breaker's requests that another of its requests follows, out of order.
     pub stray_percent: u32,
 }
 
@@ -31,7 +30,7 @@ impl Default for Pressing {
         Pressing {
             racers: 0,
             rule_breakers: 0,
-            roamers: 0,
+            parties: 0,
             private_sellers: 0,
             pause_ms: 500,
             repeat_percent: 0,
@@ -42,16 +41,15 @@ impl Default for Pressing {
 
 impl Pressing {
     pub(super) fn draw(rng: &mut SmallRng) -> Pressing {
-        let drawn = Pressing {
+        Pressing {
             racers: rng.random_range(0..=2),
             rule_breakers: rng.random_range(0..=1),
-            roamers: if rng.random_ratio(1, 3) { rng.random_range(2..=3) } else { 0 },
-            private_sellers: 0,
+            parties: if rng.random_ratio(1, 6) { 4 } else { 0 },
+            private_sellers: if rng.random_ratio(1, 3) { 2 } else { 0 },
             pause_ms: rng.random_range(400..2_000),
             repeat_percent: rng.random_range(0..30),
             stray_percent: if rng.random() { rng.random_range(0..30) } else { 0 },
-        };
-        Pressing { private_sellers: drawn.roamers.min(1), ..drawn }
+        }
     }
 
     /// Describes the values that are out of their range.
@@ -59,7 +57,7 @@ impl Pressing {
         let ranges = [
             ("racers", u64::from(self.racers), 0..=100),
             ("rule_breakers", self.rule_breakers.into(), 0..=100),
-            ("roamers", self.roamers.into(), 0..=100),
+            ("parties", self.parties.into(), 0..=100),
             ("private_sellers", self.private_sellers.into(), 0..=100),
             ("pause_ms", self.pause_ms, 1..=3_600_000),
             ("repeat_percent", self.repeat_percent.into(), 0..=100),

@@ -16,21 +16,19 @@ fn traits(schedule: &Schedule) -> BTreeSet<&'static str> {
         ("room", shows.room.is_some()),
         ("trading", work.trading.is_some()),
         ("box office", work.box_office.is_some()),
+        ("mishaps", work.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0)),
+        ("private sellers", work.pressing.as_ref().is_some_and(|pressing| pressing.private_sellers > 0)),
         ("older version", schedule.cluster.version.is_some()),
     ];
     let features = features.into_iter().filter(|(_, is_on)| *is_on).map(|(name, _)| name);
     features.chain(schedule.faults.iter().map(|fault| fault.what.name())).collect()
 }
 
-/// Sorts schedules by the traits that they share with the scenario, of which a rare one counts more. Those with roamers
-/// have fewer checks, and count half.
+/// Sorts schedules by the traits that they share with the scenario, of which a rare one counts more.
 pub fn sort_by_resemblance(schedules: &mut [Schedule], scenario: &Schedule) {
     let (all, wanted): (Vec<_>, _) = (schedules.iter().map(traits).collect(), traits(scenario));
     let rarity = |name: &&str| 100 * all.len() / all.iter().filter(|traits| traits.contains(*name)).count();
-    schedules.sort_by_cached_key(|schedule| {
-        let shared: usize = traits(schedule).intersection(&wanted).map(rarity).sum();
-        Reverse(if schedule.workload.has_roamers() { shared / 2 } else { shared })
-    });
+    schedules.sort_by_cached_key(|schedule| Reverse(traits(schedule).intersection(&wanted).map(rarity).sum::<usize>()));
 }
 
 #[cfg(test)]

@@ -23,6 +23,7 @@ use super::bank::SimProvider;
 use super::broker::SimBroker;
 use super::clocks::SimClock;
 use super::distance::DistantNetwork;
+use super::hard_states::HardStates;
 use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
 use super::members::{Members, http_addr, ip, peer_addr};
 use super::network::NetworkFaults;
@@ -103,6 +104,7 @@ pub struct Environment {
     /// The interval of the log archive; `None`: the machines have none.
     pub archive_interval: Option<Duration>,
     pub sent_mail: Arc<RecordedEmail>,
+    pub hard_states: Mutex<HardStates>,
     pub ticket_copy: TicketCopy,
     pub heard_events: HeardEvents,
     /// All events, with those that the ledger has dropped.
@@ -127,6 +129,10 @@ pub struct Environment {
 }
 
 impl Environment {
+    pub fn hard_states(&self) -> MutexGuard<'_, HardStates> {
+        self.hard_states.lock().expect("nothing panics while it counts")
+    }
+
     pub fn live(&self) -> MutexGuard<'_, BTreeMap<u32, Node>> {
         self.live.lock().expect("nothing panics while it counts the live")
     }

@@ -183,7 +183,9 @@ impl World {
             FaultKind::Wipe { keeps_identity, .. } => self.lose_disk(node(), id, keeps_identity),
             FaultKind::Stale { .. } => _ = self.records().copies.insert(id, machine().disk().copy()),
             FaultKind::StartTwice { .. } => self.operate(self.clone().start_twice(node(), id, ends)),
-            FaultKind::CopyBehindPartition { .. } => self.operate(self.clone().copy_behind_partition(node(), id, ends)),
+            FaultKind::CopyBehindPartition { uncommitted, .. } => {
+                self.operate(self.clone().copy_behind_partition(node(), id, ends, uncommitted))
+            }
             FaultKind::SlowFailover { sync_ms } => self.operate(self.clone().fail_over_slowly(id, sync_ms, ends)),
             FaultKind::LargeFramesLost { bytes_max, .. } => {
                 self.env.network.begin(id, fault.what.clone(), target.map(ip));

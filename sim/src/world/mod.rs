@@ -21,6 +21,7 @@ pub mod environment;
 mod event_rows;
 mod failover;
 mod faults;
+pub mod hard_states;
 mod health;
 pub mod listeners;
 mod liveness;
@@ -207,6 +208,7 @@ impl World {
     }
 
     fn kill(&self, number: u32, power: bool) {
+        self.env.hard_states().note_death(number, power, clocks::elapsed());
         self.env.live().remove(&number);
         // A stop that the machine caused itself a moment ago belongs to the life that ends here.
         self.env.observed().stops.retain(|stop| stop.number != number);

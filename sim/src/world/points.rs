@@ -8,6 +8,7 @@ use holdfast_raft::failpoint::{self, Point};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
+use super::clocks::elapsed;
 use super::{LastPoll, World, role};
 
 /// A fault, the role of the affected node, and the situation of the cluster.
@@ -65,6 +66,7 @@ impl World {
         let LastPoll { leader, phase } = *self.looked();
         let leads = leader == Some(number);
         self.passed.lock().expect("nothing panics while it counts").insert((point, leads));
+        self.env.hard_states().note_point(number, point, elapsed());
         if !self.records().may_find_damage(number, point) {
             let what = format!("n{number} is at {} on an undamaged disk", point.name());
             self.env.observed().violate(what);

@@ -30,6 +30,8 @@ pub(super) struct MachineRecords {
     pub(super) purged: BTreeSet<u32>,
     /// The spare machines that run a copy of a node.
     pub(super) spares: Vec<madsim::task::NodeId>,
+    /// The leaders that lose their links as they append a membership, each with the fault that does it.
+    pub(super) separations: BTreeMap<u32, u32>,
     /// Whether an operator is demoting a node, and undoing that.
     pub(super) is_changing: bool,
     /// Machines with corruption, until they are replaced.

@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 use super::World;
 use super::clocks::elapsed;
 use super::environment::options;
+use super::hard_states::HardState;
 use super::members::{http_addr, ip, peer_addr};
 use crate::random;
 
@@ -36,17 +37,28 @@ impl World {
 
     /// Lets a copy that only the leader reaches replace a follower that only the others reach, and then separates the two
     /// sides. If both twins counted, each side would have a quorum, and the observer would see their states differ.
-    pub(super) async fn copy_behind_partition(self: Arc<World>, number: u32, fault: u32, ends: Duration) {
+    /// With `uncommitted`, the others never get the entry of the move.
+    pub(super) async fn copy_behind_partition(
+        self: Arc<World>,
+        number: u32,
+        fault: u32,
+        ends: Duration,
+        uncommitted: bool,
+    ) {
         let Some(leader) = self.leader().filter(|leader| *leader != number && self.is_safe_to_lose()) else {
             return self.env.trace.note(format_args!("fault {fault} has no target"));
         };
         let (copy, others) = (self.next_spare(), self.env.members.all().into_iter().filter(|other| *other != leader));
         let sever = |one, other| self.env.network.sever(fault, (one, ip(other)), false);
         sever(ip(leader), number);
-        others.clone().for_each(|other| sever(copy, other));
+        others.for_each(|other| sever(copy, other));
         // The original stores what was on its way to it.
         sleep(SETTLING).await;
         let partition = async {
+            if uncommitted {
+                self.records().separations.insert(leader, fault);
+                return;
+            }
             let copy_addr = SocketAddr::new(copy, peer_addr(number).port()).to_string();
             let has_moved = |world: &World| {
                 let statuses = world.statuses();
@@ -56,12 +68,28 @@ impl World {
             if self.wait_until(ends.saturating_sub(elapsed() + SETTLING * 10), has_moved).await.is_some() {
                 sleep(SETTLING * 5).await;
                 self.env.trace.note(format_args!("the copy has replaced n{number}, and the sides are separated"));
-                others.for_each(|other| sever(ip(leader), other));
+                self.separate(leader, fault);
             }
         };
         futures_util::future::join(self.run_on_spare(number, fault, ends), partition).await;
+        self.records().separations.remove(&leader);
         self.env.network.end(fault);
         self.replace(number).await;
+    }
+
+    /// Begins a partition that waits for this machine to append a membership.
+    pub(super) fn at_new_membership(&self, number: u32) {
+        let Some(fault) = self.records().separations.remove(&number) else { return };
+        self.env.trace.note(format_args!("n{number} appends the move, and the sides are separated"));
+        self.env.hard_states().reached.insert(HardState::UncommittedCopy);
+        self.separate(number, fault);
+    }
+
+    /// Cuts the leader's links to all members but the copy.
+    fn separate(&self, leader: u32, fault: u32) {
+        for other in self.env.members.all().into_iter().filter(|other| *other != leader) {
+            self.env.network.sever(fault, (ip(leader), ip(other)), false);
+        }
     }
 
     fn next_spare(&self) -> IpAddr {

@@ -39,7 +39,12 @@ impl World {
                     seen.evidence.proposals.extend(hashes.into_iter().map(|hash| ProposalStep::NotDone { hash }));
                 }
             }
-            Step::Appended { entries } => entries.iter().for_each(|entry| seen.log(entry)),
+            Step::Appended { entries } => {
+                entries.iter().for_each(|entry| seen.log(entry));
+                if entries.iter().any(|entry| entry.payload.type_str() == "Membership") {
+                    self.at_new_membership(number);
+                }
+            }
             Step::ReadBegins { request } => {
                 let last = seen.last_applied();
                 seen.reads.insert(request, last);
@@ -50,11 +55,10 @@ impl World {
                     seen.evidence.reads.push(ReadIndex { number, index, applied_before });
                 }
             }
-            Step::Synced { end, vote } => {
-                if let Some(vote) = vote {
-                    seen.evidence.claims.extend(self.claim(number, Reliance::AcknowledgedVote, vote.leader_id.term));
-                }
-                let Some(end) = end else { return };
+            Step::Voted { vote } => {
+                seen.evidence.claims.extend(self.claim(number, Reliance::AcknowledgedVote, vote.leader_id.term));
+            }
+            Step::Synced { end } => {
                 seen.synced_ends.insert(number, end);
                 seen.syncs += 1;
                 if seen.syncs.is_multiple_of(SYNCS_PER_COMPARISON) {

@@ -62,9 +62,9 @@ impl Witness {
         self.witnessed().evidence.clone()
     }
 
-    /// Returns the kinds of committed commands, each with whether one of them has changed something.
-    pub fn commands(&self) -> BTreeMap<String, bool> {
-        self.witnessed().evidence.commands()
+    /// Returns the number of committed entries with commands.
+    pub fn entries(&self) -> usize {
+        self.witnessed().evidence.log.len()
     }
 }
 

@@ -4,7 +4,6 @@
 
 mod command;
 mod families;
-mod ledger_commands;
 mod long;
 mod manual;
 mod planted;

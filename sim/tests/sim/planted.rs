@@ -52,7 +52,8 @@ fn the_same_power_loss_is_survived_by_honest_disks() {
 
 /// Bugs that a few seeds reveal, each with the lowest class that its finding may have. An order with an old
 /// grant may fail an assertion of the ledger before a check.
-const QUICK: [(Bug, Class); 14] = [
+const QUICK: [(Bug, Class); 15] = [
+    (Bug::VoteBeforeSync, Class::Safety),
     (Bug::AcknowledgeBeforeSync, Class::Crash),
     (Bug::ExpireByLocalClock, Class::Safety),
     (Bug::ReclaimEarly, Class::Safety),
@@ -120,7 +121,7 @@ fn planted_bugs_inside_the_nodes_are_noticed() {
 fn a_waiting_party_that_is_passed_over_is_noticed() {
     let mut schedule = Schedule::plain(0, 4_000);
     schedule.workload.buyers = 1;
-    schedule.workload.pressing = Some(Pressing { roamers: 3, pause_ms: 50, ..Pressing::default() });
+    schedule.workload.pressing = Some(Pressing { parties: 4, pause_ms: 50, ..Pressing::default() });
     assert_noticed(Bug::PassOverParty, "waiting lists", &schedule);
 }
 

@@ -12,7 +12,7 @@ use holdfast_sim::schedule::Schedule;
 const TELL: &[(&str, &[&str])] = &[
     ("buyers-pay-again-after-a-restore", &["lineage 1", "pays again after a restore"]),
     ("restore-with-a-new-payments-key", &["lineage 1", "gives the payments service a new key"]),
-    ("sellers-are-paid-across-a-restore", &["lineage 1", "bank transfers", "delivery_missed", "mail payout"]),
+    ("sellers-are-paid-across-a-restore", &["lineage 1", "bank transfers", "PrivateSale(Backdate", "mail payout"]),
     ("one-backup-restored-twice", &["lineage 1", "lineage 2"]),
     ("archive-is-restored-while-tickets-are-traded", &["operator has replayed", "lineage 1", "Trade(AcceptTransfer"]),
     ("archive-while-leaders-and-the-store-fail", &[": Late", ": ResponseLost", "lineage 1", "lineage 2"]),
@@ -26,6 +26,7 @@ const TELL: &[(&str, &[&str])] = &[
     ("false-evidence-at-each-follower", &[" cut", " lost"]),
     ("node-started-twice", &["a copy of n2 starts"]),
     ("copy-replaces-a-voter-behind-a-partition", &["and the sides are separated"]),
+    ("move-to-a-copy-stays-uncommitted", &["appends the move"]),
     ("leader-dies-while-syncs-are-slow", &["writes go on under faults"]),
     ("leader-loses-large-frames", &["writes go on under faults"]),
     ("follower-catches-up-on-a-slow-link", &["has caught up in"]),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_ledger::command::{Command, Submitted};
 use holdfast_ledger::entities::PlaceStatus;
 use holdfast_ledger::id::{CategoryId, OrderId, PlaceId, TicketId, UserId};
-use holdfast_ledger::outcome::{Outcome, Reply};
+use holdfast_ledger::outcome::Outcome;
 
 /// The steps of all nodes.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -18,18 +18,6 @@ pub struct InsideEvidence {
     pub claims: Vec<DiskClaim>,
     /// What full scans of the state have found during the run, each with its log index.
     pub violations: Vec<(u64, String)>,
-}
-
-impl InsideEvidence {
-    /// Returns the kinds of commands in the log, each with whether one of them has changed something.
-    pub fn commands(&self) -> BTreeMap<String, bool> {
-        let mut kinds = BTreeMap::new();
-        for (submitted, outcome) in self.log.iter().flat_map(|entry| &entry.decisions) {
-            *kinds.entry(kind_of(&submitted.command)).or_default() |=
-                outcome.settled.as_ref().is_ok_and(|reply| *reply != Reply::Unchanged);
-        }
-        kinds
-    }
 }
 
 /// Returns the name of a command's variant.

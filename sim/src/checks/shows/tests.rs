@@ -38,7 +38,7 @@ impl Run {
         }
         let show = || "show".to_string();
         run.respond(Request::BeginGuest, 201, "ann");
-        run.respond(Request::CreateShow { number: 1, limit: 4, sale_starts: None }, 201, "show");
+        run.respond(Request::CreateShow { number: 1, limit: 4, sale_starts: None, sale_ends: None }, 201, "show");
         run.respond(Request::CreateCategory { show: show(), capacity: Some(2) }, 201, "standing");
         run.respond(Request::CreateCategory { show: show(), capacity: None }, 201, "seated");
         run.respond(Request::AddSeats { show: show(), category: "seated".into(), segments }, 200, "");

@@ -8,6 +8,7 @@ use super::model::Model;
 use crate::checks::evidence::{Cause, Evidence, Refund, Resale, ResaleStage, Row, Subject};
 use crate::clients::history::Call;
 use crate::clients::office::Office;
+use crate::clients::private_sale::PrivateSale;
 use crate::clients::request::Request;
 use crate::clients::trade::Trade;
 use crate::world::bank::Line;
@@ -95,6 +96,7 @@ fn may_refund(request: &Request, refund: &Refund, line: &str) -> bool {
         Request::Trade(Trade::RefundTicket { order, ticket } | Trade::AskTicketRefund { order, ticket }) => {
             *order == refund.order && ticket == line
         }
+        Request::PrivateSale(PrivateSale::Backdate { ticket }) => ticket == line,
         _ => is_for_amount(request, refund),
     }
 }

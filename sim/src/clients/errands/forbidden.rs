@@ -1,4 +1,4 @@
-//! The errands of rule breakers. They change nothing that other clients see, so all checks apply to their runs.
+//! The errands of rule breakers. They change nothing that other clients see, so the history need not have them.
 
 pub(super) const SCRIPT: &str = r#"# Another seller's ticket.
 ann GET /tickets?limit=1 -> ticket=/0/id

@@ -122,7 +122,7 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
     let node = if rng.random_bool(0.7) { Target::Leader } else { Target::Follower };
     // The first machine leads at the start.
     let other = rng.random_range(2..=nodes);
-    let what = match schedule.seed / LASTING_EVERY % 13 {
+    let what = match schedule.seed / LASTING_EVERY % 15 {
         0 => FaultKind::Crash { node: Target::Leader, power: rng.random() },
         1 if rng.random() => FaultKind::Pause { node },
         1 => FaultKind::Isolate { node },
@@ -133,7 +133,7 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
         6 => FaultKind::LargeFramesLost { node: Target::Leader, bytes_max: rng.random_range(1_000..=4_000) },
         7 => FaultKind::SlowCatchUp { node: Target::Follower, bytes_per_s: magnitude(rng, 100_000..=300_000) },
         8 => FaultKind::StartTwice { node },
-        9 => FaultKind::CopyBehindPartition { node: Target::Follower },
+        turn @ (9 | 12) => FaultKind::CopyBehindPartition { node: Target::Follower, uncommitted: turn == 12 },
         10 => {
             // The leader can only send, or only receive.
             let sends = rng.random();
@@ -151,6 +151,11 @@ fn add_lasting(rng: &mut SmallRng, schedule: &mut Schedule) {
                 push(schedule, at_ms + step * step_ms, step_ms * 2 / 3, what);
             }
             return;
+        }
+        13 => {
+            // The node has a snapshot, and a complete log with which it can replace it.
+            (schedule.cluster.snapshot_entries, schedule.cluster.log_entries_kept) = (20, 100_000);
+            FaultKind::BadBlock { node }
         }
         _ => FaultKind::Split { nodes: (1..=nodes).filter(|node| (node + other) % nodes < (nodes - 1) / 2).collect() },
     };

@@ -28,16 +28,16 @@ fn feature<T>(seed: u64, name: &str, probability: f64, draw: fn(&mut SmallRng) -
 }
 
 fn plain_tickets(rng: &mut SmallRng) -> Workload {
-    let buyers = rng.random_range(2..9);
-    let tickets = magnitude(rng, 2..=40);
+    let buyers = rng.random_range(3..9);
+    let tickets = magnitude(rng, 8..=60);
     Workload {
         buyers,
         tickets,
         think_ms: magnitude(rng, 10 * u64::from(buyers)..=400),
-        price_change_ms: rng.random_range(100..1_000),
-        cancelled_percent: sometimes(rng, 0.8, 3..=60),
-        abandoned_percent: sometimes(rng, 0.8, 3..=40),
-        declined_percent: sometimes(rng, 0.8, 3..=50),
+        price_change_ms: rng.random_range(100..600),
+        cancelled_percent: sometimes(rng, 0.8, 3..=40),
+        abandoned_percent: sometimes(rng, 0.8, 3..=25),
+        declined_percent: sometimes(rng, 0.8, 3..=35),
         lock_ttl_ms: magnitude(rng, 1_000..=9_000),
         bulk: rng.random_range(0..=tickets),
         waiting_percent: sometimes(rng, 0.7, 20..=100),
