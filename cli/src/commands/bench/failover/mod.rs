@@ -81,7 +81,7 @@ pub struct FailoverArgs {
     /// Limit of a round, in seconds: after it the fault is healed, and the round counts as over the limit
     #[arg(long, default_value_t = 60, value_name = "S", value_parser = clap::value_parser!(u32).range(1..=600))]
     pub limit_s: u32,
-    /// Time between two writes to a node, in milliseconds: a longer one suits a slow machine, and is less precise
+    /// Time between two writes to a node, in milliseconds: slow nodes get a longer one, which is less precise
     #[arg(long, default_value_t = 20, value_name = "MS", value_parser = clap::value_parser!(u64).range(20..=1_000))]
     pub interval_ms: u64,
     /// Start new nodes for each round, so that no failure detector remembers an earlier failure
@@ -219,11 +219,16 @@ impl Stage {
         let leader = self.cluster.wait_for_leader().await?;
         let term = self.term().await;
         let others: Vec<usize> = (0..NODES).filter(|node| *node != leader).collect();
-        let mut flowing = Vec::new();
+        // The streams do not wait for responses, so a rate above the machine's would measure an overload.
+        let mut sustainable = Duration::ZERO;
         for node in &others {
             self.streams[*node].change_buyer(&self.client).await?;
-            flowing.push(self.streams[*node].flow(interval));
+            sustainable += self.streams[*node].time_of_a_turn().await?;
         }
+        if sustainable > interval {
+            say_aside!("the nodes are slow, so each gets a write only every {} ms", sustainable.as_millis());
+        }
+        let flowing: Vec<_> = others.iter().map(|node| self.streams[*node].flow(interval.max(sustainable))).collect();
         let answered = |since: Instant, wanted: usize| {
             flowing.iter().all(|flow| flow.seen.count(RequestKind::Write, since) >= wanted)
         };

@@ -103,6 +103,21 @@ impl Stream {
         Ok(())
     }
 
+    /// Returns the time that a read and a write take one after the other, as the median of a few.
+    pub async fn time_of_a_turn(&self) -> Result<Duration, Failure> {
+        let mut times = [Duration::ZERO; 5];
+        for time in &mut times {
+            let (began, ticket) =
+                (Instant::now(), self.free().pop_front().expect("an idle stream has all its tickets"));
+            self.buyer.keys.fetch_add(KEYS_EACH, Ordering::Relaxed);
+            self.clone().read(ticket.clone(), TimedResponses::default()).await?;
+            self.clone().write(ticket, TimedResponses::default()).await?;
+            *time = began.elapsed();
+        }
+        times.sort_unstable();
+        Ok(times[times.len() / 2])
+    }
+
     /// Sends a write and a read at every `interval`.
     pub fn flow(&self, interval: Duration) -> Flowing {
         let (over, ends) = watch::channel(false);
@@ -118,6 +133,7 @@ impl Stream {
     async fn run(self, interval: Duration, seen: TimedResponses, ends: watch::Receiver<bool>) -> Result<(), Failure> {
         let (mut writes, mut reads) = (JoinSet::new(), JoinSet::new());
         let mut pace = tokio::time::interval(interval);
+        pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         while !*ends.borrow() {
             pace.tick().await;
             let ticket = if self.buyer.has_keys() { self.free().pop_front() } else { None };
