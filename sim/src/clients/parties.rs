@@ -19,24 +19,27 @@ const SHOW_LASTS: Duration = Duration::from_secs(8);
 
 /// Orders and waits until closing.
 pub async fn compete(mut party: Client, pause_ms: u64) {
+    let mut own_show = None;
     while !party.is_closing() {
         pause(&mut party, pause_ms).await;
         let known = party.market().tiny_show.clone().filter(|(.., until)| elapsed() < *until);
         match known {
+            Some((show, ..)) if own_show.as_ref() == Some(&show) => {}
             Some((show, category, _)) => order_or_wait(&mut party, show, category, pause_ms).await,
-            None => drop(publish(&mut party).await),
+            None => own_show = publish(&mut party).await,
         }
     }
 }
 
-async fn publish(party: &mut Client) -> Option<()> {
+/// Returns the new show. Its organiser cannot order its tickets.
+async fn publish(party: &mut Client) -> Option<String> {
     let (number, sale_ends, until) = (party.unique_number(), Some(time_after(SALE_MS)), elapsed() + SHOW_LASTS);
     let show =
         succeed(party, Request::CreateShow { number, limit: 2 * CAPACITY, sale_starts: None, sale_ends }).await??;
     let category = succeed(party, Request::CreateCategory { show: show.clone(), capacity: Some(CAPACITY) }).await??;
     succeed(party, Request::PublishShow { show: show.clone() }).await?;
-    party.market().tiny_show = Some((show, category, until));
-    Some(())
+    party.market().tiny_show = Some((show.clone(), category, until));
+    Some(show)
 }
 
 async fn order_or_wait(party: &mut Client, show: String, category: String, pause_ms: u64) {

@@ -38,7 +38,7 @@ pub(super) fn required(row: &Row) -> Vec<(&'static str, &str)> {
 /// Returns the templates of the emails that may follow from an event, depending on when it is handled.
 fn optional(row: &Row) -> &'static [&'static str] {
     match (row.kind.as_str(), row.detail.as_str()) {
-        ("order:created", _) => &["locked"],
+        ("order:created", _) => &["locked", "turn"],
         ("order:completed" | "order:reinstated", _) => &["sale"],
         ("order:refunded", _) => &["sale-refunded"],
         ("refund:updated", _) => &["sale-refunded", "credit-note"],
