@@ -86,7 +86,6 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
-            Request::JoinWaitingList { quantity, .. } if is_too_many(*quantity) => &[400, 409],
             Request::JoinWaitingList { .. } => &[201, 409],
             Request::PrivateSale(request) => request.statuses(),
             // A move to the day that the show has is rejected.
