@@ -96,11 +96,11 @@ async fn measure(args: &ArchiveArgs, dir: &Path) -> Outcome<String> {
     }
     let (middle, most) = (median(lost_s.iter().copied()), lost_s.iter().copied().fold(0.0, f64::max));
     let what = format!("acknowledged writes that are lost with all nodes, in {} rounds", args.rounds);
-    rows.push(format!("| {what} | at most {most:.2} s; median {middle:.2} s | at most 3 s |\n"));
+    rows.push(format!("| {what} | at most {most:.2} s; median {middle:.2} s |\n"));
     let ((cpus, model), version) = (processors(), output_of(&args.holdfast, &["--version"])?);
     Ok(format!(
         "Measured with {NODES} nodes of {version} and {CLIENTS} clients on {cpus} CPUs ({model}).\n\n\
-         | what | figure | aim |\n|---|---|---|\n{}",
+         | what | figure |\n|---|---|\n{}",
         rows.concat()
     ))
 }
@@ -144,7 +144,7 @@ async fn cost(
     let [with, without] = [0, 1].map(|at| grouped(median(rates.iter().map(|pair| pair[at]))));
     let figure = format!("{:.1} % (rounds: {least:.1} to {most:.1} %)", median(costs()));
     let what = format!("cost in throughput: {with} locks a second with the archive, {without} without");
-    Ok((expected, format!("| {what} | {figure} | under 5 % |\n")))
+    Ok((expected, format!("| {what} | {figure} |\n")))
 }
 
 /// Writes at short intervals until it is dropped or fails.
@@ -217,7 +217,7 @@ impl<'a> Archiving<'a> {
             let (replay_s, sale_s) =
                 (restored["replay_seconds"].as_f64().ok_or("no time")?, (*at - began).as_secs_f64());
             let what = format!("replay of {part}{} {name}, made in {sale_s:.1} s", grouped(sold.done as f64));
-            rows.push(format!("| {what} | {replay_s:.2} s: {:.1} % | at most 10 % |\n", 100.0 * replay_s / sale_s));
+            rows.push(format!("| {what} | {replay_s:.2} s: {:.1} % |\n", 100.0 * replay_s / sale_s));
         }
         Ok(rows)
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 #[test]
-fn the_table_has_a_figure_for_every_aim() {
+fn the_table_has_all_its_figures() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());

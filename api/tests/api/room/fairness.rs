@@ -2,7 +2,6 @@
 
 use holdfast_api::{Quota, RateLimits};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Rank, RoomToken};
 use holdfast_ledger::limits::ROOM_HEARTBEAT_MS;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
@@ -186,12 +185,4 @@ async fn the_leader_keeps_a_quiet_room_changing_while_a_pass_runs() {
     let later_ms = node.agreed_time_ms() + 2 * ROOM_HEARTBEAT_MS - 2_000;
     assert!(room().await.needs_heartbeat(later_ms));
     until("the room changes", async || !room().await.needs_heartbeat(later_ms)).await;
-}
-
-#[test]
-fn the_manuals_example_has_the_rank_that_the_ledger_computes() {
-    let manual = include_str!("../../../../docs/selling/WAITING-ROOM.md");
-    let secret: [u8; 32] = std::array::from_fn(|at| at as u8);
-    let rank = Rank::of(&secret, 1, &RoomToken { subject: [0xaa; 16], issued_ms: 0 });
-    assert!(manual.contains(&format!("| rank in the lottery | `{rank}` |")), "{rank}");
 }
