@@ -58,6 +58,7 @@ class Api:
             "endpoint": endpoint,
             "target": target,
             "key": key,
+            "query": query,
             "params": params,
         }
         replayed = False

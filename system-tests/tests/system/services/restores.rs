@@ -146,7 +146,9 @@ async fn no_charge_begins_while_the_provider_cannot_be_compared() {
     shop.stripe.control("fault", &[("endpoint", "list"), ("status", "500"), ("times", "3")]).await;
     shop.restore(&backup).await;
     shop.sold("pm_card_visa").await;
-    let requests = shop.requests(|row| row["endpoint"] == "list" || row["endpoint"] == "create").await;
+    // While Stripe fails, the service also probes it, by listing one charge.
+    let compares = |row: &Value| row["endpoint"] == "list" && row["query"]["limit"] != json!(["1"]);
+    let requests = shop.requests(|row| compares(row) || row["endpoint"] == "create").await;
     let last: Vec<_> = requests.iter().rev().take(3).map(|row| json!([row["endpoint"], row["status"]])).collect();
     assert_eq!(last, [json!(["create", 200]), json!(["list", 200]), json!(["list", 500])]);
 }
