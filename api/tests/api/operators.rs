@@ -130,6 +130,18 @@ async fn operators_refund_captured_payments() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_operator_sees_the_tickets_that_they_mark_as_sent() {
+    let (mut seller, mut buyer) = (Client::new().await, Client::new().await);
+    let ticket = json!({"title": "concert", "price": 20, "delivery": "seller"});
+    let ticket = seller.post("/api/tickets", ticket).await.is(201).id();
+    let order = buyer.order(&ticket).await;
+    buyer.pay(&order, "tok_visa").await.is(201);
+    let sent = Client::operator().await.post(&format!("/api/orders/{order}/sent"), json!({})).await.is(200).body;
+    assert_eq!(sent["tickets"][0]["id"], ticket);
+    assert!(sent["tickets"][0]["sentAt"].is_string(), "{sent}");
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_operator_bans_and_unbans() {
     let (ticket, mut buyer) = a_ticket_and_a_buyer(SHARED_URL).await;
     buyer.order(&ticket).await;

@@ -74,8 +74,11 @@ pub async fn mark_sent(
         .await??;
     let read = |state: &Ledger| {
         let seller = query::workplace(state, caller.principal())?;
-        Ok(query::order(state, id)?
-            .map(|order| view(id, &order, order.deliveries().iter().filter(|it| it.seller == seller))))
+        let is_operator = query::user(state, caller.signed_in.user)?.is_some_and(|user| user.roles.operator_admin);
+        Ok(query::order(state, id)?.map(|order| {
+            let is_for_all = is_operator && order.deliveries().iter().all(|it| it.seller != seller);
+            view(id, &order, order.deliveries().iter().filter(|it| is_for_all || it.seller == seller))
+        }))
     };
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(json(StatusCode::OK, &seen.value, seen.index), done.replayed))
