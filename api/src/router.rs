@@ -4,11 +4,10 @@ use axum::Router;
 use axum::middleware::from_fn_with_state;
 use tower::Layer;
 use tower_http::normalize_path::NormalizePathLayer;
-use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
     admission, cluster, events, health, history, live, orders, payments, refund_requests, sales, shows, signed_ticket,
@@ -74,14 +73,15 @@ pub fn router_with_pages(app: App, pages: fn(Router, App) -> Router) -> Router {
 /// Returns the routes of the API with their middleware.
 fn api(app: &App) -> Router {
     openapi::describe_with(routes);
-    let (router, declared) = routes().finish();
-    let (router, described) = router.split_for_parts();
+    let routes = routes();
+    let bodiless = Bodiless::of(routes.endpoints());
+    let (router, declared) = routes.into_router();
     for (method, route, rules) in declared {
         RequestMetrics::begin(middleware::known(&method), &route);
         app.routes.declare(method, &route, rules);
     }
     router
-        .route_layer(from_fn_with_state(Bodiless::of(&described), no_body::reject))
+        .route_layer(from_fn_with_state(bodiless, no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)
         .layer(from_fn_with_state(app.clone(), middleware::outermost))

@@ -23,7 +23,8 @@ fn document() -> &'static Value {
     DOCUMENT.get_or_init(|| {
         let text =
             std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../api/openapi.json")).expect("the document");
-        serde_json::from_str(&text).expect("the document is JSON")
+        // `from_str` is generic, so it would be compiled here, without optimisation.
+        text.parse().expect("the document is JSON")
     })
 }
 

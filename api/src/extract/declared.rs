@@ -1,11 +1,67 @@
 //! Registers a handler together with its description, its scope and its class for load shedding.
 
+use axum::Router;
+use axum::routing::MethodRouter;
 use http::Method;
-use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouter};
+use utoipa::__dev::{SchemaReferences, Tags};
+use utoipa::openapi::path::{HttpMethod, Operation, Paths};
+use utoipa::openapi::{OpenApi, RefOr, Schema};
+use utoipa_axum::PathItemExt;
+use utoipa_axum::router::OpenApiRouter;
 
 use crate::app::App;
 use crate::app::route_rules::RouteRules;
 pub use crate::app::route_rules::{Load, Need};
+
+/// Makes an [`Endpoint`] of a handler with a `#[utoipa::path]`. The macro of utoipa-axum would also build the schemas
+/// of all its bodies for every router, although only the OpenAPI document needs them.
+macro_rules! routes {
+    ($module:ident :: $handler:ident) => {
+        utoipa_axum::paste! {
+            $crate::extract::declared::Endpoint::new::<$module::[<__path_ $handler>], _>($module::$handler)
+        }
+    };
+    ($handler:ident) => {
+        utoipa_axum::paste! { $crate::extract::declared::Endpoint::new::<[<__path_ $handler>], _>($handler) }
+    };
+}
+pub(crate) use routes;
+
+/// A handler, and the functions that describe it.
+pub struct Endpoint {
+    pub path: String,
+    method: HttpMethod,
+    router: MethodRouter<App>,
+    pub operation: fn() -> Operation,
+    tags: fn() -> Vec<&'static str>,
+    schemas: fn(&mut Vec<(String, RefOr<Schema>)>),
+}
+
+impl Endpoint {
+    /// `P` is the type that `#[utoipa::path]` declares for the handler.
+    pub fn new<P, T>(handler: impl axum::handler::Handler<T, App>) -> Endpoint
+    where
+        P: utoipa::Path + Tags<'static> + SchemaReferences,
+        T: 'static,
+    {
+        let Ok([method]) = <[HttpMethod; 1]>::try_from(P::methods()) else { panic!("a handler has one method") };
+        let router = axum::routing::on(method.to_method_filter(), handler);
+        Endpoint { path: P::path(), method, router, operation: P::operation, tags: P::tags, schemas: P::schemas }
+    }
+
+    pub fn method(&self) -> Method {
+        match self.method {
+            HttpMethod::Get => Method::GET,
+            HttpMethod::Post => Method::POST,
+            HttpMethod::Put => Method::PUT,
+            HttpMethod::Delete => Method::DELETE,
+            HttpMethod::Options => Method::OPTIONS,
+            HttpMethod::Head => Method::HEAD,
+            HttpMethod::Patch => Method::PATCH,
+            HttpMethod::Trace => Method::TRACE,
+        }
+    }
+}
 
 /// The method, path and rules of each route.
 pub type Declarations = Vec<(Method, String, RouteRules)>;
@@ -13,25 +69,15 @@ pub type Declarations = Vec<(Method, String, RouteRules)>;
 /// Routes of the API.
 #[derive(Default)]
 pub struct ApiRoutes {
-    handlers: Vec<UtoipaMethodRouter<App>>,
+    endpoints: Vec<Endpoint>,
     declared: Declarations,
 }
 
 impl ApiRoutes {
     /// Adds one handler, as `routes!(handler)`.
-    pub fn route(mut self, handler: UtoipaMethodRouter<App>, need: Need, load: Load) -> ApiRoutes {
-        for (path, item) in &handler.1.paths {
-            let methods = [
-                (Method::GET, &item.get),
-                (Method::PUT, &item.put),
-                (Method::POST, &item.post),
-                (Method::DELETE, &item.delete),
-                (Method::PATCH, &item.patch),
-            ];
-            let present = methods.into_iter().filter(|(_, operation)| operation.is_some());
-            self.declared.extend(present.map(|(method, _)| (method, path.clone(), RouteRules::new(need, load))));
-        }
-        self.handlers.push(handler);
+    pub fn route(mut self, endpoint: Endpoint, need: Need, load: Load) -> ApiRoutes {
+        self.declared.push((endpoint.method(), endpoint.path.clone(), RouteRules::new(need, load)));
+        self.endpoints.push(endpoint);
         self
     }
 
@@ -48,13 +94,30 @@ impl ApiRoutes {
     }
 
     pub fn merge(mut self, other: ApiRoutes) -> ApiRoutes {
-        self.handlers.extend(other.handlers);
+        self.endpoints.extend(other.endpoints);
         self.declared.extend(other.declared);
         self
     }
 
-    pub fn finish(self) -> (OpenApiRouter<App>, Declarations) {
-        (self.handlers.into_iter().fold(OpenApiRouter::new(), OpenApiRouter::routes), self.declared)
+    pub fn endpoints(&self) -> &[Endpoint] {
+        &self.endpoints
+    }
+
+    pub fn into_router(self) -> (Router<App>, Declarations) {
+        let add = |router: Router<App>, it: Endpoint| Router::route(router, &it.path, it.router);
+        (self.endpoints.into_iter().fold(Router::new(), add), self.declared)
+    }
+
+    /// Builds all operations and their schemas.
+    pub fn into_description(self) -> (OpenApi, Declarations) {
+        let add = |described: OpenApiRouter<App>, it: Endpoint| {
+            let (mut schemas, mut paths, mut operation) = (Vec::new(), Paths::new(), (it.operation)());
+            (it.schemas)(&mut schemas);
+            operation.tags.get_or_insert_default().extend((it.tags)().into_iter().map(String::from));
+            paths.add_path_operation(it.path, vec![it.method], operation);
+            described.routes((schemas, paths, it.router))
+        };
+        (self.endpoints.into_iter().fold(OpenApiRouter::new(), add).into_openapi(), self.declared)
     }
 
     fn last(&mut self) -> &mut RouteRules {

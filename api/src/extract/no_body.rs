@@ -12,9 +12,9 @@ use axum::middleware::Next;
 use axum::response::Response;
 use http::Method;
 use serde::Deserialize;
-use utoipa::openapi::OpenApi;
 
 use super::body::{self, BODY_BYTES_MAX, JsonBody};
+use super::declared::Endpoint;
 use super::session::Identity;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
@@ -36,21 +36,16 @@ impl Members for Empty {
 }
 
 impl Bodiless {
-    pub fn of(described: &OpenApi) -> Bodiless {
-        let routes = described.paths.paths.iter().map(|(route, item)| {
-            let changing = [
-                (Method::POST, &item.post),
-                (Method::PUT, &item.put),
-                (Method::PATCH, &item.patch),
-                (Method::DELETE, &item.delete),
-            ];
-            let operations = changing.into_iter().filter_map(|(method, operation)| {
-                let operation = operation.as_ref().filter(|operation| operation.request_body.is_none())?;
-                Some(Operation { method, needs_caller: operation.security.is_some() })
-            });
-            (route.clone(), operations.collect())
-        });
-        Bodiless(Arc::new(routes.collect()))
+    pub fn of(endpoints: &[Endpoint]) -> Bodiless {
+        let mut routes: HashMap<String, Vec<Operation>> = HashMap::new();
+        for endpoint in endpoints.iter().filter(|endpoint| !endpoint.method().is_safe()) {
+            let described = (endpoint.operation)();
+            if described.request_body.is_none() {
+                let operation = Operation { method: endpoint.method(), needs_caller: described.security.is_some() };
+                routes.entry(endpoint.path.clone()).or_default().push(operation);
+            }
+        }
+        Bodiless(Arc::new(routes))
     }
 
     /// Returns whether the request must have no body. An unauthenticated request gets its 401 first.

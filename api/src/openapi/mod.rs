@@ -1,6 +1,6 @@
 //! The OpenAPI 3.1 document: the requests and responses of every route, generated from the routes themselves.
 //!
-//! A handler is registered with its description in one step ([`utoipa_axum::routes!`]), so every route has one. This
+//! A handler is registered with its description in one step (`routes!`), so every route has one. This
 //! file adds what all operations have in common: an id, path parameters, headers, error responses, and the security
 //! schemes. A test compares the document in the repository with this one, so that a change of the API shows as a diff.
 //! Another compares each response in the tests with its description.
@@ -20,10 +20,9 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http::header;
 use serde_json::{Map, Value, json};
-use utoipa_axum::routes;
 
 use crate::app::App;
-use crate::extract::declared::{ApiRoutes, Declarations, Load, Need};
+use crate::extract::declared::{ApiRoutes, Declarations, Load, Need, routes};
 use crate::extract::session;
 use crate::wire::error::FieldError;
 use crate::wire::shapes::Problem;
@@ -68,8 +67,8 @@ fn document(session_cookie: &'static str) -> Bytes {
     static DOCUMENTS: Mutex<BTreeMap<&str, Bytes>> = Mutex::new(BTreeMap::new());
     let encode = || {
         let describe = DESCRIBE.get().expect("the router sets it before it serves");
-        let (router, declared) = describe().finish();
-        let mut document = serde_json::to_value(router.into_openapi()).expect("an OpenAPI document has a JSON form");
+        let (described, declared) = describe().into_description();
+        let mut document = serde_json::to_value(described).expect("an OpenAPI document has a JSON form");
         complete(&mut document, &declared);
         document["components"]["securitySchemes"]["session"]["name"] = json!(session_cookie);
         let mut text = serde_json::to_vec_pretty(&document).expect("JSON has a text form");

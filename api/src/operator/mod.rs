@@ -21,9 +21,7 @@ mod shows;
 mod users;
 mod webhooks;
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

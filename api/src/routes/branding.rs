@@ -11,12 +11,11 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::routes;
 
 use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::{self, JsonBody};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
 use crate::model::organisers::SellersName;

@@ -18,10 +18,9 @@ use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use utoipa::{IntoParams, ToSchema};
-use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::{OperatorReader, ServiceCaller};
 use crate::extract::session::Identity;
 use crate::extract::{QueryOf, freshness, paging};

@@ -6,10 +6,9 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::Change;
 use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query::{self, Cursor};
-use utoipa_axum::routes;
 
 use crate::app::{App, Ledger, Reading};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::paging::Paging;
 use crate::extract::session::Identity;

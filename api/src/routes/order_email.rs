@@ -15,12 +15,11 @@ use http::HeaderMap;
 use http::StatusCode;
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::routes;
 
 use super::orders::owned;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::session::Caller;

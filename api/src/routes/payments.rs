@@ -27,11 +27,10 @@ use serde::Deserialize;
 use std::borrow::Cow;
 use tokio::time::{Instant, sleep_until};
 use utoipa::ToSchema;
-use utoipa_axum::routes;
 
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, holder, idempotency};

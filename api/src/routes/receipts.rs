@@ -13,10 +13,9 @@ use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, BookingRecord};
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
-use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PathText, ReadQuery};

@@ -13,11 +13,10 @@ use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::routes;
 
 use crate::app::App;
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::model::orders::OrderView;

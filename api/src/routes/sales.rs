@@ -16,10 +16,9 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, Cursor, Page, SaleRecord};
 use holdfast_ledger::storage::store::StoreError;
-use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, acting};

@@ -6,10 +6,9 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::query;
 use http::{HeaderMap, StatusCode};
-use utoipa_axum::routes;
 
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, ReadQuery, idempotency};

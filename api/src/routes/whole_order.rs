@@ -8,14 +8,13 @@ use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
-use utoipa_axum::routes;
 
 use super::order_details::OrderDetails;
 use super::orders::owned;
 use super::signed_ticket::HeldOrder;
 use super::{history, payments, receipts};
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery};

@@ -24,10 +24,9 @@ mod transfers;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::version::FIRST;
-use utoipa_axum::routes;
 
 use crate::app::App;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::wire::error::{ApiError, refused};
 
 pub fn routes() -> ApiRoutes {

@@ -205,7 +205,7 @@ async fn every_operation_is_served() {
     }
 }
 
-/// Only [`routes!`](utoipa_axum::routes) puts a route under `/api`: then it has a description.
+/// Only `routes!` puts a route under `/api`: then it has a description.
 #[test]
 fn no_route_is_registered_without_its_description() {
     for (path, text) in sources() {

@@ -11,13 +11,12 @@ use holdfast_ledger::id::{UserId, WebhookId};
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use utoipa_axum::routes;
 
 use super::deliveries::Deliveries;
 use super::{WebhookBody, new_secret, row, unmasked};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
 use crate::model::operator::webhooks::WebhookView;

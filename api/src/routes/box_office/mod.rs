@@ -9,9 +9,7 @@ mod orders;
 mod totals;
 mod view;
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

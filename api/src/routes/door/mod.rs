@@ -13,9 +13,7 @@ mod view;
 
 pub use lists::named_order;
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

@@ -7,7 +7,6 @@ use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::state::RowWatch;
-use utoipa_axum::routes;
 
 use super::availability::{__path_availability, availability};
 use super::frame::Frame;
@@ -15,7 +14,7 @@ use super::waiting::{__path_waiting, waiting};
 use super::{Reader, ResumeQuery, Watched, respond};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::model::orders::OrderView;

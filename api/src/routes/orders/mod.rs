@@ -14,13 +14,12 @@ use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::routes;
 
 use self::body::PlaceBody;
 pub use self::body::seen_price;
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::extract::paging::{LongListing, Paging};
 use crate::extract::precondition::if_match;

@@ -8,9 +8,7 @@ mod staff;
 pub mod views;
 mod workplace;
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

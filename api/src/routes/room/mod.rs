@@ -13,9 +13,7 @@ mod turn;
 pub use status::{RoomReading, RoomView};
 pub use tokens::{cookie, cookie_name};
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

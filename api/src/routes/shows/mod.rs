@@ -31,9 +31,7 @@ mod waiting_list;
 pub use details::show;
 pub use visibility::{as_seen_by, visible, visible_ticket};
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

@@ -15,7 +15,6 @@ use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
 use utoipa::IntoParams;
-use utoipa_axum::routes;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::picture::ROWS_PER_PICTURE;
@@ -25,7 +24,7 @@ use super::seats::place_seats;
 use super::transcode::{UPLOAD_BYTES_MAX, venue_picture};
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Ledger};
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, body, precondition};
 use crate::model::seat_maps::{MapView, VenuePictureView};

@@ -31,14 +31,13 @@ use holdfast_printing::Code as QrCode;
 use holdfast_raft::node::Consistency;
 use http::{HeaderValue, header};
 use serde::{Deserialize, Serialize};
-use utoipa_axum::routes;
 
 pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
 pub use self::held::{HeldOrder, respond_with_held};
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, ticket_code};
 use crate::extract::PathTexts;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
 use crate::versions;
 use crate::wire::error::{ApiError, refused};

@@ -29,7 +29,6 @@ use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
-use utoipa_axum::routes;
 use xxhash_rust::xxh3::xxh3_64;
 
 use self::body::{NewListing, TicketBody};
@@ -41,7 +40,7 @@ use self::versioned::Versioned;
 pub use self::view::Views;
 use crate::app::{App, Done, Ledger};
 use crate::extract::body::JsonBody;
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, PathText, ReadQuery, idempotency};

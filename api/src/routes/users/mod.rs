@@ -26,9 +26,7 @@ pub use credentials::{account_at, check_older_forms, email_refused, new_email};
 pub use email_links::mailed_link;
 pub use guests::{given_address, guest_link};
 
-use utoipa_axum::routes;
-
-use crate::extract::declared::{ApiRoutes, Load, Need};
+use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
