@@ -50,7 +50,7 @@ SUITES := cluster payments browser manuals seeds
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test mutants
+.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test mutants mutants-ledger
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost bench-provider
 
@@ -149,6 +149,14 @@ mutants: setup
 	cd "$(MUTANTS)/source" && $(MADSIM) CARGO_TARGET_DIR="$(MUTANTS)/target" \
 		cargo build --profile sim --locked -p holdfast-sim
 	cargo run $(MUTATION) -- score "$(MUTANTS)" "$(MUTANTS)/target/sim/sim" $(OPTIONS)
+
+# The same for the ledger's own tests.
+mutants-ledger: setup
+	cargo run $(MUTATION) -- copy "$(MUTANTS)"
+	cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target" cargo test --no-run --profile quick --locked \
+		-p holdfast-ledger --message-format json-render-diagnostics >"$(MUTANTS)/built.json"
+	sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built.json" | sort | \
+		xargs cargo run $(MUTATION) -- tests "$(MUTANTS)" $(OPTIONS)
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 screens: tools-browser

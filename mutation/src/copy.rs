@@ -15,7 +15,7 @@ pub const SITES: &str = "sites.tsv";
 const FILES: &str = "files.txt";
 
 /// The modules that are rewritten, with all that they declare.
-const ROOTS: [&str; 3] = ["ledger/src/lib.rs", "raft/src/lib.rs", "services/src/payments/mod.rs"];
+const ROOTS: [&str; 4] = ["ledger/src/lib.rs", "raft/src/lib.rs", "services/src/payments/mod.rs", "relay/src/lib.rs"];
 /// Modules that stay as they are, because they belong to the tests: planted bugs, checks and test doubles.
 const LEFT_OUT: [&str; 10] = [
     "ledger/src/invariants",
@@ -107,12 +107,16 @@ mod tests {
                 ("ledger/src/market.rs", code),
                 (ROOTS[1], code),
                 (ROOTS[2], code),
+                (ROOTS[3], ""),
             ]
             .map(|(path, text)| (path.to_string(), text.as_bytes().to_vec())),
         );
         let sites = rewrite_all(&mut files).expect("valid code");
         let found: Vec<_> = sites.iter().map(|site| (site.file.as_str(), site.number, site.is_mutation())).collect();
-        assert_eq!(found, [("ledger/src/entry/locks.rs", 4_000, true), (ROOTS[1], 1_000, true), (ROOTS[2], 0, false)]);
+        assert_eq!(
+            found,
+            [("ledger/src/entry/locks.rs", 5_000, true), (ROOTS[1], 2_000, true), (ROOTS[2], 1_000, true)]
+        );
         assert_eq!(files["ledger/src/planted.rs"], code.as_bytes());
     }
 

@@ -1,9 +1,10 @@
-//! `make mutants`: the share of mechanical mutations that the simulator's seeds catch, and the branches that no seed
-//! takes.
+//! `make mutants` and `make mutants-ledger`: the share of mechanical mutations that the simulator's seeds or the
+//! ledger's tests catch, and the branches that none of them takes.
 //!
-//! `copy` writes the sources with all mutations compiled in and switched off. The Makefile builds the simulator from
-//! that copy. `score` runs it, in one process for each seed and mutation.
+//! `copy` writes the sources with all mutations compiled in and switched off. The Makefile builds the programs from
+//! that copy. They run in one process for each [case](cases) and mutation.
 
+mod cases;
 mod copy;
 mod report;
 mod rewrite;
@@ -16,8 +17,9 @@ mod switches;
 use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::{fs, thread};
+use std::{fs, iter, thread};
 
+use cases::Cases;
 use pico_args::Arguments;
 
 type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
@@ -25,20 +27,22 @@ type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
 const USAGE: &str = "\
 usage: holdfast-mutation copy DIR
        holdfast-mutation score DIR SIMULATOR [OPTIONS]
+       holdfast-mutation tests DIR PROGRAM... [OPTIONS]
 
 copy   writes the clone in the current directory to DIR/source, with all mutations
 score  runs the SIMULATOR that was built from DIR/source; a second call continues the first
+tests  does the same with the ledger's test PROGRAMs
 
-  --sample N       number of mutations, of those that a seed reaches [100]
+  --sample N       number of mutations [100]
   --sample-seed N  seed of the sample [1]
   --seeds N        run the seeds from 0 to N - 1 [200]
-  --tries N        run a mutation on at most N of the seeds that reach it [all]
+  --tries N        run a mutation on at most N of the seeds or tests that reach it [all]
   --only PREFIX    sample only mutations whose FILE:LINE begins like this
   --jobs N         runs at a time [the number of cores]";
 
 enum Task {
     Copy { dir: PathBuf },
-    Score { dir: PathBuf, simulator: PathBuf, plan: score::Plan },
+    Score { dir: PathBuf, plan: score::Plan },
 }
 
 fn main() -> ExitCode {
@@ -51,7 +55,7 @@ fn main() -> ExitCode {
     };
     let done = match task {
         Task::Copy { dir } => copy::copy(Path::new("."), &dir),
-        Task::Score { dir, simulator, plan } => measure(&dir, &simulator, &plan),
+        Task::Score { dir, plan } => measure(&dir, &plan),
     };
     done.inspect_err(|error| eprintln!("holdfast-mutation: {error}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
 }
@@ -59,18 +63,23 @@ fn main() -> ExitCode {
 fn parse(mut arguments: Arguments) -> Result<Task> {
     let task = match arguments.subcommand()?.as_deref() {
         Some("copy") => Task::Copy { dir: arguments.free_from_str()? },
-        Some("score") => {
+        Some(task @ ("score" | "tests")) => {
+            let count = arguments.opt_value_from_str("--seeds")?.unwrap_or(200);
+            let dir = arguments.free_from_str()?;
             let plan = score::Plan {
                 sample: arguments.opt_value_from_str("--sample")?.unwrap_or(100),
                 sample_seed: arguments.opt_value_from_str("--sample-seed")?.unwrap_or(1),
-                seeds: arguments.opt_value_from_str("--seeds")?.unwrap_or(200),
                 tries: arguments.opt_value_from_str("--tries")?.unwrap_or(usize::MAX),
                 only: arguments.opt_value_from_str("--only")?.unwrap_or_default(),
                 jobs: arguments.opt_value_from_str("--jobs")?.unwrap_or(thread::available_parallelism()?),
+                cases: match task {
+                    "score" => Cases::Seeds { simulator: arguments.free_from_str()?, count },
+                    _ => Cases::tests_of(&iter::from_fn(|| arguments.free_from_str().ok()).collect::<Vec<_>>())?,
+                },
             };
-            Task::Score { dir: arguments.free_from_str()?, simulator: arguments.free_from_str()?, plan }
+            Task::Score { dir, plan }
         }
-        _ => return Err("expected `copy` or `score`".into()),
+        _ => return Err("expected `copy`, `score` or `tests`".into()),
     };
     match arguments.finish().first() {
         Some(unknown) => Err(format!("unexpected argument {}", unknown.display()).into()),
@@ -78,15 +87,16 @@ fn parse(mut arguments: Arguments) -> Result<Task> {
     }
 }
 
-/// Runs the seeds and the sample, prints the tables, and writes the list of branches that no seed took.
-fn measure(dir: &Path, simulator: &Path, plan: &score::Plan) -> Result<()> {
-    let sites = read(&dir.join(copy::SITES))?.lines().map(str::parse).collect::<Result<Vec<site::Site>>>()?;
-    let runs = runs::Runs::open(dir, simulator)?;
-    let baseline = score::Baseline::of(plan, &|seed| runs.unchanged(seed))?;
+/// Runs the cases and the sample, prints the tables, and writes the list of branches that no case took.
+fn measure(dir: &Path, plan: &score::Plan) -> Result<()> {
+    let mut sites = read(&dir.join(copy::SITES))?.lines().map(str::parse).collect::<Result<Vec<site::Site>>>()?;
+    sites.retain(|site| plan.cases.cover(&site.file));
+    let runs = runs::Runs::open(dir, &plan.cases)?;
+    let baseline = score::Baseline::of(plan, &|case| runs.unchanged(case))?;
     let untaken = dir.join("untaken.md");
     write(&untaken, report::untaken(&sites, &baseline).as_bytes())?;
     println!("{}", report::coverage(&sites, &baseline));
-    println!("The branches that no seed took, by file: {}\n", untaken.display());
+    println!("The branches that no case took, by file: {}\n", untaken.display());
     let verdicts = score::judge_sample(&sites, &baseline, plan, &|mutation, run| runs.mutated(mutation, run))?;
     print!("{}", report::score(&verdicts, plan));
     Ok(())

@@ -1,8 +1,8 @@
-//! The results as Markdown: the coverage of the seeds, and the mutation score.
+//! The results as Markdown: the coverage of the cases, and the mutation score.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
+use crate::cases::Cases;
 use crate::score::{Baseline, Plan, Verdict};
 use crate::site::Site;
 
@@ -11,19 +11,20 @@ const CODE_CHARS_MAX: usize = 110;
 /// The quantile of the normal distribution for an interval of 95 %.
 const Z: f64 = 1.96;
 
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Verdict::Caught { seed, by } => write!(f, "caught by {by} at seed {seed}"),
-            Verdict::Passed { reached, changed: 0 } => write!(f, "no trace changes in {reached} seeds"),
-            Verdict::Passed { reached, changed } => write!(f, "**survives**, and changes {changed} of {reached} seeds"),
+fn describe(verdict: &Verdict, cases: &Cases) -> String {
+    match verdict {
+        Verdict::Caught { case, .. } if cases.are_tests() => format!("caught by `{}`", cases.name(*case)),
+        Verdict::Caught { case, by } => format!("caught by {by} at {}", cases.name(*case)),
+        Verdict::Passed { reached, .. } if cases.are_tests() => {
+            format!("**survives** the {reached} tests that reach it")
         }
+        Verdict::Passed { reached, changed } => format!("**survives**, and changes {changed} of {reached} seeds"),
     }
 }
 
-/// Returns the table of the branches and mutations that the seeds reach, by crate.
+/// Returns the table of the branches and mutations that the cases reach, by crate.
 pub fn coverage(sites: &[Site], baseline: &Baseline) -> String {
-    let mut text = format!("{} seeds pass without a mutation.\n", baseline.passed.len());
+    let mut text = format!("{} cases pass without a mutation.\n", baseline.passed.len());
     if !baseline.failed.is_empty() {
         text += &format!("**These fail, and are left out: {:?}.**\n", baseline.failed);
     }
@@ -38,9 +39,9 @@ pub fn coverage(sites: &[Site], baseline: &Baseline) -> String {
     text
 }
 
-/// Returns the branches that no seed took, by file.
+/// Returns the branches that no case took, by file.
 pub fn untaken(sites: &[Site], baseline: &Baseline) -> String {
-    let mut text = format!("# Branches that none of {} seeds took\n", baseline.passed.len());
+    let mut text = format!("# Branches that none of {} cases took\n", baseline.passed.len());
     for (file, branches) in group(sites.iter().filter(|site| site.kind.is_branch()), |file| file) {
         let untaken: Vec<_> = branches.iter().filter(|site| !baseline.reached.contains(&site.number)).collect();
         if !untaken.is_empty() {
@@ -57,23 +58,19 @@ pub fn untaken(sites: &[Site], baseline: &Baseline) -> String {
 /// Returns the table of the sample, and the score.
 pub fn score(verdicts: &[(&Site, Verdict)], plan: &Plan) -> String {
     let mut text = String::from("| number | place | mutation | code | result |\n|---|---|---|---|---|\n");
-    let (mut caught, mut survived) = (0, 0);
+    let mut caught = 0;
     for (site, verdict) in verdicts {
         let (number, place, kind) = (site.number, site.place(), site.kind.name());
-        text += &format!("| {number} | {place} | {kind} | {} | {verdict} |\n", code(site));
+        text += &format!("| {number} | {place} | {kind} | {} | {} |\n", code(site), describe(verdict, &plan.cases));
         caught += usize::from(matches!(verdict, Verdict::Caught { .. }));
-        survived += usize::from(matches!(verdict, Verdict::Passed { changed: 1.., .. }));
     }
-    let (sampled, changing) = (verdicts.len(), caught + survived);
-    text +=
-        &format!("\nOf {sampled} reached mutations (sample seed {}), {changing} change a trace.\n", plan.sample_seed);
-    if changing > 0 {
-        let [least, most] = wilson(caught, changing).map(|bound| bound * 100.0);
-        let score = share(caught, changing);
-        text += &format!("{} seeds catch {score}; the 95 % interval is {least:.0} to {most:.0} %.\n", plan.seeds);
+    if !verdicts.is_empty() {
+        let [least, most] = wilson(caught, verdicts.len()).map(|bound| bound * 100.0);
+        let (score, sample) = (share(caught, verdicts.len()), plan.sample_seed);
+        text += &format!("\nOf sample {sample}, {score} are caught; the 95 % interval is {least:.0} to {most:.0} %.\n");
     }
-    if (plan.tries as u64) < plan.seeds {
-        text += &format!("Each mutation ran on at most {} of the seeds.\n", plan.tries);
+    if (plan.tries as u64) < plan.cases.count() {
+        text += &format!("Each mutation ran on at most {} of the cases.\n", plan.tries);
     }
     text
 }
@@ -114,14 +111,14 @@ mod tests {
     }
 
     #[test]
-    fn the_score_leaves_out_mutations_that_change_no_trace() {
+    fn a_mutation_that_changes_no_trace_counts_as_missed() {
         let site = site(1, Kind::Negate);
-        let mut verdicts = vec![(&site, Verdict::Caught { seed: 0, by: "locks".into() }); 8];
-        verdicts.extend([0, 1, 3].map(|changed| (&site, Verdict::Passed { reached: 3, changed })));
-        let plan =
-            Plan { sample: 11, sample_seed: 1, seeds: 3, tries: 3, only: String::new(), jobs: NonZeroUsize::MIN };
+        let mut verdicts = vec![(&site, Verdict::Caught { case: 0, by: "locks".into() }); 8];
+        verdicts.extend([0, 3].map(|changed| (&site, Verdict::Passed { reached: 3, changed })));
+        let cases = Cases::Seeds { simulator: "sim".into(), count: 3 };
+        let plan = Plan { sample: 10, sample_seed: 1, cases, tries: 3, only: String::new(), jobs: NonZeroUsize::MIN };
         let text = score(&verdicts, &plan);
-        assert!(text.ends_with("3 seeds catch 8 of 10 (80 %); the 95 % interval is 49 to 94 %.\n"), "{text}");
+        assert!(text.ends_with("8 of 10 (80 %) are caught; the 95 % interval is 49 to 94 %.\n"), "{text}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Runs of the rewritten simulator, each in a process of its own, and the log that lets a later call reuse them.
+//! Runs of the rewritten programs, each in a process of its own, and the log that lets a later call reuse them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -7,13 +7,14 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::thread::sleep;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
+use crate::cases::Cases;
 use crate::{Result, read};
 
-/// The CPU time of a seed without a mutation, at most.
+/// The CPU time of a case without a mutation, at most.
 const UNCHANGED_CPU_S_MAX: u64 = 600;
-/// A mutant may take this many times the CPU time of its seed, and [`SPARE_CPU_S`] more.
+/// A mutant may take this many times the CPU time of its case, and [`SPARE_CPU_S`] more.
 const SLOWDOWN_MAX: f64 = 5.0;
 const SPARE_CPU_S: u64 = 20;
 /// A deadlock takes no CPU time. It is ended after this many times the limit, by the clock.
@@ -24,75 +25,83 @@ const POLLS_PER_S: u64 = 20;
 const SIGABRT: i32 = 6;
 const SIGXCPU: i32 = 24;
 
-/// The result of one seed, with or without a mutation.
+/// The result of one case, with or without a mutation.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Run {
-    pub seed: u64,
-    /// The hash of the trace. Empty if the process did not finish.
+    pub case: u64,
+    /// The hash of the trace. Empty for a test, or if the process did not finish.
     pub trace: String,
     /// The check that failed. `None` if the run passed.
     pub noticed_by: Option<String>,
+    /// For a test, the time by the clock.
     pub cpu_s: f64,
     /// The sites that the run reached. Empty for a mutant.
     pub reached: BTreeSet<u32>,
 }
 
 /// The runs of one build.
-pub struct Runs {
-    simulator: PathBuf,
+pub struct Runs<'a> {
+    cases: &'a Cases,
     dir: PathBuf,
     log: File,
     /// The runs of earlier calls, by mutation and seed.
     known: BTreeMap<(Option<u32>, u64), Run>,
 }
 
-impl Runs {
-    /// Opens the log of this build in `dir`. Its name has the hash of the simulated code, which `--version` ends with.
-    pub fn open(dir: &Path, simulator: &Path) -> Result<Runs> {
-        let version = Command::new(simulator).arg("--version").output();
-        let version = String::from_utf8(version.map_err(|error| format!("{}: {error}", simulator.display()))?.stdout)?;
-        let code = version.trim_end().strip_suffix(')').and_then(|rest| rest.rsplit_once("(code "));
-        let (_, code) = code.ok_or(format!("{} is not the simulator", simulator.display()))?;
-        let path = dir.join(format!("runs-{code}.tsv"));
+impl<'a> Runs<'a> {
+    /// Opens the log of this build in `dir`.
+    pub fn open(dir: &Path, cases: &'a Cases) -> Result<Runs<'a>> {
+        let path = dir.join(format!("runs-{:016x}.tsv", cases.hash(&dir.join("source/ledger/tests/ledger/stories"))?));
         let log = File::options().append(true).create(true).open(&path);
         let log = log.map_err(|error| format!("{}: {error}", path.display()))?;
         let lines = read(&path)?;
-        let known = lines.lines().filter_map(from_line).map(|(mutation, run)| ((mutation, run.seed), run));
-        Ok(Runs { simulator: simulator.into(), dir: dir.into(), log, known: known.collect() })
+        let known = lines.lines().filter_map(from_line).map(|(mutation, run)| ((mutation, run.case), run));
+        Ok(Runs { cases, dir: dir.into(), log, known: known.collect() })
     }
 
-    /// Runs a seed without a mutation.
-    pub fn unchanged(&self, seed: u64) -> Result<Run> {
-        self.run(None, seed, UNCHANGED_CPU_S_MAX)
+    /// Runs a case without a mutation.
+    pub fn unchanged(&self, case: u64) -> Result<Run> {
+        self.run(None, case, UNCHANGED_CPU_S_MAX)
     }
 
-    /// Runs the seed of `unchanged` with a mutation.
+    /// Runs the case of `unchanged` with a mutation.
     pub fn mutated(&self, mutation: u32, unchanged: &Run) -> Result<Run> {
-        self.run(Some(mutation), unchanged.seed, (unchanged.cpu_s * SLOWDOWN_MAX) as u64 + SPARE_CPU_S)
+        self.run(Some(mutation), unchanged.case, (unchanged.cpu_s * SLOWDOWN_MAX) as u64 + SPARE_CPU_S)
     }
 
-    fn run(&self, mutation: Option<u32>, seed: u64, cpu_s_max: u64) -> Result<Run> {
-        if let Some(run) = self.known.get(&(mutation, seed)) {
+    fn run(&self, mutation: Option<u32>, case: u64, cpu_s_max: u64) -> Result<Run> {
+        if let Some(run) = self.known.get(&(mutation, case)) {
             return Ok(run.clone());
         }
-        let name = format!("run-{}-{seed}", mutation.map_or("unchanged".into(), |number| number.to_string()));
+        let name = format!("run-{}-{case}", mutation.map_or("unchanged".into(), |number| number.to_string()));
         let [output, reached] = ["output", "reached"].map(|kind| self.dir.join(&name).with_extension(kind));
         let limits = format!("ulimit -c 0; ulimit -S -t {cpu_s_max}; ulimit -d {MEMORY_KIB_MAX}; exec \"$0\" \"$@\"");
         let mut command = Command::new("sh");
-        command.args(["-c", &limits]).arg(&self.simulator).args(["run", "--seed", &seed.to_string()]);
+        let (program, arguments) = self.cases.command(case);
+        command.args(["-c", &limits]).arg(program).args(arguments).current_dir(self.dir.join("source/ledger"));
+        // Property tests have the cases of `make test`, and leave no failure behind for the next run.
+        command
+            .env("PROPTEST_RNG_SEED", "1")
+            .env("PROPTEST_MAX_SHRINK_ITERS", "0")
+            .env("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1");
+        // A test may reach no site.
+        File::create(&reached)?;
         command.stdout(File::create(&output)?).stderr(Stdio::null());
         match mutation {
             Some(number) => command.env("HOLDFAST_MUTATION", number.to_string()).env_remove("HOLDFAST_REACHED"),
             None => command.env("HOLDFAST_REACHED", &reached).env_remove("HOLDFAST_MUTATION"),
         };
+        let began = Instant::now();
         let status = wait(command, cpu_s_max * WAITING_FACTOR)?;
-        let mut run = outcome(seed, status, &read(&output)?).map_err(|error| format!("{name}: {error}"))?;
+        let mut run = match status {
+            Some(status) if status.success() && self.cases.are_tests() => {
+                Run { case, cpu_s: began.elapsed().as_secs_f64(), ..Run::default() }
+            }
+            _ => outcome(case, status, &read(&output)?).map_err(|error| format!("{name}: {error}"))?,
+        };
         fs::remove_file(&output)?;
-        if mutation.is_none() {
-            let numbers = read(&reached).map_err(|error| format!("not a build of the copy: {error}"))?;
-            run.reached = numbers.lines().map(str::parse).collect::<std::result::Result<_, _>>()?;
-            fs::remove_file(&reached)?;
-        }
+        run.reached = read(&reached)?.lines().map(str::parse).collect::<std::result::Result<_, _>>()?;
+        fs::remove_file(&reached)?;
         (&self.log).write_all(to_line(mutation, &run).as_bytes())?;
         Ok(run)
     }
@@ -113,20 +122,20 @@ fn wait(mut command: Command, seconds: u64) -> Result<Option<ExitStatus>> {
 }
 
 /// Reads the output of `sim run`. A process that somebody else has ended is an error, and never counts as caught.
-fn outcome(seed: u64, status: Option<ExitStatus>, output: &str) -> Result<Run> {
-    let unfinished = |how: &str| Ok(Run { seed, noticed_by: Some(how.into()), ..Run::default() });
+fn outcome(case: u64, status: Option<ExitStatus>, output: &str) -> Result<Run> {
+    let unfinished = |how: &str| Ok(Run { case, noticed_by: Some(how.into()), ..Run::default() });
     let Some(status) = status else { return unfinished("timeout") };
     match (status.code(), status.signal()) {
         (Some(0 | 10..=12), _) => {}
         (Some(101), _) | (_, Some(SIGABRT)) => return unfinished("crash"),
         (_, Some(SIGXCPU)) => return unfinished("timeout"),
-        _ => return Err(format!("the simulator ended with {status}").into()),
+        _ => return Err(format!("the program ended with {status}").into()),
     }
     let field = |name: &str| {
         output.lines().find_map(|line| line.strip_prefix(name)).ok_or(format!("the simulator printed no `{name}`"))
     };
     Ok(Run {
-        seed,
+        case,
         trace: field("trace-hash: ")?.into(),
         noticed_by: if status.success() { None } else { Some(field("noticed by: ")?.into()) },
         cpu_s: field("cpu: ")?.trim_end_matches(" s").parse()?,
@@ -139,15 +148,15 @@ fn to_line(mutation: Option<u32>, run: &Run) -> String {
     let mutation = mutation.map(|number| number.to_string()).unwrap_or_default();
     let reached = run.reached.iter().map(u32::to_string).collect::<Vec<_>>().join(" ");
     let noticed_by = run.noticed_by.as_deref().unwrap_or_default();
-    format!("{mutation}\t{}\t{}\t{noticed_by}\t{}\t{reached}\tend\n", run.seed, run.trace, run.cpu_s)
+    format!("{mutation}\t{}\t{}\t{noticed_by}\t{}\t{reached}\tend\n", run.case, run.trace, run.cpu_s)
 }
 
 fn from_line(line: &str) -> Option<(Option<u32>, Run)> {
-    let [mutation, seed, trace, noticed_by, cpu_s, reached, "end"] = line.split('\t').collect::<Vec<_>>()[..] else {
+    let [mutation, case, trace, noticed_by, cpu_s, reached, "end"] = line.split('\t').collect::<Vec<_>>()[..] else {
         return None;
     };
     let run = Run {
-        seed: seed.parse().ok()?,
+        case: case.parse().ok()?,
         trace: trace.into(),
         noticed_by: (!noticed_by.is_empty()).then(|| noticed_by.into()),
         cpu_s: cpu_s.parse().ok()?,
@@ -184,7 +193,7 @@ mod tests {
 
     #[test]
     fn the_log_returns_whole_lines_only() {
-        let run = Run { seed: 3, trace: "00ff".into(), noticed_by: None, cpu_s: 1.5, reached: [7, 1_000].into() };
+        let run = Run { case: 3, trace: "00ff".into(), noticed_by: None, cpu_s: 1.5, reached: [7, 1_000].into() };
         let line = to_line(Some(9), &run);
         assert_eq!(from_line(line.trim_end()), Some((Some(9), run)));
         assert_eq!(from_line(&line[..line.len() - 6]), None);

@@ -1,7 +1,7 @@
 //! The sample of mutations, and the verdict on each.
 //!
-//! A run is deterministic, so a mutation cannot change a seed that does not reach it. Each seed therefore runs once
-//! without a mutation, and a mutation runs only on the seeds that reached it, until the first one fails.
+//! A run is deterministic, so a mutation cannot change a case that does not reach it. Each case therefore runs once
+//! without a mutation, and a mutation runs only on the cases that reached it, until the first one fails.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
@@ -11,6 +11,7 @@ use std::thread;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::Result;
+use crate::cases::Cases;
 use crate::runs::Run;
 use crate::site::Site;
 
@@ -18,9 +19,8 @@ pub struct Plan {
     /// The number of mutations.
     pub sample: usize,
     pub sample_seed: u64,
-    /// The number of seeds, from 0.
-    pub seeds: u64,
-    /// The number of seeds after which a mutation counts as passed.
+    pub cases: Cases,
+    /// The number of cases after which a mutation counts as passed.
     pub tries: usize,
     /// The beginning of the places from which the sample is drawn.
     pub only: String,
@@ -30,7 +30,7 @@ pub struct Plan {
 /// The runs without a mutation.
 pub struct Baseline {
     pub passed: Vec<Run>,
-    /// Seeds that fail without a mutation. They count for nothing.
+    /// Cases that fail without a mutation. They count for nothing.
     pub failed: Vec<u64>,
     /// The sites that any of the passed runs reached.
     pub reached: BTreeSet<u32>,
@@ -38,22 +38,25 @@ pub struct Baseline {
 
 impl Baseline {
     pub fn of(plan: &Plan, run: &(impl Fn(u64) -> Result<Run> + Sync)) -> Result<Baseline> {
-        eprintln!("running {} seeds without a mutation", plan.seeds);
-        let runs = in_parallel(plan.jobs, (0..plan.seeds).collect(), run)?;
-        let (passed, failed): (Vec<_>, Vec<_>) = runs.into_iter().partition(|run| run.noticed_by.is_none());
-        if passed.is_empty() {
-            return Err("no seed passes without a mutation".into());
+        eprintln!("running {} cases without a mutation", plan.cases.count());
+        let runs = in_parallel(plan.jobs, (0..plan.cases.count()).collect(), run)?;
+        let (mut passed, failed): (Vec<_>, Vec<_>) = runs.into_iter().partition(|run| run.noticed_by.is_none());
+        if passed.iter().all(|run| run.reached.is_empty()) {
+            return Err("no case passes and reaches a site: is the program a build of the copy?".into());
+        }
+        if plan.cases.are_tests() {
+            passed.sort_by(|one, other| one.cpu_s.total_cmp(&other.cpu_s));
         }
         let reached = passed.iter().flat_map(|run| &run.reached).copied().collect();
-        Ok(Baseline { passed, failed: failed.iter().map(|run| run.seed).collect(), reached })
+        Ok(Baseline { passed, failed: failed.iter().map(|run| run.case).collect(), reached })
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// A seed fails, and all before it pass.
-    Caught { seed: u64, by: String },
-    /// All tried seeds pass. Of the `reached` seeds, `changed` have another trace than without the mutation.
+    /// A case fails, and all before it pass.
+    Caught { case: u64, by: String },
+    /// All tried cases pass. Of the `reached` cases, `changed` have another trace than without the mutation.
     Passed { reached: usize, changed: usize },
 }
 
@@ -66,20 +69,21 @@ pub fn judge_sample<'a>(
 ) -> Result<Vec<(&'a Site, Verdict)>> {
     in_parallel(plan.jobs, sample(sites, &baseline.reached, plan), &|site| {
         let verdict = judge(site.number, &baseline.passed, plan.tries, run)?;
-        eprintln!("{} {}: {verdict}", site.kind.name(), site.place());
+        eprintln!("{} {}: {verdict:?}", site.kind.name(), site.place());
         Ok((site, verdict))
     })
 }
 
-/// Returns the first reached mutations in a random order. The order depends on their code and not on their numbers,
-/// so a sample keeps most of its mutations when other code changes.
+/// Returns the first mutations in a random order. The order depends on their code and not on their numbers, so a
+/// sample keeps most of its mutations when other code changes. Seeds get only those that they reach, because they do
+/// not run the code for real disks, networks and providers.
 fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'a Site> {
     let mut repeats = BTreeMap::new();
     let mut drawn = Vec::new();
     for site in sites.iter().filter(|site| site.is_mutation()) {
         let code = format!("{} {} {}", site.file, site.kind.name(), site.text);
         let repeat = repeats.entry(code.clone()).and_modify(|repeat| *repeat += 1).or_insert(0);
-        if reached.contains(&site.number) && site.place().starts_with(&plan.only) {
+        if (plan.cases.are_tests() || reached.contains(&site.number)) && site.place().starts_with(&plan.only) {
             drawn.push((xxh3_64_with_seed(format!("{code} {repeat}").as_bytes(), plan.sample_seed), site));
         }
     }
@@ -87,12 +91,12 @@ fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'
     drawn.into_iter().take(plan.sample).map(|(_, site)| site).collect()
 }
 
-fn judge(mutation: u32, seeds: &[Run], tries: usize, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
+fn judge(mutation: u32, cases: &[Run], tries: usize, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
     let (mut reached, mut changed) = (0, 0);
-    for unchanged in seeds.iter().filter(|unchanged| unchanged.reached.contains(&mutation)).take(tries) {
+    for unchanged in cases.iter().filter(|unchanged| unchanged.reached.contains(&mutation)).take(tries) {
         let mutant = run(mutation, unchanged)?;
         if let Some(by) = mutant.noticed_by {
-            return Ok(Verdict::Caught { seed: unchanged.seed, by });
+            return Ok(Verdict::Caught { case: unchanged.case, by });
         }
         reached += 1;
         changed += usize::from(mutant.trace != unchanged.trace);
@@ -131,7 +135,7 @@ mod tests {
         Plan {
             sample,
             sample_seed,
-            seeds: 4,
+            cases: Cases::Seeds { simulator: "sim".into(), count: 4 },
             tries: 4,
             only: String::new(),
             jobs: NonZeroUsize::new(2).expect("not zero"),
@@ -140,21 +144,21 @@ mod tests {
 
     #[test]
     fn a_mutation_runs_on_the_passing_seeds_that_reach_it_until_one_fails() {
-        let unchanged = |seed| {
-            let reached = if seed == 1 { [].into() } else { [7].into() };
-            Ok(Run { seed, noticed_by: (seed == 0).then(|| "locks".into()), reached, ..Run::default() })
+        let unchanged = |case| {
+            let reached = if case == 1 { [].into() } else { [7].into() };
+            Ok(Run { case, noticed_by: (case == 0).then(|| "locks".into()), reached, ..Run::default() })
         };
         let baseline = Baseline::of(&plan(1, 1), &unchanged).expect("runs");
         assert_eq!(baseline.failed, [0]);
         let fails = |_, run: &Run| {
-            assert_eq!(run.seed, 2);
+            assert_eq!(run.case, 2);
             Ok(Run { noticed_by: Some("sales".into()), ..run.clone() })
         };
         assert_eq!(
             judge(7, &baseline.passed, 4, &fails).expect("runs"),
-            Verdict::Caught { seed: 2, by: "sales".into() }
+            Verdict::Caught { case: 2, by: "sales".into() }
         );
-        let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.seed as usize - 2), ..run.clone() });
+        let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.case as usize - 2), ..run.clone() });
         assert_eq!(judge(7, &baseline.passed, 4, &differs).expect("runs"), Verdict::Passed { reached: 2, changed: 1 });
         assert_eq!(judge(7, &baseline.passed, 1, &differs).expect("runs"), Verdict::Passed { reached: 1, changed: 0 });
     }

@@ -54,9 +54,8 @@ pub struct Site {
 }
 
 impl Site {
-    /// Returns whether the site is a mutation that counts for the score. The services count only for coverage.
     pub fn is_mutation(&self) -> bool {
-        !self.kind.is_branch() && !self.file.starts_with("services/")
+        !self.kind.is_branch()
     }
 
     pub fn place(&self) -> String {
