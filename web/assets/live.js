@@ -169,7 +169,10 @@ async function askForPage() {
   const here = new URL(location.href);
   here.searchParams.delete("done");
   if (done.what && Date.now() < done.until) here.searchParams.set("done", done.what);
+  const doneBefore = done;
   const found = await load(here);
+  // A form has got its response meanwhile. This page may be older than that one, and lacks its report.
+  if (done !== doneBefore) return refresh();
   if (!found || isAway(found.answer)) {
     isResting = true;
     if (!isPaused() && found?.answer.status !== 429) {

@@ -123,6 +123,36 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
     browser.close().await;
 }
 
+/// The page is requested again while a form is sent, and that response arrives after the form's.
+const LATE_REFRESH: &str = "
+    const [send, requested, shown] = [fetch, Promise.withResolvers(), Promise.withResolvers()];
+    window.renderings = [];
+    document.addEventListener('shown', () => shown.resolve(renderings.push(document.body.innerText)));
+    window.fetch = async (url, options) => {
+        const isForm = options.method === 'POST';
+        if (!isForm) requested.resolve();
+        const response = await send(url, options);
+        await (isForm ? requested : shown).promise;
+        return response;
+    };";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_refresh_keeps_the_report_of_a_form() {
+    let shop = Storefront::open(1).await;
+    shop.rule(json!({ "lock_ttl_ms": 100_000, "lock_extension_ms": 100_000 })).await;
+    let ticket = shop.ticket("Row E, seat 6", "20.00").await;
+    let (browser, _) = shop.buyer(DESK).await;
+    browser.go(&format!("/tickets/{ticket}")).await;
+    browser.css("#buy").await.click().await.expect("a click");
+    browser.wait_for("Time left to pay").await;
+    browser.run(LATE_REFRESH).await;
+    browser.press("I need more time").await;
+    browser.wait_for_script("return renderings.length >= 2").await;
+    let reports = browser.run("return renderings.slice(0, 2).map((it) => it.includes('You have more time'))").await;
+    assert_eq!(reports, json!([true, true]));
+    browser.close().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_is_led_to_their_bank_and_comes_back() {
     let shop = Storefront::open(1).await;
