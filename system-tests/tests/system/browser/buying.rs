@@ -127,7 +127,7 @@ async fn more_time_is_given_once_the_countdown_follows_and_then_it_is_over() {
 const LATE_REFRESH: &str = "
     const [send, requested, shown] = [fetch, Promise.withResolvers(), Promise.withResolvers()];
     window.renderings = [];
-    document.addEventListener('shown', () => shown.resolve(renderings.push(document.body.innerText)));
+    document.addEventListener('shown', () => shown.resolve(renderings.push(document.querySelector('#main').innerText)));
     window.fetch = async (url, options) => {
         const isForm = options.method === 'POST';
         if (!isForm) requested.resolve();
