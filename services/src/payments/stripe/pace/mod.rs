@@ -34,6 +34,8 @@ const CAPTURE_YIELD_MAX: Duration = Duration::from_secs(3);
 const INSTANCES_ASSUMED: usize = 2;
 /// The part of shared limits that is reported as usable, because payments do not arrive evenly.
 const SHARED_PART_USABLE: f64 = 0.9;
+/// The mean of a few hundred latencies errs by about 1 %, which must not cost a whole payment a second.
+const LATENCY_TOLERANCE: f64 = 1.02;
 /// The requests that a live account may have in progress: <https://docs.stripe.com/rate-limits#concurrency-limits>
 const IN_PROGRESS_MAX: usize = 50;
 /// After a 429, so many more places are left to other clients. One is taken back after each interval.
@@ -126,6 +128,12 @@ impl State {
     /// Returns how many requests all instances may have in progress.
     fn places(&self, now: Instant) -> usize {
         IN_PROGRESS_MAX - self.ceded(now).div_duration_f64(CEDED_INTERVAL).ceil() as usize
+    }
+
+    /// Returns whether a capture has used half of the time for which it yields. Soon it will delay buyers.
+    fn has_late_capture(&self, now: Instant) -> bool {
+        let first = self.waiting.iter().find(|(_, endpoint)| **endpoint == Endpoint::Capture);
+        first.is_some_and(|((due, _), _)| *due < now + CAPTURE_YIELD_MAX / 2)
     }
 
     /// Counts a request if it may be sent now. Otherwise returns the time of the next attempt, unless the state changes.
@@ -250,8 +258,9 @@ impl Pace {
         let usable = if state.instances.is_some() { SHARED_PART_USABLE } else { 1.0 };
         let by_rate = usable * per_window / WINDOW.as_secs_f64();
         let payment: Option<Duration> = PAYMENT.iter().map(|step| state.durations[*step as usize].mean()).sum();
-        let by_latency =
-            payment.filter(|_| state.is_live).map(|took| state.places(Instant::now()) as f64 / took.as_secs_f64());
+        let now = Instant::now();
+        let places = state.places(now) as f64 * if state.has_late_capture(now) { 1.0 } else { LATENCY_TOLERANCE };
+        let by_latency = payment.filter(|_| state.is_live).map(|took| places / took.as_secs_f64());
         (by_latency.map_or(by_rate, |rate| rate.min(by_rate)) as u32).max(1)
     }
 

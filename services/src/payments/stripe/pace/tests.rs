@@ -165,6 +165,17 @@ async fn the_reported_rate_follows_the_latency_and_buyers_hardly_wait_at_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_rate_just_below_a_whole_number_is_rounded_up_until_captures_are_late() {
+    let pace = Pace::new(25, 100).live();
+    futures_util::future::join_all((0..20).map(|_| pay(&pace, [300, 1_550, 800]))).await;
+    let _open = futures_util::future::join_all((0..50).map(|_| pace.enter(Endpoint::Confirm))).await;
+    let _capture = pace.wait(Endpoint::Capture);
+    assert_eq!(pace.payments_per_s(), 19, "50 places allow 18.9");
+    sleep(CAPTURE_YIELD_MAX * 2 / 3).await;
+    assert_eq!(pace.payments_per_s(), 18);
+}
+
+#[tokio::test(start_paused = true)]
 async fn requests_that_waited_for_places_still_keep_to_their_endpoints_rate() {
     let pace = Pace::new(25, 100).live();
     let open = futures_util::future::join_all((0..50).map(|_| pace.enter(Endpoint::Confirm))).await;
