@@ -168,7 +168,12 @@ fn no_threads(error: std::io::Error) -> Failure {
 fn execute(command: Command, log_format: LogFormat, otlp: Option<&str>, log: &LogQueue) -> Result<(), Failure> {
     let (spans, exporter) = traces::endpoint(otlp).map(|url| traces::open(&url)).transpose()?.unzip();
     install(log_format, log.clone(), spans);
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(no_threads)?;
+    // A service mostly waits. With more threads, each of its messages would wake another one.
+    let mut runtime = match command {
+        Command::Payments(_) | Command::Notifications(_) => tokio::runtime::Builder::new_current_thread(),
+        _ => tokio::runtime::Builder::new_multi_thread(),
+    };
+    let runtime = runtime.enable_all().build().map_err(no_threads)?;
     let result = runtime.block_on(async {
         if let Some(exporter) = exporter {
             tokio::spawn(exporter.run());

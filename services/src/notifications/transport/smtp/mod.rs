@@ -4,7 +4,7 @@
 //! final. After any other failure the email waits for an operator.
 //!
 //! Once the server has the final dot, it may deliver the email even if its reply takes minutes. So each step gets the
-//! timeout that RFC 5321, section 4.5.3.2, allows. The conversation runs to completion in its own thread, even if the
+//! timeout that RFC 5321, section 4.5.3.2, allows. The conversation runs to completion on a separate thread, even if the
 //! caller stops waiting.
 
 mod conversation;
@@ -12,12 +12,13 @@ mod places;
 mod rejection;
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use lettre::address::Envelope;
+use tokio::runtime::{Builder, Runtime};
 use tokio::sync::oneshot;
 
 use self::conversation::Server;
@@ -31,6 +32,13 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(600);
 const GREETING_DIVISOR: u32 = 20;
 /// The default number of concurrent connections. At 0.4 s for each email, they send 60 a second.
 pub const SMTP_CONNECTIONS: u16 = 24;
+
+/// The threads of conversations. A new thread for each would cost more than its email. The service's runtime would wait
+/// for its threads at exit, and this one is never shut down.
+static THREADS: LazyLock<Runtime> = LazyLock::new(|| {
+    let threads = Builder::new_current_thread().thread_name("smtp").max_blocking_threads(u16::MAX.into()).build();
+    threads.expect("a runtime without drivers opens no file")
+});
 
 /// An SMTP server.
 pub struct Smtp {
@@ -89,10 +97,9 @@ impl Smtp {
     /// Connects again if the last attempt could not. An email's own retry may be minutes away.
     pub async fn probe(&self) {
         let Some(envelope) = self.unconnected().clone() else { return };
-        let (server, (result_tx, result_rx)) = (self.server.clone(), oneshot::channel());
-        let thread =
-            std::thread::Builder::new().name("smtp".into()).spawn(move || result_tx.send(server.probe(&envelope)));
-        if thread.is_ok() && result_rx.await == Ok(true) && self.unconnected().take().is_some() {
+        let server = self.server.clone();
+        let greets = THREADS.spawn_blocking(move || server.probe(&envelope)).await;
+        if greets.unwrap_or(false) && self.unconnected().take().is_some() {
             self.note(&Ok(()));
         }
     }
@@ -101,22 +108,16 @@ impl Smtp {
         self.unconnected.lock().expect("nothing panics while it holds the envelope")
     }
 
-    /// Sends an email on a separate thread, which the process does not join at exit. Returns `None` if it has to wait for
-    /// one of the other connections.
+    /// Sends an email. Returns `None` if it has to wait for one of the other connections.
     async fn send_on_thread(&self, email: Email, place: Place<'_>) -> Option<Result<(), DeliveryError>> {
         let broken = || DeliveryError::Later("the email was not transmitted completely".into());
-        let ((ready_tx, ready_rx), (result_tx, result_rx)) = (oneshot::channel(), oneshot::channel());
+        let (ready_tx, ready_rx) = oneshot::channel();
         let (server, envelope) = (self.server.clone(), email.envelope().clone());
-        let conversation = move || {
-            // The receivers are gone if the service has stopped.
-            let _ =
-                result_tx.send(server.send(email.envelope(), email.bytes(), || ready_tx.send(()).unwrap_or_default()));
-        };
-        if std::thread::Builder::new().name("smtp".into()).spawn(conversation).is_err() {
-            return Some(Err(broken()));
-        }
+        // The receiver is gone if the service has stopped.
+        let on_ready = || ready_tx.send(()).unwrap_or_default();
+        let conversation = THREADS.spawn_blocking(move || server.send(email.envelope(), email.bytes(), on_ready));
         let is_rejected = self.watch_greeting(ready_rx, &envelope).await;
-        let result = result_rx.await.unwrap_or_else(|_| Err(broken()));
+        let result = conversation.await.unwrap_or_else(|_| Err(broken()));
         if matches!(result, Err(DeliveryError::Busy(_))) && place.withhold() {
             return None;
         }
