@@ -75,12 +75,12 @@ fn api(app: &App) -> Router {
     openapi::describe_with(routes);
     let routes = routes();
     let bodiless = Bodiless::of(routes.endpoints());
-    let (router, declared) = routes.into_router();
-    for (method, route, rules) in declared {
+    for (method, route, rules) in routes.declarations() {
         RequestMetrics::begin(middleware::known(&method), &route);
         app.routes.declare(method, &route, rules);
     }
-    router
+    routes
+        .into_router()
         .route_layer(from_fn_with_state(bodiless, no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)

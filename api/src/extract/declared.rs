@@ -68,16 +68,12 @@ pub type Declarations = Vec<(Method, String, RouteRules)>;
 
 /// Routes of the API.
 #[derive(Default)]
-pub struct ApiRoutes {
-    endpoints: Vec<Endpoint>,
-    declared: Declarations,
-}
+pub struct ApiRoutes(Vec<(Endpoint, RouteRules)>);
 
 impl ApiRoutes {
     /// Adds one handler, as `routes!(handler)`.
     pub fn route(mut self, endpoint: Endpoint, need: Need, load: Load) -> ApiRoutes {
-        self.declared.push((endpoint.method(), endpoint.path.clone(), RouteRules::new(need, load)));
-        self.endpoints.push(endpoint);
+        self.0.push((endpoint, RouteRules::new(need, load)));
         self
     }
 
@@ -94,33 +90,35 @@ impl ApiRoutes {
     }
 
     pub fn merge(mut self, other: ApiRoutes) -> ApiRoutes {
-        self.endpoints.extend(other.endpoints);
-        self.declared.extend(other.declared);
+        self.0.extend(other.0);
         self
     }
 
-    pub fn endpoints(&self) -> &[Endpoint] {
-        &self.endpoints
+    pub fn endpoints(&self) -> impl Iterator<Item = &Endpoint> {
+        self.0.iter().map(|(endpoint, _)| endpoint)
     }
 
-    pub fn into_router(self) -> (Router<App>, Declarations) {
-        let add = |router: Router<App>, it: Endpoint| Router::route(router, &it.path, it.router);
-        (self.endpoints.into_iter().fold(Router::new(), add), self.declared)
+    pub fn declarations(&self) -> Declarations {
+        self.0.iter().map(|(endpoint, rules)| (endpoint.method(), endpoint.path.clone(), *rules)).collect()
+    }
+
+    pub fn into_router(self) -> Router<App> {
+        self.0.into_iter().fold(Router::new(), |router, (it, _)| Router::route(router, &it.path, it.router))
     }
 
     /// Builds all operations and their schemas.
-    pub fn into_description(self) -> (OpenApi, Declarations) {
-        let add = |described: OpenApiRouter<App>, it: Endpoint| {
+    pub fn into_description(self) -> OpenApi {
+        let add = |described: OpenApiRouter<App>, (it, _): (Endpoint, RouteRules)| {
             let (mut schemas, mut paths, mut operation) = (Vec::new(), Paths::new(), (it.operation)());
             (it.schemas)(&mut schemas);
             operation.tags.get_or_insert_default().extend((it.tags)().into_iter().map(String::from));
             paths.add_path_operation(it.path, vec![it.method], operation);
             described.routes((schemas, paths, it.router))
         };
-        (self.endpoints.into_iter().fold(OpenApiRouter::new(), add).into_openapi(), self.declared)
+        self.0.into_iter().fold(OpenApiRouter::new(), add).into_openapi()
     }
 
     fn last(&mut self) -> &mut RouteRules {
-        &mut self.declared.last_mut().expect("a route comes first").2
+        &mut self.0.last_mut().expect("a route comes first").1
     }
 }

@@ -36,9 +36,9 @@ impl Members for Empty {
 }
 
 impl Bodiless {
-    pub fn of(endpoints: &[Endpoint]) -> Bodiless {
+    pub fn of<'a>(endpoints: impl Iterator<Item = &'a Endpoint>) -> Bodiless {
         let mut routes: HashMap<String, Vec<Operation>> = HashMap::new();
-        for endpoint in endpoints.iter().filter(|endpoint| !endpoint.method().is_safe()) {
+        for endpoint in endpoints.filter(|endpoint| !endpoint.method().is_safe()) {
             let described = (endpoint.operation)();
             if described.request_body.is_none() {
                 let operation = Operation { method: endpoint.method(), needs_caller: described.security.is_some() };

@@ -67,7 +67,8 @@ fn document(session_cookie: &'static str) -> Bytes {
     static DOCUMENTS: Mutex<BTreeMap<&str, Bytes>> = Mutex::new(BTreeMap::new());
     let encode = || {
         let describe = DESCRIBE.get().expect("the router sets it before it serves");
-        let (described, declared) = describe().into_description();
+        let routes = describe();
+        let (declared, described) = (routes.declarations(), routes.into_description());
         let mut document = serde_json::to_value(described).expect("an OpenAPI document has a JSON form");
         complete(&mut document, &declared);
         document["components"]["securitySchemes"]["session"]["name"] = json!(session_cookie);
