@@ -1,4 +1,5 @@
-//! What the HTML pages need besides the routes. They read and change the ledger only through those.
+//! What the HTML pages need besides the routes. Only through those do they change the ledger, or read
+//! more of it than the visitor's own account.
 
 pub use crate::extract::gate_token::GATE_TOKEN;
 pub use crate::routes::branding::DEFAULT_NAME as DEFAULT_SHOP_NAME;
@@ -36,7 +37,8 @@ pub mod search {
     pub use crate::routes::shows::matching::{FILLERS, INITIALS_MAX, MONTHS, WEEKDAYS, is_almost};
 }
 
-/// The sender of a request.
+/// The sender of a request, and their own account.
 pub mod session {
     pub use crate::extract::session::{Identity, cookies, identify, replace_cookie};
+    pub use crate::routes::users::CurrentAccount;
 }

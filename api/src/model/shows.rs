@@ -185,6 +185,12 @@ pub struct ShowView<'a> {
     /// The sections of the seating plan, in its order. Only `GET` of one show has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sections: Option<Vec<Cow<'a, str>>>,
+    /// `false` if its production has no other date that buyers see. Only `GET` of one organised show has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub other_dates: Option<bool>,
+    /// `false` if nobody resells a ticket for it. Only `GET` of one show has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resale_offers: Option<bool>,
     /// The tax rate of its new categories, in percent. Absent if it is 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_rate: Option<String>,

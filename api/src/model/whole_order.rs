@@ -7,6 +7,7 @@ use super::bookings::ReceiptView;
 use super::held::HeldView;
 use super::orders::OrderView;
 use super::payments::PaymentView;
+use super::shows::ShowView;
 use super::tickets::ChangeView;
 
 /// The email that confirms an order.
@@ -24,6 +25,9 @@ pub struct OrderEmail {
 #[serde(rename_all = "camelCase")]
 pub struct WholeOrder<'a> {
     pub order: OrderView<'a>,
+    /// The show that all its tickets are for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub show: Option<ShowView<'a>>,
     /// Its last payment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payment: Option<PaymentView<'a>>,

@@ -9,7 +9,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{
     Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
 };
-use holdfast_ledger::id::{OrderId, TicketId};
+use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -84,6 +84,12 @@ impl OrderDetails {
             details.names.extend(read.names);
         }
         details
+    }
+
+    /// Returns the show that all tickets are for.
+    pub fn only_show(&self) -> Option<ShowId> {
+        let show = self.tickets.values().next()?.show?;
+        self.tickets.values().all(|ticket| ticket.show == Some(show)).then_some(show)
     }
 
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<OrderDetails, StoreError> {

@@ -11,6 +11,7 @@ use http::StatusCode;
 
 use super::order_details::OrderDetails;
 use super::orders::owned;
+use super::shows::Detailed;
 use super::signed_ticket::HeldOrder;
 use super::{history, payments, receipts};
 use crate::app::{App, Ledger};
@@ -31,8 +32,8 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default().route(routes!(whole_order), Need::Read, Load::Exempt)
 }
 
-/// `GET /api/orders/:id/whole`: returns one of the caller's orders with its payment, tickets, history, receipts and
-/// address.
+/// `GET /api/orders/:id/whole`: returns one of the caller's orders with its show, payment, tickets, history, receipts
+/// and address.
 #[utoipa::path(
     get, path = "/api/orders/{id}/whole", tag = "orders", security(("session" = [])),
     params(ReadQuery),
@@ -46,13 +47,14 @@ async fn whole_order(
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "orderId")?;
     let find = |state: &Ledger| {
-        query::order(state, id)?.map(|order| Ok((Parts::read(state, &caller, id, &order)?, order))).transpose()
+        query::order(state, id)?.map(|order| Ok((Parts::read(&app, state, &caller, id, &order)?, order))).transpose()
     };
     let seen = app.read(freshness, find).await?;
     let (parts, order) = seen.value.unzip();
     let (order, parts) = (owned(order, &caller, seen.index)?, parts.expect("an owned order has been read"));
     let whole = WholeOrder {
         order: OrderView::new(id, &order, seen.now_ms, seen.extensions_max).with(&parts.details),
+        show: parts.show.as_ref().map(|show| show.view(None)),
         payment: parts.payment.as_ref().map(|(id, it)| PaymentView::for_payer(*id, it, &order, parts.attempts_left)),
         tickets: parts.held.iter().flat_map(|held| held.views(&app, false)).collect(),
         history: parts.history,
@@ -64,6 +66,7 @@ async fn whole_order(
 
 struct Parts {
     details: OrderDetails,
+    show: Option<Detailed>,
     payment: Option<(PaymentId, Payment)>,
     attempts_left: u32,
     held: Option<HeldOrder>,
@@ -73,13 +76,15 @@ struct Parts {
 }
 
 impl Parts {
-    fn read(state: &Ledger, caller: &Caller, id: OrderId, order: &Order) -> Result<Parts, StoreError> {
+    fn read(app: &App, state: &Ledger, caller: &Caller, id: OrderId, order: &Order) -> Result<Parts, StoreError> {
         let held = match order.status {
             OrderStatus::Complete => query::held_of_order(state, caller.signed_in.user, id, state.meta().now_ms)?,
             _ => None,
         };
+        let details = OrderDetails::read(state, &[(id, order)])?;
         Ok(Parts {
-            details: OrderDetails::read(state, &[(id, order)])?,
+            show: details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?,
+            details,
             payment: match order.payments.last() {
                 Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
                 None => None,

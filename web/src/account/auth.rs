@@ -113,7 +113,7 @@ async fn carry_out(
 ) -> Result<Response, PageError> {
     let set_cookie = signed_in.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
     let (page, action) = pending.form();
-    let visit = Visit::after_sign_in(pages, parts, set_cookie, (&format!("{page}{action}"), &page), false).await?;
+    let visit = Visit::after_sign_in(pages, parts, set_cookie, (&format!("{page}{action}"), &page)).await?;
     let PendingAction { origin, button } = pending;
     // If the cluster is unavailable, the error page offers to resubmit the button's form.
     let _ = visit.sent.set(button.fields().clone());

@@ -176,7 +176,11 @@ impl PageError {
 
 impl From<&ApiError> for PageError {
     fn from(fault: &ApiError) -> PageError {
-        PageError::new(fault.status(), fault.first().code, translated(fault.first().code, "", &fault.first().message))
+        let message = translated(fault.first().code, "", &fault.first().message);
+        PageError {
+            retry_after_s: fault.retry_after_s(),
+            ..PageError::new(fault.status(), fault.first().code, message)
+        }
     }
 }
 

@@ -32,9 +32,8 @@ pub struct Checkout {
 }
 
 impl Checkout {
-    /// Returns the checkout of an order, and its rule for refunds.
-    pub async fn of(visit: &Visit, order: &Order) -> (Checkout, String) {
-        let show = show_of(visit, order).await;
+    /// Returns the checkout of an order, and its rule for refunds. `show` is the one that all its tickets are for.
+    pub fn of(visit: &Visit, order: &Order, show: Option<Show>) -> (Checkout, String) {
         let has_one_event = show.is_some() || order.shared_event().is_some();
         let organised = show.as_ref().filter(|show| show.is_organised());
         let refund_rule = match organised {
@@ -59,15 +58,6 @@ impl Checkout {
         };
         (checkout, refund_rule)
     }
-}
-
-/// Returns the show that all tickets of an order are for.
-async fn show_of(visit: &Visit, order: &Order) -> Option<Show> {
-    let show = order.tickets.first()?.seat.show_id.as_ref()?;
-    if order.tickets.iter().any(|line| line.seat.show_id.as_ref() != Some(show)) {
-        return None;
-    }
-    visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()
 }
 
 fn items(order: &Order) -> Vec<Item> {

@@ -43,7 +43,7 @@ async fn begin(parts: Parts, visit: &Visit) -> Result<Option<Visit>, PageError> 
         response => response?,
     };
     let set_cookie = response.headers.get(header::SET_COOKIE).ok_or_else(PageError::ours)?;
-    Visit::after_sign_in(&visit.pages, parts, set_cookie, (&visit.path, visit.page()), true).await.map(Some)
+    Visit::after_sign_in(&visit.pages, parts, set_cookie, (&visit.path, visit.page())).await.map(Some)
 }
 
 #[derive(Template)]

@@ -218,13 +218,13 @@ fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
 async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
     visit.buyer()?;
     let (whole, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/whole", encoded(id)), &[]).await;
-    let WholeOrder { order, payment, tickets: bought, history, receipts, email } = whole?.json()?;
+    let WholeOrder { order, show, payment, tickets: bought, history, receipts, email } = whole?.json()?;
     let refresh_s = match order.status {
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
-    let (checkout, refund_rule) = Checkout::of(visit, &order).await;
+    let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
     let card_form = visit.card_form.clone().filter(|_| !order.is_free());
     let name = order.name.as_deref().unwrap_or_default();
     let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
@@ -232,7 +232,7 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         email,
         refund_rule,
         checkout,
-        chrome: Chrome::new(visit, "orders").paused(paused),
+        chrome: Chrome::new(visit, "orders").paused(paused).of_order(&bought),
         order,
         payment,
         bought,

@@ -15,7 +15,7 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Order, Ticket};
+use crate::ui::views::{Order, Show, Ticket};
 use crate::ui::visit::{Visit, go};
 
 /// The offers on a show's page.
@@ -35,11 +35,11 @@ pub struct ResaleOffers {
 }
 
 /// Returns the cheapest offers of a show, as far as this node knows.
-pub async fn resale_offers(visit: &Visit, show: &str) -> Result<ResaleOffers, PageError> {
-    if !visit.version.has_transfers() {
+pub async fn resale_offers(visit: &Visit, show: &Show) -> Result<ResaleOffers, PageError> {
+    if !visit.version.has_transfers() || !show.may_have_resale_offers {
         return Ok(ResaleOffers::default());
     }
-    match read(visit, show, &[("limit", ON_SHOW_PAGE), ("consistency", "stale")]).await {
+    match read(visit, &show.id, &[("limit", ON_SHOW_PAGE), ("consistency", "stale")]).await {
         Ok(offers) => {
             Ok(ResaleOffers { more: offers.more.as_ref().map(|_| format!("{}/resale", offers.show)), ..offers })
         }

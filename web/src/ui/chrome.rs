@@ -14,7 +14,9 @@ use http_body_util::{BodyExt, Limited};
 use super::brand::Brand;
 use super::contacts::Contacts;
 use super::form::is_secret;
+use super::held::{Group, Held};
 use super::locale::{self, LanguageLink};
+use super::next_shows::NextShows;
 use super::refusal_message::refusal_message;
 use super::reminders::Reminders;
 use super::state::Pages;
@@ -37,11 +39,13 @@ pub struct Chrome {
     here: &'static str,
     /// The cluster is unavailable. The page may be stale, and nothing can be bought.
     pub paused: bool,
+    /// Those that the page knows by itself, in place of the visit's.
+    reminders: Option<Reminders>,
 }
 
 impl Chrome {
     pub fn new(visit: &Visit, here: &'static str) -> Chrome {
-        Chrome { visit: visit.clone(), here, paused: visit.unsure.is_some() }
+        Chrome { visit: visit.clone(), here, paused: visit.unsure.is_some(), reminders: None }
     }
 
     /// Shows the notice that sales are paused. A page whose visitor could not be looked up always shows it, and reloads
@@ -77,7 +81,15 @@ impl Chrome {
     }
 
     pub fn reminders(&self) -> &Reminders {
-        &self.visit.reminders
+        self.reminders.as_ref().unwrap_or(&self.visit.reminders)
+    }
+
+    /// Takes the reminders of a guest's only order from the tickets that its page shows. The visit has read none.
+    pub fn of_order(self, tickets: &[Held]) -> Chrome {
+        let Some(viewer) = self.viewer().filter(|viewer| viewer.has_nothing_but(self.path())) else { return self };
+        let now_ms = self.visit.now_ms();
+        let shows = self.visit.pages.cache::<NextShows>().note(&viewer.id, &Group::all(tickets.to_vec()), now_ms);
+        Chrome { reminders: Some(Reminders::of_shows(shows, now_ms)), ..self }
     }
 
     /// Returns the URL of this page, without its query.

@@ -106,6 +106,10 @@ impl Reminders {
         Reminders { all, shows, now_ms }
     }
 
+    pub fn of_shows(shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
+        Reminders { all: Vec::new(), shows, now_ms }
+    }
+
     /// Returns the first reminders that lead to other pages than `here`, one for each page.
     pub fn elsewhere(&self, here: &str) -> Vec<&Reminder> {
         let mut others: Vec<&Reminder> = self.all.iter().filter(|reminder| reminder.page != here).collect();

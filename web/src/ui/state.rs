@@ -8,18 +8,28 @@ use axum::extract::MatchedPath;
 use holdfast_api::App;
 use http::Extensions;
 
-/// The state of every page's handler: the API that it is a client of.
+/// The state of every page's handler: the API that it is a client of. Each middleware clones it for each request.
 #[derive(Clone)]
-pub struct Pages {
+pub struct Pages(Arc<Shared>);
+
+pub struct Shared {
     /// All routes of the API, as a client outside would see them.
     pub api: Router,
     pub app: App,
     /// The route of the page that each route belongs to.
-    pub form_pages: Arc<BTreeMap<String, &'static str>>,
+    pub form_pages: BTreeMap<String, &'static str>,
     /// The pages of sellers and operators, which stay English.
-    back_office: Arc<BTreeSet<&'static str>>,
+    back_office: BTreeSet<&'static str>,
     /// What this node has read for all visitors, by type. So this file need not know the features that cache.
-    caches: Arc<RwLock<Extensions>>,
+    caches: RwLock<Extensions>,
+}
+
+impl std::ops::Deref for Pages {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        &self.0
+    }
 }
 
 impl Pages {
@@ -29,7 +39,7 @@ impl Pages {
         form_pages: BTreeMap<String, &'static str>,
         back_office: BTreeSet<&'static str>,
     ) -> Pages {
-        Pages { api, app, form_pages: Arc::new(form_pages), back_office: Arc::new(back_office), caches: Arc::default() }
+        Pages(Arc::new(Shared { api, app, form_pages, back_office, caches: RwLock::default() }))
     }
 
     pub fn is_back_office(&self, request: &Extensions) -> bool {

@@ -8,12 +8,11 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 use holdfast_api::app::card_form::CardForm;
 use holdfast_api::for_pages::csrf::{self, FormToken};
-use holdfast_api::for_pages::session::{self, Identity};
-use holdfast_ledger::id::UserId;
+use holdfast_api::for_pages::session::{self, CurrentAccount, Identity};
+use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::version::FIRST;
 use http::request::Parts;
 use http::{Extensions, HeaderValue, Method, Uri, header};
-use serde::Deserialize;
 
 use super::brand::Brand;
 use super::cache::Cached;
@@ -31,21 +30,45 @@ use crate::ui::workplace;
 pub type Fields = Arc<Vec<(String, String)>>;
 
 /// The account that is signed in.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone)]
 pub struct Viewer {
     pub id: String,
     pub email: String,
-    #[serde(default)]
-    pub roles: Vec<String>,
+    roles: Vec<&'static str>,
     /// They have no password, and can only buy. `email` is empty until they pay.
-    #[serde(default)]
     pub guest: bool,
     /// `None` for an account that may sell and is on no staff.
-    #[serde(default)]
     pub selling: Option<holdfast_api::model::organisers::StandingView>,
+    /// The number of a guest's orders and accepted tickets, if they have given at most one address.
+    purchases: Option<u32>,
 }
 
 impl Viewer {
+    /// Returns the sender of a request, who may act for the organiser that `api` names.
+    async fn of(pages: &Pages, api: &Api, identity: &Identity) -> Result<Option<Viewer>, PageError> {
+        let caller = match identity {
+            Identity::SignedIn(caller) => caller.of_page(api.organiser()),
+            Identity::Unknown(error) => return Err(error.into()),
+            Identity::Anonymous | Identity::Service(_) => return Ok(None),
+        };
+        let account =
+            CurrentAccount::of(&pages.app, caller.as_ref()).await.map_err(|error| PageError::from(&error))?.value;
+        Ok(account.map(|account| Viewer {
+            id: account.id.to_string(),
+            email: account.email,
+            roles: account.roles,
+            guest: account.guest == Some(true),
+            selling: account.selling,
+            purchases: account.purchases,
+        }))
+    }
+
+    /// Returns whether there is nothing to remind of on the page at `path`: a guest has nothing but what it shows.
+    pub fn has_nothing_but(&self, path: &str) -> bool {
+        let is_of_order = || path.strip_prefix("/orders/").is_some_and(|id| id.parse::<OrderId>().is_ok());
+        self.purchases == Some(0) || self.purchases == Some(1) && is_of_order()
+    }
+
     /// Returns the organiser for whom a member of staff works by default, who may be themselves.
     fn chosen_organiser(&self) -> Option<UserId> {
         let staff_of =
@@ -60,7 +83,7 @@ impl Viewer {
 
     /// Returns whether the account may also use their forms.
     pub fn is_admin(&self) -> bool {
-        self.roles.iter().any(|role| role == "operator-admin")
+        self.roles.contains(&"operator-admin")
     }
 }
 
@@ -125,18 +148,10 @@ impl std::ops::Deref for Visit {
     }
 }
 
-#[derive(Deserialize)]
-struct Current {
-    #[serde(rename = "currentUser")]
-    current_user: Option<Viewer>,
-}
-
 /// Opens the visit for handlers, and passes it to the outer middleware.
 pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> Response {
     let (mut parts, body) = request.into_parts();
-    // A payment nearly always redirects, and the checkout that a rejected one shows is better without distractions.
-    let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
-    let visit = Visit::new(&pages, &parts, form_page(&pages, &parts.extensions, parts.uri.path()), !is_payment).await;
+    let visit = Visit::new(&pages, &parts, form_page(&pages, &parts.extensions, parts.uri.path())).await;
     workplace::take(&mut parts.uri);
     parts.extensions.insert(visit.clone());
     let mut response = next.run(Request::from_parts(parts, body)).await;
@@ -152,20 +167,14 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
 }
 
 impl Visit {
-    async fn new(pages: &Pages, parts: &Parts, form_page: &str, needs_reminders: bool) -> Visit {
+    async fn new(pages: &Pages, parts: &Parts, form_page: &str) -> Visit {
         let api = Api::new(pages.api.clone(), parts);
         let version = ClusterVersion::from(pages.app.cluster_version());
         api.act_for(workplace::take(&mut parts.uri.clone()).filter(|_| version.has_named_organisers()));
         let identity = parts.extensions.get::<Identity>().cloned().unwrap_or(Identity::Anonymous);
-        let (viewer, unsure) = match identity {
-            Identity::Anonymous => (None, None),
-            _ => match api.get("/api/users/currentuser").json::<Current>().await {
-                Ok(found) => (found.current_user, None),
-                Err(error) => {
-                    let is_ours = error.is_transient() || error.status.is_server_error();
-                    (None, is_ours.then_some(error))
-                }
-            },
+        let (viewer, unsure) = match Viewer::of(pages, &api, &identity).await {
+            Ok(viewer) => (viewer, None),
+            Err(error) => (None, Some(error).filter(|error| error.is_transient() || error.status.is_server_error())),
         };
         if version.has_named_organisers() && api.organiser().is_none() {
             api.act_for(viewer.as_ref().and_then(Viewer::chosen_organiser));
@@ -175,7 +184,9 @@ impl Visit {
             api.set_cookie(cookie);
         }
         let now_ms = pages.app.now_s() * 1_000;
-        let reminders = match viewer.as_ref().filter(|_| needs_reminders) {
+        // A payment nearly always redirects, and the checkout that a rejected one shows is better without distractions.
+        let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
+        let reminders = match viewer.as_ref().filter(|it| !is_payment && !it.has_nothing_but(parts.uri.path())) {
             Some(viewer) => {
                 let shows = pages.cache::<NextShows>().of(&api, &viewer.id, now_ms).await;
                 Reminders::read(&api, !viewer.guest, shows, now_ms).await
@@ -195,19 +206,18 @@ impl Visit {
     }
 
     /// Opens the visit of a form for `path` that is submitted in the same request as the sign-in. `set_cookie` has the
-    /// new session. A user who `is_new` has nothing to be reminded of.
+    /// new session.
     pub async fn after_sign_in(
         pages: &Pages,
         mut parts: Parts,
         set_cookie: &HeaderValue,
         (path, form_page): (&str, &str),
-        is_new: bool,
     ) -> Result<Visit, PageError> {
         parts.uri = path.parse().map_err(|_| PageError::no_page())?;
         session::replace_cookie(&mut parts.headers, set_cookie);
         let identity = session::identify(&pages.app, &parts).await;
         parts.extensions.insert(identity);
-        Ok(Visit::new(pages, &parts, form_page, !is_new).await)
+        Ok(Visit::new(pages, &parts, form_page).await)
     }
 
     /// Returns the visit of a request for a page.

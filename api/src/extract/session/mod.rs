@@ -97,6 +97,11 @@ impl Caller {
         Caller { signed_in: SignedIn { user, epoch, ..self.signed_in }, ..self }
     }
 
+    /// Returns the caller of a page, whose URL may name an organiser. Only a cookie signs in to pages.
+    pub fn of_page(self, organiser: Option<UserId>) -> Option<Caller> {
+        self.by_cookie.then_some(Caller { workplace: organiser.map_or(Workplace::Chosen, Workplace::Named), ..self })
+    }
+
     /// Returns the caller with the organiser that their request names. A key can only name its own.
     fn for_organiser(self, headers: &HeaderMap) -> Result<Caller, ApiError> {
         let Some(named) = headers.get(ORGANISER_ID) else { return Ok(self) };

@@ -3,13 +3,14 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Category, Permission};
+use holdfast_ledger::entities::{Category, Permission, ShowStatus};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode, header};
+use serde_json::value::{RawValue, to_raw_value};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::body::ShowBody;
@@ -28,8 +29,11 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
+/// If a production has more dates than this, some of them are taken to be public.
+const DATES_CHECKED_MAX: usize = 4;
+
 /// A show with its categories.
-struct Detailed {
+pub struct Detailed {
     stocked: StockedShow,
     categories: Vec<(CategoryId, Category)>,
     seller: Option<crate::model::organisers::SellerView>,
@@ -39,7 +43,12 @@ struct Detailed {
 }
 
 impl Detailed {
-    fn read(app: &App, state: &Ledger, id: ShowId, reader: Option<&Caller>) -> Result<Option<Detailed>, StoreError> {
+    pub fn read(
+        app: &App,
+        state: &Ledger,
+        id: ShowId,
+        reader: Option<&Caller>,
+    ) -> Result<Option<Detailed>, StoreError> {
         let Some(show) = visible(state, id, reader)? else { return Ok(None) };
         let categories = query::categories(state, &show)?;
         let is_staff = match reader.zip(show.organiser) {
@@ -60,7 +69,7 @@ impl Detailed {
     }
 
     /// Returns the show as its reader sees it, who has given `code`.
-    fn view(&self, code: Option<&str>) -> ShowView<'_> {
+    pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
         let mut view = ShowView::new(&self.stocked);
         view.seller.clone_from(&self.seller);
         let audience = Audience { is_staff: self.is_staff, sees_codes: self.sees_codes, code, now_ms: self.now_ms };
@@ -71,10 +80,23 @@ impl Detailed {
         view
     }
 
-    /// Returns the entity tag of a view. The stock changes without a new version.
-    fn tag(&self, view: &ShowView) -> Tag {
-        let shown = serde_json::to_vec(view).expect("our views have a JSON form");
-        Tag::of(self.stocked.show.version).with(&[xxh3_64(&shown)])
+    /// Returns whether it may have other dates, if it is organised, and whether it may have resale offers.
+    fn related(&self, state: &Ledger) -> Result<(Option<bool>, bool), StoreError> {
+        let StockedShow { id, show, .. } = &self.stocked;
+        let dates = query::dates_of_production(state, show, 0, None, DATES_CHECKED_MAX)?;
+        let has_dates = dates.rows.iter().any(|(other, date)| other != id && date.status != ShowStatus::Draft);
+        let offers = query::resale_offers(state, *id, self.now_ms, None, 1)?;
+        Ok((
+            show.organiser.map(|_| has_dates || dates.next.is_some()),
+            !offers.rows.is_empty() || offers.next.is_some(),
+        ))
+    }
+
+    /// Returns a view's JSON and its entity tag. The stock changes without a new version.
+    fn tagged(&self, view: &ShowView) -> (Box<RawValue>, Tag) {
+        let shown = to_raw_value(view).expect("our views have a JSON form");
+        let tag = Tag::of(self.stocked.show.version).with(&[xxh3_64(shown.get().as_bytes())]);
+        (shown, tag)
     }
 }
 
@@ -94,15 +116,20 @@ pub async fn show(
 ) -> Result<Response, ApiError> {
     let id = path_id(&id, "id")?;
     let code = given.checked(&app, limited, id).await?;
-    let seen = found(app.read(freshness, |state| Detailed::read(&app, state, id, identity.caller())).await?)?;
-    let sections = app.sections.of(&app.node, id, seen.value.stocked.show.segments).await?;
-    let mut view = seen.value.view(code);
+    let find = |state: &Ledger| {
+        let detailed = Detailed::read(&app, state, id, identity.caller())?;
+        detailed.map(|detailed| Ok((detailed.related(state)?, detailed))).transpose()
+    };
+    let seen = found(app.read(freshness, find).await?)?;
+    let ((other_dates, resale_offers), detailed) = seen.value;
+    let sections = app.sections.of(&app.node, id, detailed.stocked.show.segments).await?;
+    let mut view = ShowView { other_dates, resale_offers: Some(resale_offers), ..detailed.view(code) };
     view.sections = Some(sections.names().into_iter().map(Into::into).collect());
-    let tag = seen.value.tag(&view);
+    let (shown, tag) = detailed.tagged(&view);
     if let Some(response) = tag.not_modified(&headers, seen.index) {
         return Ok(response);
     }
-    let mut response = json(StatusCode::OK, &view, seen.index);
+    let mut response = json(StatusCode::OK, &shown, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)
 }
@@ -202,7 +229,7 @@ pub async fn changed(
 ) -> Result<Response, ApiError> {
     let seen = found(app.read_own(done.index, |state| Detailed::read(app, state, id, Some(caller))).await?)?;
     let mut view = seen.value.view(None);
-    let tag = seen.value.tag(&view);
+    let (_, tag) = seen.value.tagged(&view);
     view.kept_dates = done.reply.split_kept().1.to_vec();
     let mut response = json(status, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());

@@ -28,7 +28,7 @@ mod view;
 mod visibility;
 mod waiting_list;
 
-pub use details::show;
+pub use details::{Detailed, show};
 pub use visibility::{as_seen_by, visible, visible_ticket};
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};

@@ -85,6 +85,8 @@ impl<'a> ShowView<'a> {
             successor_id: show.successor,
             categories: None,
             sections: None,
+            other_dates: None,
+            resale_offers: None,
             tax_rate: show.tagged.tax_rate.map(|rate| rate.to_string()),
             kept_dates: Vec::new(),
         }

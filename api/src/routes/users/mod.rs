@@ -9,6 +9,7 @@ mod account;
 mod agent;
 mod claim;
 mod credentials;
+mod current;
 mod email_links;
 mod emails;
 mod guesses;
@@ -23,6 +24,7 @@ mod sign_in;
 pub use agent::label as agent_label;
 pub use claim::new_operator_token;
 pub use credentials::{account_at, check_older_forms, email_refused, new_email};
+pub use current::CurrentAccount;
 pub use email_links::mailed_link;
 pub use guests::{given_address, guest_link};
 
@@ -36,7 +38,7 @@ pub fn routes() -> ApiRoutes {
         .takes_credentials()
         .route(routes!(sign_in::sign_out), Need::SignIn, Load::Exempt)
         .route(routes!(sign_in::refresh), Need::SignIn, Load::Exempt)
-        .route(routes!(sign_in::current_user), Need::Nothing, Load::Exempt)
+        .route(routes!(current::current_user), Need::Nothing, Load::Exempt)
         .route(routes!(guests::begin), Need::SignIn, Load::Begin)
         .takes_credentials()
         .route(routes!(guests::resume), Need::SignIn, Load::Exempt)

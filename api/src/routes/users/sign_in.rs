@@ -1,4 +1,4 @@
-//! Signing up, in and out, refreshing a token, and the current user.
+//! Signing up, in and out, and refreshing a token.
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -10,7 +10,6 @@ use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::account::{account_of, role_names};
 use super::agent;
 use super::credentials::{
     BAD_EMAIL, account_at, check_older_forms, known_email, new_email, new_password, present_password, session_of,
@@ -22,8 +21,6 @@ use crate::app::{App, Done, RefusedCommand};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::session::{self, Identity};
-use crate::model::organisers::StandingView;
-use crate::routes::organisers::views::standing;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Raw};
 use crate::wire::headers::json;
@@ -187,60 +184,4 @@ pub async fn sign_out(State(app): State<App>, identity: Identity, headers: Heade
     }
     let cookie = [(header::SET_COOKIE, session::cookie_cleared(&app))];
     Ok((cookie, axum::Json(serde_json::Map::new())).into_response())
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = CurrentAccount)]
-struct Current<'a> {
-    #[schema(value_type = EntityId)]
-    id: UserId,
-    email: &'a str,
-    /// When the token was issued, in seconds since the Unix epoch. For an API key, the current time.
-    iat: u64,
-    /// Any of `buyer`, `seller`, `operator-read` and `operator-admin`.
-    roles: Vec<&'static str>,
-    /// Whether the email address is verified.
-    verified: bool,
-    /// Present and true for a guest, whose `email` is empty until they pay.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    guest: Option<bool>,
-    /// Present for an account that has listings, that is on a staff, or that the shop's policy does not let sell.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    selling: Option<&'a StandingView>,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = CurrentUser)]
-pub(super) struct Body<'a> {
-    #[serde(rename = "currentUser")]
-    current_user: Option<Current<'a>>,
-}
-
-/// `GET /api/users/currentuser`: returns the signed-in user, or null.
-#[utoipa::path(
-    get, path = "/api/users/currentuser", tag = "users", security((), ("session" = [])),
-    responses((status = 200, description = "The signed-in user, or null", body = Body))
-)]
-pub async fn current_user(State(app): State<App>, identity: Identity) -> Result<Response, ApiError> {
-    let caller = match &identity {
-        Identity::SignedIn(caller) => Some(caller),
-        Identity::Unknown(error) => return Err(error.clone()),
-        _ => None,
-    };
-    let find = |state: &crate::app::Ledger| {
-        let Some(caller) = caller else { return Ok(None) };
-        let Some((user, personal)) = account_of(state, caller.signed_in.user)? else { return Ok(None) };
-        Ok(Some((standing(state, caller.principal(), &user)?, user, personal)))
-    };
-    let seen = app.read(Consistency::Stale, find).await?;
-    let current_user = caller.zip(seen.value.as_ref()).map(|(caller, (selling, user, personal))| Current {
-        id: caller.signed_in.user,
-        email: &personal.email,
-        iat: caller.issued_s,
-        roles: role_names(user),
-        verified: user.verified,
-        guest: user.guest.map(|_| true),
-        selling: selling.as_ref(),
-    });
-    Ok(json(StatusCode::OK, &Body { current_user }, seen.index))
 }

@@ -258,6 +258,10 @@ impl ApiError {
         self.0.status
     }
 
+    pub fn retry_after_s(&self) -> Option<u64> {
+        self.0.retry_after_s
+    }
+
     /// Returns whether the command may or may not have been applied.
     pub fn is_outcome_unknown(&self) -> bool {
         self.0.outcome_unknown

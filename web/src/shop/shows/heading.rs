@@ -43,11 +43,13 @@ impl Heading {
             organiser: show.seller_name().into(),
             is_cancelled: show.is_cancelled(),
             // Without them, the page still sells the show's own tickets.
-            resale: resale_offers(visit, &show.id).await.unwrap_or_default(),
+            resale: resale_offers(visit, show).await.unwrap_or_default(),
             ..Heading::of_card(Card::of(show))
         };
         // The page works without the other dates.
-        if let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await {
+        if show.may_have_other_dates
+            && let Ok((mut dates, next)) = dates::coming(visit, show, DATES, "").await
+        {
             dates.retain(|date| date.id != show.id);
             heading.card.dates = dates::cards(visit, &dates, code).await;
             heading.has_more_dates = next.is_some();

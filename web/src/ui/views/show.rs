@@ -148,6 +148,9 @@ pub struct Show {
     /// Lists have neither categories nor sections.
     pub categories: Vec<Category>,
     pub sections: Vec<String>,
+    /// These are `false` only if the lists are known to be empty.
+    pub may_have_other_dates: bool,
+    pub may_have_resale_offers: bool,
 }
 
 impl From<CategoryView<'_>> for Category {
@@ -216,6 +219,8 @@ impl From<ShowView<'_>> for Show {
             successor_id: view.successor_id.map(|id| id.to_string()),
             categories: view.categories.into_iter().flatten().map(Category::from).collect(),
             sections: view.sections.into_iter().flatten().map(Cow::into_owned).collect(),
+            may_have_other_dates: view.other_dates != Some(false),
+            may_have_resale_offers: view.resale_offers != Some(false),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::{Client, PASSWORD, new_email};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::shows::{Show, segment};
@@ -123,6 +123,24 @@ async fn every_page_leads_to_the_ticket_on_the_day_of_its_show_only() {
     // A copy of this page may be shown days later, so it has the later bar too.
     let list = browser.get("/my/tickets").await.is(200).has(&bar(&tonight)).has(&bar(&later));
     assert_eq!(list.html.matches(" hidden><span class=\"wrap\">").count(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_page_of_a_guests_order_has_the_bars_of_all_their_orders() {
+    let mut show = Show::draft(&Client::new().await, json!({ "startsAt": in_hours(2) })).await;
+    show.category(json!({"name": "Floor", "price": 20, "capacity": 10})).await;
+    show.publish().await;
+    let (guest, here) = (Browser::new(), format!("/shows/{}", show.id));
+    let today = format!("class=\"today\" href=\"/my/tickets/{}\"", show.id);
+    let first = guest.hold(&here, "best").await;
+    guest.get(&first).await.is(200).has_not(&today).has_not("You hold");
+    guest.get("/").await.is(200).has("You hold");
+    let payment = [("token", "tok_visa"), ("email", &new_email())];
+    guest.submit(&first, &format!("{first}/pay"), &payment).await.is(303);
+    guest.get(&first).await.is(200).has(&today).has("Show 2 tickets");
+    let second = guest.hold(&here, "best").await;
+    guest.get(&second).await.is(200).has(&today);
+    guest.get(&first).await.is(200).has(&today).has("You hold");
 }
 
 #[tokio::test(start_paused = true)]
