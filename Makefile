@@ -52,7 +52,7 @@ unexport MAKEFLAGS
 
 .PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test mutants mutants-ledger
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
-.PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost bench-provider
+.PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -205,10 +205,6 @@ bench-orders: bench-build
 # Counts what a lock and a purchase cost.
 bench-cost: bench-build
 	"$(RELEASE)/holdfast" bench cost --holdfast "$(MEASURED)" $(WRITE)
-
-# Prints the purchases per second that one and three payments services get from a test double with the limits of Stripe.
-bench-provider: tools-payments
-	$(IGNORED_TESTS) -E 'test(measure_purchases_within_stripes_limits)'
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup

@@ -1,7 +1,5 @@
 //! Tests of several instances of the payments service, which divide the payments and Stripe's rate limit.
 
-use std::time::Instant;
-
 use futures_util::future::join_all;
 use futures_util::{StreamExt, stream};
 use serde_json::{Value, json};
@@ -95,25 +93,4 @@ async fn one_instance_uses_the_shared_limits_and_a_standby_takes_over_when_it_is
     shop.charge(&locks).await;
     shop.counts_instances(2).await;
     shop.is_reconciled(&locks, 60).await;
-}
-
-/// `make bench-provider`
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "a benchmark"]
-async fn measure_purchases_within_stripes_limits() {
-    const BUYERS: usize = 600;
-    println!(
-        "| instances | buyers | purchases per second | requests per purchase | rejected with 429 |\n|---|---|---|---|---|"
-    );
-    for instances in [1, 3] {
-        let shop = Shop::live(1, instances, &[]).await;
-        let locks = shop.locks(BUYERS).await;
-        let (before, begun) = (shop.requests(|_| true).await.len(), Instant::now());
-        shop.charge(&locks).await;
-        let per_s = BUYERS as f64 / begun.elapsed().as_secs_f64();
-        let each = (shop.requests(|_| true).await.len() - before) as f64 / BUYERS as f64;
-        let rejected = shop.requests(|row| row["status"] == 429).await.len();
-        println!("| {instances} | {BUYERS} | {per_s:.1} | {each:.2} | {rejected} |");
-        shop.is_reconciled(&locks, 0).await;
-    }
 }

@@ -14,10 +14,14 @@ use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::Command;
 use tokio::time::{Instant, sleep, sleep_until};
 
+use super::meter::{Counts, Quantity};
+use super::report::form;
+use crate::commands::bench::prepare::TIMEOUT;
 use crate::commands::bench::sale::buyer::{Buyer, HOLDER_TIMEOUT, PARTY};
 use crate::commands::bench::sale::report::table;
 use crate::commands::bench::sale::site::{Role, Site};
 use crate::commands::bench::sale::stadium;
+use crate::commands::top::scrape::Scraper;
 use crate::failure::Failure;
 
 const BUYERS_PER_SECOND: u32 = 16;
@@ -34,9 +38,11 @@ pub async fn measure(site: &Site, buyers: u32, dir: &Path) -> Result<String, Fai
         let (switches, messages) = counts.ok_or_else(|| Failure::failed("the kernel's counters cannot be read"))?;
         Ok::<_, Failure>([site.cpu_us().total(), switches, messages])
     };
-    let before = read()?;
+    let mut scraper = Scraper::new(&site.operators(), TIMEOUT)?;
+    let (served_before, before) = (Counts::of_nodes(&mut scraper).await?, read()?);
     sell(site, &show, buyers).await?;
-    let after = read()?;
+    let (after, mut served) = (read()?, Counts::of_nodes(&mut scraper).await?);
+    served.add(&served_before, -1.0);
     let summary = traced(site, &dir.join("system-calls"), sell(site, &show, buyers)).await?;
     let rows = [
         ("CPU time, in µs", after[0].saturating_sub(before[0])),
@@ -46,10 +52,11 @@ pub async fn measure(site: &Site, buyers: u32, dir: &Path) -> Result<String, Fai
         ("messages over TCP", after[2] - before[2]),
     ];
     let header = vec![format!("three nodes, {BUYERS_PER_SECOND} buyers a second"), "whole purchase".into()];
-    Ok(table(
-        header,
-        rows.into_iter().map(|(title, count)| vec![title.into(), format!("{:.0}", count as f64 / f64::from(buyers))]),
-    ))
+    let row =
+        |title: &str, count: f64, decimals| vec![title.into(), format!("{:.decimals$}", count / f64::from(buyers))];
+    let requests = [Quantity::Commands, Quantity::ServiceRequests, Quantity::OtherRequests];
+    let requests = requests.into_iter().map(|quantity| row(form(quantity).0, served.0[&quantity], 1));
+    Ok(table(header, rows.into_iter().map(|(title, count)| row(title, count as f64, 0)).chain(requests)))
 }
 
 async fn sell(site: &Site, show: &str, buyers: u32) -> Result<(), Failure> {

@@ -59,6 +59,16 @@ impl Counts {
         Counts(self.0.iter().map(|(quantity, count)| (*quantity, count * factor)).collect())
     }
 
+    /// Returns the sums of the nodes' metrics.
+    pub async fn of_nodes(scraper: &mut Scraper) -> Result<Counts, Failure> {
+        let mut counts = Counts::default();
+        for node in scraper.scrape(None).await.nodes {
+            let metrics = node.figures.ok_or_else(|| Failure::unreachable("a node's metrics cannot be read"))?;
+            counts.add(&Counts::of_metrics(&metrics), 1.0);
+        }
+        Ok(counts)
+    }
+
     fn of_metrics(metrics: &MetricValues) -> Counts {
         let of_services = metrics.sum_with_label(REQUESTS, "route=\"/api/services/");
         Counts(BTreeMap::from([
@@ -88,7 +98,7 @@ impl<'a> Meter<'a> {
         callgrind: &'a Callgrind,
         profiles: Option<PathBuf>,
     ) -> Result<Meter<'a>, Failure> {
-        let scraper = Scraper::new(&[site.operator()], TIMEOUT)?;
+        let scraper = Scraper::new(&site.operators(), TIMEOUT)?;
         let mut meter = Meter { site, callgrind, scraper, profiles, idle: Counts::default() };
         sleep(SETTLING).await;
         let waiting = async {
@@ -123,7 +133,7 @@ impl<'a> Meter<'a> {
         name: &str,
         work: impl Future<Output = Result<(), Failure>>,
     ) -> Result<(Counts, Duration), Failure> {
-        let mut before = self.read_metrics().await?;
+        let mut before = Counts::of_nodes(&mut self.scraper).await?;
         self.take_profiles(None).await?;
         before.add(&self.read_allocated()?, 1.0);
         let started = Instant::now();
@@ -132,15 +142,9 @@ impl<'a> Meter<'a> {
         let mut counts = self.take_profiles(Some(name)).await?;
         let took = started.elapsed();
         counts.add(&self.read_allocated()?, 1.0);
-        counts.add(&self.read_metrics().await?, 1.0);
+        counts.add(&Counts::of_nodes(&mut self.scraper).await?, 1.0);
         counts.add(&before, -1.0);
         Ok((counts, took))
-    }
-
-    async fn read_metrics(&mut self) -> Result<Counts, Failure> {
-        let sample = self.scraper.scrape(None).await;
-        let metrics = sample.best().and_then(|node| node.figures.as_ref());
-        metrics.map(Counts::of_metrics).ok_or_else(|| Failure::unreachable("the node's metrics cannot be read"))
     }
 
     /// Returns the processes that run under Callgrind.

@@ -42,7 +42,7 @@ fn instructions(counts: &Counts) -> f64 {
 }
 
 /// Returns the title of a row, its unit, and its decimals.
-fn form(quantity: Quantity) -> (&'static str, f64, usize) {
+pub fn form(quantity: Quantity) -> (&'static str, f64, usize) {
     match quantity {
         Quantity::Instructions(Role::Payments) => ("… of payments", 1e6, 2),
         Quantity::Instructions(Role::Notifications) => ("… of notifications", 1e6, 2),

@@ -184,6 +184,11 @@ impl Site {
         self.processes.cluster().members[0].operator.to_string()
     }
 
+    /// Returns the operator addresses of all nodes.
+    pub fn operators(&self) -> Vec<String> {
+        self.processes.cluster().members.iter().map(|node| node.operator.to_string()).collect()
+    }
+
     /// Returns the CPU time so far; none on a system that does not report it.
     pub fn cpu_us(&self) -> CpuUs {
         let mut cpu = CpuUs::default();
