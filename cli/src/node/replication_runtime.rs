@@ -10,7 +10,7 @@ use std::time::Duration;
 use holdfast_raft::node::{Node, Options, StartError};
 use tokio::runtime::{Builder, Handle, Runtime};
 
-/// The threads only pass messages on, because long entries and the disks get other threads. A message wakes an idle one too,
+/// The threads only pass messages on, because apply and the disks get other threads. A message wakes an idle one too,
 /// so they are few.
 const CORES_PER_THREAD: usize = 2;
 const THREADS_MAX: usize = 4;

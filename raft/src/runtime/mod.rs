@@ -10,7 +10,6 @@
 //! Our code takes `tokio` from the workspace, which is the simulator's facade. Only channels that wake several tasks
 //! (`watch`) must come from here.
 
-use std::cell::Cell;
 use std::future::Future;
 
 use openraft_rt::{AsyncRuntime, Watch};
@@ -69,24 +68,6 @@ pub fn in_place<T>(call: impl FnOnce() -> T) -> T {
 #[cfg(madsim)]
 pub fn in_place<T>(call: impl FnOnce() -> T) -> T {
     call()
-}
-
-thread_local! {
-    static IS_BRIEF: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Runs `call`, which computes little and must not panic, without the change of threads that [`in_place`] costs. A read
-/// in it that needs the disk goes through [`in_place`] by itself.
-pub fn briefly<T>(call: impl FnOnce() -> T) -> T {
-    IS_BRIEF.set(true);
-    let result = call();
-    IS_BRIEF.set(false);
-    result
-}
-
-/// Returns whether the caller runs within [`briefly`], so that other tasks wait for its thread.
-pub fn is_brief() -> bool {
-    IS_BRIEF.get()
 }
 
 /// The runtime on which a node was started. Clients call the node from another runtime, and a task that they spawned

@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use futures_util::{Stream, TryStreamExt};
-use holdfast_ledger::command::{Batch, Command};
+use holdfast_ledger::command::Batch;
 use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::storage::codec::CodecError;
@@ -35,9 +35,6 @@ use crate::witness::{self, Step};
 
 type Snapshot = SnapshotOf<TypeConfig, SnapshotFiles>;
 
-/// So many steps of purchases take a few milliseconds, for which heartbeats can wait.
-const BRIEF_COMMANDS_MAX: usize = 64;
-
 /// The state machine that openraft drives. Each state has one.
 pub struct StateMachine {
     shared: Arc<Shared>,
@@ -45,14 +42,12 @@ pub struct StateMachine {
     /// The times at which entries reach each stage, if they are recorded.
     stages: Option<Arc<Stages>>,
     checks_sequence: bool,
-    /// The number of commands in the entries of this call of `apply` so far.
-    commands: usize,
 }
 
 impl StateMachine {
     pub(super) fn new(shared: Arc<Shared>) -> StateMachine {
         let flushes = shared.flushes.subscribe();
-        StateMachine { shared, flushes, stages: None, checks_sequence: false, commands: 0 }
+        StateMachine { shared, flushes, stages: None, checks_sequence: false }
     }
 
     /// Returns the machine with a record of the times at which it applies entries.
@@ -72,7 +67,7 @@ impl StateMachine {
     }
 
     /// Applies an entry, and records its time and duration.
-    fn apply_timed(&mut self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
+    fn apply_timed(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
         let index = entry.log_id.index();
         if let Some(next) = self.next_index().filter(|next| *next != index) {
             return Err(StorageFault::Replication(format!("entry {index} was to be applied in place of entry {next}")));
@@ -112,7 +107,7 @@ impl StateMachine {
         }
     }
 
-    fn apply_entry(&mut self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
+    fn apply_entry(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
         let log_id = entry.log_id;
         let applied = match entry.payload {
             EntryPayload::Blank => {
@@ -132,12 +127,7 @@ impl StateMachine {
                 let batch = decode_batch(self.shared.settings.versions, log_id.index(), &payload)?;
                 let batch = if at_work(Bug::ExpireByLocalClock) { stamped_here(batch) } else { batch };
                 reach(Point::BeforeApply);
-                self.commands += batch.commands.len().max(1);
-                let apply = |held: &mut AppliedState| apply_batch(&self.shared, held, log_id, &batch);
-                let applied = match self.commands <= BRIEF_COMMANDS_MAX && has_only_purchases(&batch) {
-                    true => self.shared.write_briefly(apply),
-                    false => self.shared.write(apply),
-                }?;
+                let applied = self.shared.write(|held| apply_batch(&self.shared, held, log_id, &batch))?;
                 reach(Point::AfterApply);
                 Some(applied)
             }
@@ -155,27 +145,6 @@ pub(super) fn decode_batch(known: Versions, index: u64, payload: &[u8]) -> Resul
     known.read(payload).map_err(|error| match error {
         CodecError::Version { found } => StorageFault::Version { what: format!("entry {index}"), found, known },
         error => StorageFault::Undecodable { index, reason: error.to_string() },
-    })
-}
-
-/// Returns whether all commands are steps of purchases. Each of those changes a few rows, and others may change thousands.
-fn has_only_purchases(batch: &Batch) -> bool {
-    batch.commands.iter().all(|submitted| {
-        matches!(
-            submitted.command,
-            Command::BeginGuest { .. }
-                | Command::PlaceOrder { .. }
-                | Command::PlaceBestOrder(_)
-                | Command::PlaceSeatOrder { .. }
-                | Command::PlaceParties { .. }
-                | Command::PlaceCodedSeats { .. }
-                | Command::SetOrderEmail { .. }
-                | Command::BeginPayment { .. }
-                | Command::RecordIntent { .. }
-                | Command::RecordAuthorized { .. }
-                | Command::RecordAuthorizedCharge { .. }
-                | Command::RecordCaptured { .. }
-        )
     })
 }
 
@@ -234,7 +203,6 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     where
         S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        self.commands = 0;
         while let Some((entry, responder)) = entries.try_next().await? {
             self.wait_for_room().await?;
             let applied = self.apply_timed(entry).map_err(|fault| self.shared.fatal.latch(fault))?;

@@ -153,14 +153,6 @@ impl Shared {
         })
     }
 
-    /// Like [`write`](Shared::write), for a short change. It keeps its thread, unless it has to wait for a reader.
-    fn write_briefly<T>(&self, change: impl FnOnce(&mut AppliedState) -> T) -> T {
-        match self.held.try_write() {
-            Ok(mut held) => runtime::briefly(|| change(&mut held)),
-            Err(_) => self.write(change),
-        }
-    }
-
     /// Records that everything up to `id` is durable, so that the log may be purged up to there.
     fn raise_durable_end(&self, id: Option<LogId>) {
         self.durable_end.fetch_max(id.map_or(0, |id| id.index() + 1), Ordering::AcqRel);

@@ -13,13 +13,13 @@ use std::time::Duration;
 use bytes::{BufMut, Bytes, BytesMut};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::properties::{BLOCK_CACHE_USAGE, SIZE_ALL_MEM_TABLES};
-use rocksdb::{DB, Direction, ErrorKind, IteratorMode, ReadOptions, ReadTier, WriteBatch, WriteOptions};
+use rocksdb::{DB, Direction, IteratorMode, ReadOptions, WriteBatch, WriteOptions};
 
 use self::files::Location;
 use self::options::options;
 use super::{Batch, ChangedRow, Durability, Engine, EngineError, Order, Purpose, TableChange, TableNumber};
 use crate::caches;
-use crate::runtime::{self, WatchReceiver, WatchSender, watch_channel};
+use crate::runtime::{WatchReceiver, WatchSender, watch_channel};
 
 mod files;
 mod options;
@@ -56,7 +56,7 @@ impl std::fmt::Debug for RocksEngine {
 
 fn convert(doing: &'static str, error: &rocksdb::Error) -> EngineError {
     match error.kind() {
-        ErrorKind::Corruption => EngineError::Corrupt(error.to_string()),
+        rocksdb::ErrorKind::Corruption => EngineError::Corrupt(error.to_string()),
         _ => EngineError::Io { doing, reason: error.to_string() },
     }
 }
@@ -130,19 +130,6 @@ impl RocksEngine {
     }
 }
 
-/// Runs a read. While [other tasks wait](runtime::is_brief) for this thread, it tries the caches alone first.
-fn reading<T>(read: impl Fn(ReadOptions) -> Result<T, rocksdb::Error>) -> Result<T, rocksdb::Error> {
-    if !runtime::is_brief() {
-        return read(ReadOptions::default());
-    }
-    let mut cached = ReadOptions::default();
-    cached.set_read_tier(ReadTier::BlockCache);
-    match read(cached) {
-        Err(error) if error.kind() == ErrorKind::Incomplete => runtime::in_place(|| read(ReadOptions::default())),
-        result => result,
-    }
-}
-
 fn stored_key(table: TableNumber, key: &[u8]) -> Bytes {
     let mut stored = BytesMut::with_capacity(1 + key.len());
     stored.put_u8(table);
@@ -205,8 +192,7 @@ impl Engine for RocksEngine {
     }
 
     fn get(&self, table: TableNumber, key: &[u8]) -> Result<Option<Bytes>, EngineError> {
-        let key = stored_key(table, key);
-        let row = reading(|options| self.db.get_pinned_opt(&key, &options)).map_err(self.failed("reading a row"))?;
+        let row = self.db.get_pinned(stored_key(table, key)).map_err(self.failed("reading a row"))?;
         Ok(row.map(|row| Bytes::copy_from_slice(&row)))
     }
 
@@ -226,19 +212,21 @@ impl Engine for RocksEngine {
         if limit == 0 || to.as_ref().is_some_and(|to| *to <= from) {
             return Ok(Vec::new());
         }
+        let mut options = ReadOptions::default();
+        options.set_iterate_lower_bound(from.to_vec());
+        if let Some(to) = &to {
+            options.set_iterate_upper_bound(to.to_vec());
+        }
         let mode = match order {
             Order::Ascending => IteratorMode::From(&from, Direction::Forward),
             Order::Descending => IteratorMode::End,
         };
-        let read = |mut options: ReadOptions| {
-            options.set_iterate_lower_bound(from.to_vec());
-            if let Some(to) = &to {
-                options.set_iterate_upper_bound(to.to_vec());
-            }
-            let rows = self.db.iterator_opt(mode, options).take(limit);
-            rows.map(|row| row.map(|(key, row)| (Bytes::from(key).slice(1..), Bytes::from(row)))).collect()
-        };
-        reading(read).map_err(self.failed("reading a range"))
+        let mut rows = Vec::new();
+        for row in self.db.iterator_opt(mode, options).take(limit) {
+            let (key, row) = row.map_err(self.failed("reading a range"))?;
+            rows.push((Bytes::from(key).slice(1..), Bytes::from(row)));
+        }
+        Ok(rows)
     }
 
     fn sync(&self) -> Result<(), EngineError> {

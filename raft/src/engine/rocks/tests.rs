@@ -15,35 +15,6 @@ fn tables_and_ranges_and_checkpoints() {
 }
 
 #[test]
-fn a_brief_read_finds_what_only_the_disk_has() {
-    let root = tempfile::tempdir().expect("a directory");
-    let key = |number: u32| Bytes::copy_from_slice(&number.to_be_bytes());
-    let row = |number: u32| Bytes::from(number.to_be_bytes().repeat(50));
-    // With few open files, even the footers of the tables are not in memory.
-    let limits = EngineLimits { files_max: Some(28), ..EngineLimits::default() };
-    let open = || RocksEngine::open(root.path(), "db", Purpose::State, limits).expect("opens");
-    let put = |number| TableChange::Put { table: 1, key: key(number), row: row(number) };
-    let delete = |number| TableChange::Delete { table: 1, key: key(number) };
-    open().write((0..30_000).map(put).collect(), Durability::Synced).expect("written");
-    open().write((0..30_000).step_by(3).map(delete).collect(), Durability::Synced).expect("written");
-    let is_kept = |number: &u32| !number.is_multiple_of(3) && *number < 30_000;
-
-    let engine = open();
-    for number in (0..31_000).step_by(101) {
-        assert_eq!(runtime::briefly(|| engine.get(1, &key(number))), Ok(is_kept(&number).then(|| row(number))));
-    }
-    // Only some blocks of each range are cached now.
-    for (from, order) in [(0, Order::Ascending), (15_000, Order::Descending)] {
-        let read = runtime::briefly(|| engine.range(1, &key(from), Some(&key(from + 15_000)), order, 15_000));
-        let mut expected: Vec<_> = (from..from + 15_000).filter(is_kept).map(|it| (key(it), row(it))).collect();
-        if order == Order::Descending {
-            expected.reverse();
-        }
-        assert!(read == Ok(expected), "{order:?}");
-    }
-}
-
-#[test]
 fn a_database_without_one_of_its_files_never_loses_rows_silently() {
     let root = tempfile::tempdir().expect("a directory");
     let put = |number: u8| {
