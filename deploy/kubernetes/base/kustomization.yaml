@@ -20,4 +20,4 @@ configMapGenerator:
       - nats.conf
 images:
   - name: holdfast
-    newTag: 0.3.0
+    newTag: 0.4.0
