@@ -180,6 +180,8 @@ features! {
     ConsumerProgress = 8,
     /// A shop has languages, and users, orders and receipts remember theirs.
     Languages = 8,
+    /// A party that is larger than any order cannot join a waiting list.
+    ServableParties = 8,
 }
 
 impl Feature {

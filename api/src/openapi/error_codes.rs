@@ -247,7 +247,7 @@ const OF_OPERATIONS: &[(&str, &[&str])] = &[
     (
         "post /api/shows/{id}/waiting-list",
         &["buyer_limit cooling_down own_ticket sale_ended sale_not_started seller_banned show_not_published \
-           stock_available too_many_places verified_account_required"],
+           stock_available too_many_places too_many_tickets verified_account_required"],
     ),
     ("post /api/tickets", &["delivery_after_start seat_taken show_is_organised too_many_listings", PRICES]),
     (

@@ -43,6 +43,7 @@ pub fn real_time(evidence: &Evidence) -> Vec<String> {
 /// call depends on something that was [taken away](taken_away): its account, an entity that it names, or its show.
 pub fn answers(evidence: &Evidence) -> Vec<String> {
     let is_too_many = |tickets: u32| evidence.order_tickets_max.is_some_and(|max| tickets > max);
+    let is_above_locks = |tickets: u32| evidence.user_locks_max.is_some_and(|max| tickets > max);
     let is_repeated = |request: &Request| evidence.calls.iter().filter(|call| call.request == *request).count() > 1;
     let allowed = |request: &Request| -> &[u16] {
         match request {
@@ -86,6 +87,10 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
             Request::ListRequests => &[200],
             Request::RefuseRefund { .. } => &[200, 409],
             Request::Ban { .. } | Request::Unban { .. } => &[200],
+            // Below version 8, such a party joins, and loses its place later.
+            Request::JoinWaitingList { quantity, .. } if is_too_many(*quantity) || is_above_locks(*quantity) => {
+                &[201, 400, 409]
+            }
             Request::JoinWaitingList { .. } => &[201, 409],
             Request::PrivateSale(request) => request.statuses(),
             // A move to the day that the show has is rejected.

@@ -1,11 +1,11 @@
 //! `JoinWaitingList`: waits for a category that cannot seat a party. By a user with an account. Since version 6 of the
 //! cluster.
 //!
-//! The show must be on sale, and must allow the user that many tickets. Joining again with the same quantity keeps the
-//! place; another quantity goes to the end. `entry/shows/waiting_lists.rs` serves the list.
+//! The show must be on sale, and it and the policy must allow the user that many tickets. Joining again with the same
+//! quantity keeps the place; another quantity goes to the end. `entry/shows/waiting_lists.rs` serves the list.
 //! A place leads to a lock, so an active waiting room requires a pass.
 //!
-//! Story: "freed stock goes to the waiting list".
+//! Stories: "freed stock goes to the waiting list", "a party must fit into one order".
 
 use crate::best_available::check_quantity;
 use crate::entities::WaitingParty;
@@ -16,6 +16,7 @@ use crate::outcome::{Bound, Refusal, Reply, Unavailable};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryId, quantity: u32) -> Decided {
     let user = caller.user()?;
@@ -39,6 +40,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: CategoryI
         return Err(Refusal::StockAvailable.into());
     }
     entry.check_buyer(show, user, quantity)?;
+    let policy = &entry.state.meta.policy;
+    let max = policy.tickets_per_order_max.min(policy.locks_per_user_max);
+    if quantity > max && entry.has(Feature::ServableParties) {
+        return Err(Refusal::TooManyTickets { max }.into());
+    }
     entry.check_cooldown(user)?;
     let max = WAITING_LISTS_PER_USER_MAX;
     if before.is_some() {

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 pub(super) use authorizations::authorizations;
 use evidence::{Committed, DiskClaim, ProposalStep, ReadIndex, Reliance};
 pub(super) use keys::keys;
-pub(super) use queues::{lines, waiting_lists};
+pub(super) use queues::{lines, waiting_lists, waiting_sizes};
 
 use super::evidence::Evidence;
 

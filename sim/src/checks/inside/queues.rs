@@ -45,8 +45,30 @@ struct Party {
 
 /// Checks that freed stock goes to the oldest party that it fits, and to no other buyer while a party fits.
 pub fn waiting_lists(evidence: &Evidence) -> Vec<String> {
-    let mut lists: BTreeMap<CategoryId, Vec<Party>> = BTreeMap::new();
     let mut wrong = Vec::new();
+    visit_lists(evidence, |entry, _, list, parties| {
+        for (order, Party { user, quantity, .. }) in passed_over(entry, list, parties) {
+            let index = entry.index;
+            wrong.push(format!("order {order} passed the waiting party of {quantity} of {user} at index {index}"));
+        }
+    });
+    wrong
+}
+
+/// Returns the sizes of the parties that wait for a category at some time during the entry `index`.
+pub fn waiting_sizes(evidence: &Evidence, category: &str, index: u64) -> Vec<u32> {
+    let mut sizes = Vec::new();
+    visit_lists(evidence, |entry, id, _, parties| {
+        if entry.index == index && id.to_string() == category {
+            sizes.extend(parties.iter().map(|party| party.quantity));
+        }
+    });
+    sizes
+}
+
+/// Visits each list after each entry, with the parties that were on it during that entry, the oldest first.
+fn visit_lists(evidence: &Evidence, mut visit: impl FnMut(&Committed, CategoryId, &WaitingList, &[Party])) {
+    let mut lists: BTreeMap<CategoryId, Vec<Party>> = BTreeMap::new();
     for entry in final_log(evidence) {
         for (submitted, outcome) in entry.decisions.iter().filter(|(_, outcome)| !outcome.replayed) {
             if let (Command::JoinWaitingList { category, quantity }, Some(user), Ok(Reply::Done)) =
@@ -59,14 +81,10 @@ pub fn waiting_lists(evidence: &Evidence) -> Vec<String> {
         }
         for (category, list) in &entry.lists {
             let parties = lists.entry(*category).or_default();
-            for (order, Party { user, quantity, .. }) in passed_over(entry, list, parties) {
-                let index = entry.index;
-                wrong.push(format!("order {order} passed the waiting party of {quantity} of {user} at index {index}"));
-            }
+            visit(entry, *category, list, parties);
             parties.retain(|party| list.waiting.contains(&party.user));
         }
     }
-    wrong
 }
 
 /// Returns the entry's orders that took stock which an older party fitted, each with that party. The list is served

@@ -155,4 +155,7 @@ fn freed_stock_goes_to_the_oldest_party_that_fits() {
     };
     assert_eq!([wrong(1, true), wrong(2, false)], [0, 0]);
     assert_eq!([wrong(2, true), wrong(3, false)], [1, 1]);
+    let empty = |index| Committed { index, lists: [(category, WaitingList::default())].into(), ..Committed::default() };
+    let log = of_log(vec![join(1, 3), empty(2), empty(3)]);
+    assert_eq!([2, 3].map(|index| waiting_sizes(&log, &category.to_string(), index)), [vec![3], vec![]]);
 }

@@ -7,9 +7,10 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use model::{Model, State};
+use model::{Category, Model, State};
 
 use super::evidence::{Evidence, Stage, Subject};
+use super::inside::waiting_sizes;
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
 
@@ -44,7 +45,8 @@ pub fn capacity(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Checks that a show reports its exact stock, and that nobody is rejected while the stock can seat their party.
+/// Checks that a show reports its exact stock, and that nobody is rejected while the stock can seat their party. Stock
+/// that fits a waiting party is promised to that one.
 pub fn stock(evidence: &Evidence) -> Vec<String> {
     let model = Model::of(evidence);
     let mut wrong = Vec::new();
@@ -61,7 +63,12 @@ pub fn stock(evidence: &Evidence) -> Vec<String> {
         if let (Request::PlaceBest { show, category, quantity }, Some(code)) = (&call.request, response.code.as_deref())
         {
             let categories = model.candidates(show, category.as_deref());
-            let fits = |state: &State| categories.iter().any(|category| category.fits(state, *quantity as usize));
+            let is_promised = |category: &Category, state: &State| {
+                waiting_sizes(evidence, category.id, index).iter().any(|size| category.fits(state, *size as usize))
+            };
+            let fits = |state: &State| {
+                categories.iter().any(|it| it.fits(state, *quantity as usize) && !is_promised(it, state))
+            };
             if SHORTAGES.contains(&code) && states.iter().all(fits) {
                 wrong.push(format!("a party of {quantity} at show {show} got {code} at index {index}, and fits"));
             }
