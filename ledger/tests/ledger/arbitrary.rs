@@ -939,7 +939,7 @@ fn about_settings() -> BoxedStrategy<Command> {
     .boxed()
 }
 
-fn command() -> BoxedStrategy<Command> {
+pub fn command() -> BoxedStrategy<Command> {
     let cluster = prop_oneof![2 => cluster(), 1 => services()];
     prop_oneof![
         3 => since_version_2(),

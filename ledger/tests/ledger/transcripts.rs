@@ -6,8 +6,16 @@ use std::path::{Path, PathBuf};
 
 use holdfast_ledger::storage::store::MemoryStore;
 
+use crate::assert_golden;
 use crate::hash_store::HashStore;
 use crate::story::{Story, replay, stories};
+
+/// Returns all stories, or only the one that `STORY` names.
+fn chosen() -> Vec<PathBuf> {
+    let Some(name) = std::env::var_os("STORY") else { return all() };
+    let story = all().into_iter().find(|path| path.file_stem() == Some(&name));
+    vec![story.unwrap_or_else(|| panic!("no story is called {}", name.display()))]
+}
 
 fn all() -> Vec<PathBuf> {
     let directory = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ledger/stories"));
@@ -26,16 +34,25 @@ fn stories_have_their_transcripts() {
             Err(_) => true,
         }
     };
-    let differ: Vec<_> = all().into_iter().filter(differs).collect();
+    let differ: Vec<_> = chosen().into_iter().filter(differs).collect();
     assert!(differ.is_empty(), "these stories differ: {differ:#?}");
 }
 
-/// The stories have the same transcripts on another kind of store, up to the hash of the state.
+/// The stories have the same transcripts on another kind of store, and write the rows that they have always written.
+/// Two builds in one cluster must write the same bytes, so the hash of a story changes only with that story.
 #[test]
-fn stories_are_the_same_on_another_store() {
-    for path in all() {
-        replay(&path, HashStore::default()).unwrap_or_else(|differs| panic!("{differs}"));
-    }
+fn stories_write_the_same_rows_on_another_store() {
+    let (all, chosen) = (all(), chosen());
+    assert_golden("story_hashes.txt", |known| {
+        let line = |path: &PathBuf| {
+            let name = path.file_stem().expect("a name").to_string_lossy() + " ";
+            if !chosen.contains(path) {
+                return known.lines().filter(|line| line.starts_with(&*name)).map(|line| format!("{line}\n")).collect();
+            }
+            format!("{name}{:032x}\n", replay(path, HashStore::default()).unwrap_or_else(|differs| panic!("{differs}")))
+        };
+        all.iter().map(line).collect()
+    });
 }
 
 /// Every command's file names its stories, and these exist.

@@ -2,11 +2,11 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `brand ["name"] [grey=128]` | sets the name and the colour |
+//! | `brand ["name"] [grey=128] [languages="en de"]` | sets the name, the colour and the languages |
 //! | `logo [bytes=N]` | sets a logo of this size, or removes the logo |
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{BrandingChange, Picture};
+use holdfast_ledger::entities::{BrandingChange, Language, Picture};
 
 use super::Fallible;
 use super::arguments::Arguments;
@@ -14,7 +14,14 @@ use super::arguments::Arguments;
 pub fn parse(name: &str, arguments: &mut Arguments) -> Fallible<Command> {
     let change = if name == "brand" {
         let colour = arguments.take_key("grey").map(str::parse::<u8>).transpose()?.map(|grey| [grey; 3]);
-        BrandingChange::NameAndColour { name: arguments.next_pos().map(String::from), colour }
+        let name = arguments.next_pos().map(String::from);
+        match arguments.take_key("languages") {
+            Some(tags) => {
+                let languages = tags.split_whitespace().filter_map(Language::parse).collect();
+                BrandingChange::WithLanguages { name, colour, languages }
+            }
+            None => BrandingChange::NameAndColour { name, colour },
+        }
     } else if let Some(bytes) = arguments.take_key("bytes") {
         BrandingChange::Logo { picture: Picture(vec![7; bytes.parse()?]), width: 96, height: 96 }
     } else {

@@ -15,7 +15,7 @@
 //!
 //! The name of a signed-up user is the prefix with which they signed up. `payments:` and `notifications:` are the
 //! services, and `nobody:` is a caller who is not signed in. Without a prefix the cluster itself is the caller.
-//! `bob_for_ann:` names an organiser, and `gus_as_buyer1:` is a guest's session for one of their companions.
+//! `bob_for_ann:` names an organiser, `bob_in_de:` a language, and `gus_as_buyer1:` is a guest's session for one of their companions.
 //! Tickets, orders and payments are called `t1`, `o1`, `p1` … in the order of their creation. Places in line are called
 //! `l1`, requests for mails `r1`, webhooks `w1`, shows `s1` and categories `c1`.
 //! `missing` is an id that does not exist. [`command`] is the manual
@@ -56,7 +56,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, Service, Submitted};
-use holdfast_ledger::entities::{KeyHolder, SignedIn, User};
+use holdfast_ledger::entities::{KeyHolder, Language, SignedIn, User};
 use holdfast_ledger::event::{Event, EventType};
 use holdfast_ledger::id::{Id, UserId};
 use holdfast_ledger::invariants::check_invariants;
@@ -74,7 +74,7 @@ use command::StoryLine;
 use names::Names;
 
 /// Midnight of 1 January 2026, UTC. Every story begins on this day, at noon.
-const DAY_MS: u64 = 1_767_225_600_000;
+pub const DAY_MS: u64 = 1_767_225_600_000;
 const NOON_MS: u64 = DAY_MS + 12 * 3_600_000;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
@@ -99,14 +99,14 @@ pub fn stories(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Runs the story at `path` on `store`. Returns the difference from the file, and never writes it.
-pub fn replay<S: Write>(path: &Path, store: S) -> Result<(), String> {
+/// Runs the story at `path` on `store`. Returns a hash of all its states, or the difference from the file.
+pub fn replay<S: Write>(path: &Path, store: S) -> Result<u128, String> {
     let written = std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
-    let told = goldenscript::generate(&mut Story::new(store), &written)
-        .map_err(|error| format!("{}: {error}", path.display()))?;
+    let mut story = Story::new(store);
+    let told = goldenscript::generate(&mut story, &written).map_err(|error| format!("{}: {error}", path.display()))?;
     let differs = written.lines().zip(told.lines()).position(|(written, told)| written != told);
     let differs = differs.or_else(|| (written != told).then(|| written.lines().count().min(told.lines().count())));
-    differs.map_or(Ok(()), |line| {
+    differs.map_or(Ok(story.states_hash), |line| {
         let at = |text: &str| text.lines().nth(line).unwrap_or("(the end)").to_string();
         Err(format!("{}:{}: expected {:?}, got {:?}", path.display(), line + 1, at(&written), at(&told)))
     })
@@ -121,13 +121,15 @@ pub struct Story<S: Write> {
     names: Names,
     /// Lines that wait for `commit`, with their callers.
     entry: Option<Vec<(StoryLine, Option<String>)>>,
+    /// The sum of the state's hashes after each entry.
+    states_hash: u128,
 }
 
 impl<S: Write> Story<S> {
     /// Begins a story with the content of `store`, which is normally empty.
     pub fn new(store: S) -> Story<S> {
         let state = State::open(store).expect("a store that opens");
-        Story { state: Some(state), clock_ms: NOON_MS, names: Names::default(), entry: None }
+        Story { state: Some(state), clock_ms: NOON_MS, names: Names::default(), entry: None, states_hash: 0 }
     }
 
     fn state(&self) -> &State<S> {
@@ -147,6 +149,10 @@ impl<S: Write> Story<S> {
                     signed_in: self.names.signed_in(user)?,
                     organiser: UserId(self.names.id(organiser)?),
                 }
+            }
+            Some(name) if name.contains("_in_") => {
+                let (caller, language) = name.split_once("_in_").ok_or("in which language?")?;
+                self.actor(Some(caller))?.in_language(Language::parse(language))
             }
             Some(name) if name.contains("_as_") => {
                 let (guest, companion) = name.split_once("_as_").ok_or("as whom?")?;
@@ -186,6 +192,7 @@ impl<S: Write> Story<S> {
             self.name(line, who.as_deref(), outcome)?;
         }
         self.name_by_events(seq)?;
+        self.states_hash = self.states_hash.wrapping_add(self.state().state_hash());
         let mut told = String::new();
         for ((line, _), outcome) in lines.iter().zip(&applied.outcomes) {
             let many = if lines.len() > 1 { format!("{}: ", line.name) } else { String::new() };

@@ -133,7 +133,6 @@ pub fn details(mut show: ShowDetails, arguments: &mut Arguments) -> Fallible<Box
     show.name = arguments.take_key("name").map_or(show.name, String::from);
     show.venue = arguments.take_key("venue").map_or(show.venue, String::from);
     show.city = arguments.take_key("city").map_or(show.city, String::from);
-    show.city = arguments.take_key("city").map_or(show.city, String::from);
     show.tickets_per_buyer_max = count(arguments, "limit")?.or(show.tickets_per_buyer_max);
     show.verified_only |= flag(arguments, "verified");
     show.resale_forbidden = arguments.take_key("resale").map_or(show.resale_forbidden, |allowed| allowed == "false");
