@@ -34,7 +34,12 @@ SIM_ENV := env $(MADSIM) $(WRAPPED)
 SIM_TARGET := --locked --target-dir "$(CARGO_TARGET_DIR)/sim"
 SIM_TESTS := $(SIM_TARGET) -p holdfast-sim -p holdfast-raft --lib --tests
 MUTATION := --quiet --locked --manifest-path mutation/Cargo.toml
+MUTATE := cargo run $(MUTATION) --
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
+IN_MUTANTS = cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target"
+MUTANT_TESTS = $(IN_MUTANTS) cargo test >"$(MUTANTS)/built.json" --no-run --lib --tests --profile quick --locked \
+	--message-format json-render-diagnostics
+MUTANT_PROGRAMS = sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built.json" | sort
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.
 THIS := $(MAKE) --no-print-directory
@@ -50,7 +55,8 @@ SUITES := cluster payments browser manuals seeds
 .NOTPARALLEL:
 unexport MAKEFLAGS
 
-.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test mutants mutants-ledger
+.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test
+.PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 
@@ -144,19 +150,26 @@ upgrade-test: tools-check
 	HOLDFAST_RELEASED="$(abspath $(RELEASED))" $(IGNORED_TESTS) -E 'test(a_released_cluster)'
 
 # The mutation score of the simulator's seeds, and the branches that they never take. OPTIONS='--sample 30 --seeds 30' is shorter.
-mutants: setup
-	cargo run $(MUTATION) -- copy "$(MUTANTS)"
-	cd "$(MUTANTS)/source" && $(MADSIM) CARGO_TARGET_DIR="$(MUTANTS)/target" \
-		cargo build --profile sim --locked -p holdfast-sim
-	cargo run $(MUTATION) -- score "$(MUTANTS)" "$(MUTANTS)/target/sim/sim" $(OPTIONS)
+mutants: mutants-build
+	$(MUTATE) score "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
 
-# The same for the ledger's own tests.
+# The same for the ledger's own tests. A survivor runs all of them, which repays the time that it takes to optimise them.
+mutants-ledger: export CARGO_PROFILE_QUICK_OPT_LEVEL := 1
+mutants-ledger: MUTANTS := $(MUTANTS)-ledger
 mutants-ledger: setup
-	cargo run $(MUTATION) -- copy "$(MUTANTS)"
-	cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target" cargo test --no-run --profile quick --locked \
-		-p holdfast-ledger --message-format json-render-diagnostics >"$(MUTANTS)/built.json"
-	sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built.json" | sort | \
-		xargs cargo run $(MUTATION) -- tests "$(MUTANTS)" $(OPTIONS)
+	$(MUTATE) copy "$(MUTANTS)" --ledger
+	$(MUTANT_TESTS) -p holdfast-ledger
+	$(MUTANT_PROGRAMS) | xargs $(MUTATE) score "$(MUTANTS)" $(OPTIONS)
+
+# Removes each step of the safety arguments in mutation/safety.txt, and requires that a seed or a test fails.
+mutants-safety: mutants-build
+	export $(QUICK_ROCKSDB) && $(MUTANT_TESTS) -p holdfast-features -p holdfast-raft -p holdfast-events -p holdfast-services
+	export $(QUICK_ROCKSDB) && $(MUTANT_PROGRAMS) | LD_LIBRARY_PATH="$$HOLDFAST_RUN_PATH" \
+		xargs $(MUTATE) steps "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
+
+mutants-build: setup
+	$(MUTATE) copy "$(MUTANTS)"
+	$(IN_MUTANTS) $(MADSIM) cargo build --profile sim --locked -p holdfast-sim
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 screens: tools-browser

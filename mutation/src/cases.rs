@@ -1,76 +1,87 @@
-//! The cases that may catch a mutation: the simulator's seeds, or the ledger's own tests. Both are numbered from 0.
+//! The cases that may catch a mutation: the simulator's seeds, and tests.
 
-use std::fs;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{fs, iter};
 
-use xxhash_rust::xxh3::xxh3_64_with_seed;
+use xxhash_rust::xxh3::xxh3_64;
 
 use crate::Result;
 
-pub enum Cases {
-    Seeds {
-        simulator: PathBuf,
-        count: u64,
-    },
-    /// Each test's program and name.
-    Tests(Vec<(PathBuf, String)>),
+/// The ledger's stories, from the root of the sources.
+const STORIES: &str = "ledger/tests/ledger/stories";
+/// The beginning of the names of the tests that run all stories, or the one that `STORY` names.
+const STORY_TESTS: &str = "transcripts::stories_";
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Case {
+    Seed { simulator: PathBuf, seed: u64 },
+    Test { program: PathBuf, name: String, story: Option<PathBuf> },
 }
 
-impl Cases {
-    /// Lists the tests of these programs.
-    pub fn tests_of(programs: &[PathBuf]) -> Result<Cases> {
-        let mut tests = Vec::new();
-        for program in programs {
-            let listed = Command::new(program).arg("--list").output();
-            let listed = String::from_utf8(listed.map_err(|error| format!("{}: {error}", program.display()))?.stdout)?;
-            let names = listed.lines().filter_map(|line| line.strip_suffix(": test"));
-            tests.extend(names.map(|name| (program.clone(), name.to_string())));
-        }
-        Ok(Cases::Tests(tests))
+/// Lists the tests of a program. Each story in `source` is a case, so a mutation runs only those that reach it.
+pub fn tests_of(program: &Path, source: &Path) -> Result<Vec<Case>> {
+    let mut stories: Vec<_> = fs::read_dir(source.join(STORIES))?.flatten().map(|file| Some(file.path())).collect();
+    stories.sort();
+    let listed = Command::new(program).arg("--list").output();
+    let listed = String::from_utf8(listed.map_err(|error| format!("{}: {error}", program.display()))?.stdout)?;
+    let mut tests = Vec::new();
+    for name in listed.lines().filter_map(|line| line.strip_suffix(": test")) {
+        let stories = if name.starts_with(STORY_TESTS) { stories.clone() } else { vec![None] };
+        tests.extend(stories.into_iter().map(|story| Case::Test { program: program.into(), name: name.into(), story }));
+    }
+    Ok(tests)
+}
+
+/// Returns for each case a key that changes with all that decides its result: its command, program and story.
+pub fn keys(cases: &[Case]) -> Result<Vec<u64>> {
+    let files: BTreeSet<&PathBuf> = cases.iter().flat_map(Case::files).collect();
+    let mut hashes = BTreeMap::new();
+    for file in files {
+        hashes.insert(file, xxh3_64(&fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?));
+    }
+    let key = |case: &Case| {
+        let contents: Vec<u64> = case.files().map(|file| hashes[file]).collect();
+        xxh3_64(format!("{:?} {contents:?}", case.command()).as_bytes())
+    };
+    Ok(cases.iter().map(key).collect())
+}
+
+impl Case {
+    pub fn is_seed(&self) -> bool {
+        matches!(self, Case::Seed { .. })
     }
 
-    pub fn are_tests(&self) -> bool {
-        matches!(self, Cases::Tests(_))
-    }
-
-    pub fn count(&self) -> u64 {
+    /// Returns the command that runs it, as the arguments of `env`.
+    pub fn command(&self) -> Vec<OsString> {
         match self {
-            Cases::Seeds { count, .. } => *count,
-            Cases::Tests(tests) => tests.len() as u64,
+            Case::Seed { simulator, seed } => {
+                vec![simulator.into(), "run".into(), "--seed".into(), seed.to_string().into()]
+            }
+            Case::Test { program, name, story } => {
+                let story = story.iter().map(|story| format!("STORY={}", stem(story)).into());
+                story.chain([program.into(), "--exact".into(), name.into()]).collect()
+            }
         }
     }
 
-    /// Returns whether these cases have to catch the mutations of a file.
-    pub fn cover(&self, file: &str) -> bool {
-        file.starts_with("ledger/") == self.are_tests()
-    }
-
-    /// Returns the program and the arguments that run a case.
-    pub fn command(&self, case: u64) -> (&Path, Vec<String>) {
+    pub fn name(&self) -> String {
         match self {
-            Cases::Seeds { simulator, .. } => (simulator, vec!["run".into(), "--seed".into(), case.to_string()]),
-            Cases::Tests(tests) => (&tests[case as usize].0, vec!["--exact".into(), self.name(case)]),
+            Case::Seed { seed, .. } => format!("seed {seed}"),
+            Case::Test { name, story, .. } => format!("`{}`", story.as_deref().map_or(name.clone(), stem)),
         }
     }
 
-    pub fn name(&self, case: u64) -> String {
+    fn files(&self) -> impl Iterator<Item = &PathBuf> {
         match self {
-            Cases::Seeds { .. } => format!("seed {case}"),
-            Cases::Tests(tests) => tests[case as usize].1.clone(),
+            Case::Seed { simulator, .. } => iter::once(simulator).chain(&None),
+            Case::Test { program, story, .. } => iter::once(program).chain(story),
         }
     }
+}
 
-    /// Returns a hash of all that decides the results: the programs, and the files in `stories` that tests read.
-    pub fn hash(&self, stories: &Path) -> Result<u64> {
-        let mut files: Vec<PathBuf> = (0..self.count()).map(|case| self.command(case).0.into()).collect();
-        if self.are_tests() {
-            files.extend(fs::read_dir(stories)?.flatten().map(|entry| entry.path()));
-        }
-        files.sort();
-        files.dedup();
-        files.iter().try_fold(0, |hash, file| {
-            Ok(xxh3_64_with_seed(&fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?, hash))
-        })
-    }
+fn stem(file: &Path) -> String {
+    file.file_stem().unwrap_or_default().to_string_lossy().into()
 }

@@ -1,4 +1,4 @@
-//! The copy of the clone, in which the simulated code is rewritten.
+//! The copy of the clone, in which the code to mutate is rewritten.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,8 +14,10 @@ pub const SITES: &str = "sites.tsv";
 /// The list of the copy's files, by which the next copy removes those that the clone no longer has.
 const FILES: &str = "files.txt";
 
-/// The modules that are rewritten, with all that they declare.
-const ROOTS: [&str; 4] = ["ledger/src/lib.rs", "raft/src/lib.rs", "services/src/payments/mod.rs", "relay/src/lib.rs"];
+/// The module that is rewritten for the ledger's tests, with all that it declares. It always gets the switches.
+pub const LEDGER: &str = "ledger/src/lib.rs";
+/// The modules that are rewritten for seeds.
+pub const SIMULATED: [&str; 3] = ["raft/src/lib.rs", "services/src/payments/mod.rs", "relay/src/lib.rs"];
 /// Modules that stay as they are, because they belong to the tests: planted bugs, checks and test doubles.
 const LEFT_OUT: [&str; 10] = [
     "ledger/src/invariants",
@@ -32,13 +34,13 @@ const LEFT_OUT: [&str; 10] = [
 /// Each file has this many numbers for its sites. So a change in one file leaves the others' copies as they are.
 const FILE_SITES_MAX: u32 = 1_000;
 
-/// Copies the files of the clone at `root` to `dir/source`, and lists the sites in `dir`.
-pub fn copy(root: &Path, dir: &Path) -> Result<()> {
+/// Copies the files of the clone at `root` to `dir/source`, and lists the sites of `modules` in `dir`.
+pub fn copy(root: &Path, dir: &Path, modules: &[&str]) -> Result<()> {
     let mut files = BTreeMap::new();
     for path in tracked(root)?.split_terminator('\0').filter(|path| root.join(path).is_file()) {
         files.insert(path.to_string(), fs::read(root.join(path)).map_err(|error| format!("{path}: {error}"))?);
     }
-    let sites = rewrite_all(&mut files)?;
+    let sites = rewrite_all(&mut files, modules)?;
     let source = dir.join("source");
     for gone in read(&dir.join(FILES)).unwrap_or_default().lines().filter(|path| !files.contains_key(*path)) {
         let _ = fs::remove_file(source.join(gone));
@@ -62,10 +64,10 @@ fn tracked(root: &Path) -> Result<String> {
     Ok(String::from_utf8(listed.stdout)?)
 }
 
-/// Rewrites the simulated modules among `files`, adds the switches, and returns the sites.
-fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>) -> Result<Vec<Site>> {
+/// Rewrites the modules `roots` among `files`, adds the switches, and returns the sites.
+fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>, roots: &[&str]) -> Result<Vec<Site>> {
     let (mut sites, mut first) = (Vec::new(), 0);
-    let mut open: Vec<String> = ROOTS.map(String::from).into();
+    let mut open: Vec<String> = roots.iter().map(|root| root.to_string()).collect();
     while let Some(path) = open.pop() {
         let content = files.get_mut(&path).ok_or(format!("{path} is missing"))?;
         let rewritten = rewrite(&path, str::from_utf8(content)?, first)?;
@@ -83,9 +85,9 @@ fn rewrite_all(files: &mut BTreeMap<String, Vec<u8>>) -> Result<Vec<Site>> {
         }
     }
     files.insert("ledger/src/switches.rs".into(), include_bytes!("switches.rs").into());
-    files.entry(ROOTS[0].into()).or_default().extend(b"\nextern crate self as holdfast_ledger;\npub mod switches;\n");
-    for root in ROOTS {
-        files.entry(root.into()).or_default().splice(..0, *b"#![allow(warnings)] ");
+    files.entry(LEDGER.into()).or_default().extend(b"\nextern crate self as holdfast_ledger;\npub mod switches;\n");
+    for root in roots.iter().chain([&LEDGER]) {
+        files.entry(root.to_string()).or_default().splice(..0, *b"#![allow(warnings)] ");
     }
     sites.sort_by(|one, other| (&one.file, one.line).cmp(&(&other.file, other.line)));
     Ok(sites)
@@ -100,30 +102,25 @@ mod tests {
         let code = "fn f() { g(); }";
         let mut files = BTreeMap::from(
             [
-                (ROOTS[0], "mod entry; mod planted; #[cfg(test)] mod market;"),
+                (LEDGER, "mod entry; mod planted; #[cfg(test)] mod market;"),
                 ("ledger/src/entry/mod.rs", "mod locks;"),
                 ("ledger/src/entry/locks.rs", code),
                 ("ledger/src/planted.rs", code),
                 ("ledger/src/market.rs", code),
-                (ROOTS[1], code),
-                (ROOTS[2], code),
-                (ROOTS[3], ""),
+                (SIMULATED[0], code),
             ]
             .map(|(path, text)| (path.to_string(), text.as_bytes().to_vec())),
         );
-        let sites = rewrite_all(&mut files).expect("valid code");
+        let sites = rewrite_all(&mut files, &[LEDGER]).expect("valid code");
         let found: Vec<_> = sites.iter().map(|site| (site.file.as_str(), site.number, site.is_mutation())).collect();
-        assert_eq!(
-            found,
-            [("ledger/src/entry/locks.rs", 5_000, true), (ROOTS[1], 2_000, true), (ROOTS[2], 1_000, true)]
-        );
+        assert_eq!(found, [("ledger/src/entry/locks.rs", 2_000, true)]);
         assert_eq!(files["ledger/src/planted.rs"], code.as_bytes());
     }
 
     #[test]
     fn the_listed_modules_exist() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        for module in ROOTS.iter().chain(&LEFT_OUT).map(|module| root.join(module)) {
+        for module in SIMULATED.iter().chain(&LEFT_OUT).chain([&LEDGER]).map(|module| root.join(module)) {
             assert!(module.exists() || module.with_extension("rs").exists(), "{}", module.display());
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::cases::Cases;
+use crate::cases::Case;
 use crate::score::{Baseline, Plan, Verdict};
 use crate::site::Site;
 
@@ -11,14 +11,12 @@ const CODE_CHARS_MAX: usize = 110;
 /// The quantile of the normal distribution for an interval of 95 %.
 const Z: f64 = 1.96;
 
-fn describe(verdict: &Verdict, cases: &Cases) -> String {
+fn describe(verdict: &Verdict, cases: &[Case]) -> String {
     match verdict {
-        Verdict::Caught { case, .. } if cases.are_tests() => format!("caught by `{}`", cases.name(*case)),
-        Verdict::Caught { case, by } => format!("caught by {by} at {}", cases.name(*case)),
-        Verdict::Passed { reached, .. } if cases.are_tests() => {
-            format!("**survives** the {reached} tests that reach it")
-        }
-        Verdict::Passed { reached, changed } => format!("**survives**, and changes {changed} of {reached} seeds"),
+        Verdict::Caught { case, by } if cases[*case].is_seed() => format!("{by} at {}", cases[*case].name()),
+        Verdict::Caught { case, .. } => cases[*case].name(),
+        Verdict::Passed { reached, changed: 0 } => format!("**survives** {reached} cases"),
+        Verdict::Passed { reached, changed } => format!("**survives** {reached} cases, and changes {changed} traces"),
     }
 }
 
@@ -26,7 +24,7 @@ fn describe(verdict: &Verdict, cases: &Cases) -> String {
 pub fn coverage(sites: &[Site], baseline: &Baseline) -> String {
     let mut text = format!("{} cases pass without a mutation.\n", baseline.passed.len());
     if !baseline.failed.is_empty() {
-        text += &format!("**These fail, and are left out: {:?}.**\n", baseline.failed);
+        text += &format!("**These fail, and are left out: {}.**\n", baseline.failed.join(", "));
     }
     text += "\n| code | branches taken | mutations reached |\n|---|---|---|\n";
     for (name, sites) in group(sites.iter(), |file| file.split('/').next().unwrap_or(file)) {
@@ -57,22 +55,33 @@ pub fn untaken(sites: &[Site], baseline: &Baseline) -> String {
 
 /// Returns the table of the sample, and the score.
 pub fn score(verdicts: &[(&Site, Verdict)], plan: &Plan) -> String {
-    let mut text = String::from("| number | place | mutation | code | result |\n|---|---|---|---|---|\n");
+    let mut text = String::from("| number | place | mutation | code | caught by |\n|---|---|---|---|---|\n");
     let mut caught = 0;
     for (site, verdict) in verdicts {
         let (number, place, kind) = (site.number, site.place(), site.kind.name());
         text += &format!("| {number} | {place} | {kind} | {} | {} |\n", code(site), describe(verdict, &plan.cases));
-        caught += usize::from(matches!(verdict, Verdict::Caught { .. }));
+        caught += usize::from(verdict.caught_by().is_some());
     }
     if !verdicts.is_empty() {
         let [least, most] = wilson(caught, verdicts.len()).map(|bound| bound * 100.0);
         let (score, sample) = (share(caught, verdicts.len()), plan.sample_seed);
         text += &format!("\nOf sample {sample}, {score} are caught; the 95 % interval is {least:.0} to {most:.0} %.\n");
     }
-    if (plan.tries as u64) < plan.cases.count() {
-        text += &format!("Each mutation ran on at most {} of the cases.\n", plan.tries);
+    if plan.tries < plan.cases.len() {
+        text += &format!("Each mutation ran on at most {} seeds.\n", plan.tries);
     }
     text
+}
+
+/// Returns the table of the steps of the safety arguments.
+pub fn steps(steps: &[(&Site, &str)], verdicts: &[(&Site, Verdict)], cases: &[Case]) -> String {
+    let mut text = String::from("| number | step | file | its removal is caught by |\n|---|---|---|---|\n");
+    for ((site, step), (_, verdict)) in steps.iter().zip(verdicts) {
+        text += &format!("| {} | {step} | {} | {} |\n", site.number, site.file, describe(verdict, cases));
+    }
+    let catchers = verdicts.iter().filter_map(|(_, verdict)| Some(&cases[verdict.caught_by()?]));
+    let (seeds, tests): (Vec<_>, Vec<_>) = catchers.partition(|case| case.is_seed());
+    text + &format!("\nOf {} steps, seeds need {}, and tests {} more.\n", steps.len(), seeds.len(), tests.len())
 }
 
 fn group<'a>(sites: impl Iterator<Item = &'a Site>, key: fn(&str) -> &str) -> BTreeMap<&'a str, Vec<&'a Site>> {
@@ -115,7 +124,7 @@ mod tests {
         let site = site(1, Kind::Negate);
         let mut verdicts = vec![(&site, Verdict::Caught { case: 0, by: "locks".into() }); 8];
         verdicts.extend([0, 3].map(|changed| (&site, Verdict::Passed { reached: 3, changed })));
-        let cases = Cases::Seeds { simulator: "sim".into(), count: 3 };
+        let cases = (0..3).map(|seed| Case::Seed { simulator: "sim".into(), seed }).collect();
         let plan = Plan { sample: 10, sample_seed: 1, cases, tries: 3, only: String::new(), jobs: NonZeroUsize::MIN };
         let text = score(&verdicts, &plan);
         assert!(text.ends_with("8 of 10 (80 %) are caught; the 95 % interval is 49 to 94 %.\n"), "{text}");

@@ -9,7 +9,7 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use crate::cases::Cases;
+use crate::cases::{self, Case};
 use crate::{Result, read};
 
 /// The CPU time of a case without a mutation, at most.
@@ -20,7 +20,7 @@ const SPARE_CPU_S: u64 = 20;
 /// A deadlock takes no CPU time. It is ended after this many times the limit, by the clock.
 const WAITING_FACTOR: u64 = 20;
 const MEMORY_KIB_MAX: u64 = 6 << 20;
-const POLLS_PER_S: u64 = 20;
+const POLLS_PER_S: u64 = 100;
 /// The signals of an abort, which a failed allocation and a stack overflow cause too, and of the limit on CPU time.
 const SIGABRT: i32 = 6;
 const SIGXCPU: i32 = 24;
@@ -28,7 +28,8 @@ const SIGXCPU: i32 = 24;
 /// The result of one case, with or without a mutation.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Run {
-    pub case: u64,
+    /// The position of the case in the plan.
+    pub case: usize,
     /// The hash of the trace. Empty for a test, or if the process did not finish.
     pub trace: String,
     /// The check that failed. `None` if the run passed.
@@ -39,28 +40,32 @@ pub struct Run {
     pub reached: BTreeSet<u32>,
 }
 
-/// The runs of one build.
+/// The mutation of a run, and the key of its case.
+type Key = (Option<u32>, u64);
+
+/// The runs of all cases.
 pub struct Runs<'a> {
-    cases: &'a Cases,
+    cases: &'a [Case],
+    /// The key of each case in the log.
+    keys: Vec<u64>,
     dir: PathBuf,
     log: File,
-    /// The runs of earlier calls, by mutation and seed.
-    known: BTreeMap<(Option<u32>, u64), Run>,
+    /// The runs of earlier calls.
+    known: BTreeMap<Key, Run>,
 }
 
 impl<'a> Runs<'a> {
-    /// Opens the log of this build in `dir`.
-    pub fn open(dir: &Path, cases: &'a Cases) -> Result<Runs<'a>> {
-        let path = dir.join(format!("runs-{:016x}.tsv", cases.hash(&dir.join("source/ledger/tests/ledger/stories"))?));
+    /// Opens the log in `dir`.
+    pub fn open(dir: &Path, cases: &'a [Case]) -> Result<Runs<'a>> {
+        let path = dir.join("runs.tsv");
         let log = File::options().append(true).create(true).open(&path);
         let log = log.map_err(|error| format!("{}: {error}", path.display()))?;
-        let lines = read(&path)?;
-        let known = lines.lines().filter_map(from_line).map(|(mutation, run)| ((mutation, run.case), run));
-        Ok(Runs { cases, dir: dir.into(), log, known: known.collect() })
+        let known = read(&path)?.lines().filter_map(from_line).collect();
+        Ok(Runs { cases, keys: cases::keys(cases)?, dir: dir.into(), log, known })
     }
 
     /// Runs a case without a mutation.
-    pub fn unchanged(&self, case: u64) -> Result<Run> {
+    pub fn unchanged(&self, case: usize) -> Result<Run> {
         self.run(None, case, UNCHANGED_CPU_S_MAX)
     }
 
@@ -69,16 +74,15 @@ impl<'a> Runs<'a> {
         self.run(Some(mutation), unchanged.case, (unchanged.cpu_s * SLOWDOWN_MAX) as u64 + SPARE_CPU_S)
     }
 
-    fn run(&self, mutation: Option<u32>, case: u64, cpu_s_max: u64) -> Result<Run> {
-        if let Some(run) = self.known.get(&(mutation, case)) {
-            return Ok(run.clone());
+    fn run(&self, mutation: Option<u32>, case: usize, cpu_s_max: u64) -> Result<Run> {
+        if let Some(run) = self.known.get(&(mutation, self.keys[case])) {
+            return Ok(Run { case, ..run.clone() });
         }
         let name = format!("run-{}-{case}", mutation.map_or("unchanged".into(), |number| number.to_string()));
         let [output, reached] = ["output", "reached"].map(|kind| self.dir.join(&name).with_extension(kind));
-        let limits = format!("ulimit -c 0; ulimit -S -t {cpu_s_max}; ulimit -d {MEMORY_KIB_MAX}; exec \"$0\" \"$@\"");
+        let limits = format!("ulimit -c 0; ulimit -S -t {cpu_s_max}; ulimit -d {MEMORY_KIB_MAX}; exec env \"$@\"");
         let mut command = Command::new("sh");
-        let (program, arguments) = self.cases.command(case);
-        command.args(["-c", &limits]).arg(program).args(arguments).current_dir(self.dir.join("source/ledger"));
+        command.args(["-c", &limits, "sh"]).args(self.cases[case].command()).current_dir(self.dir.join("source"));
         // Property tests have the cases of `make test`, and leave no failure behind for the next run.
         command
             .env("PROPTEST_RNG_SEED", "1")
@@ -94,7 +98,7 @@ impl<'a> Runs<'a> {
         let began = Instant::now();
         let status = wait(command, cpu_s_max * WAITING_FACTOR)?;
         let mut run = match status {
-            Some(status) if status.success() && self.cases.are_tests() => {
+            Some(status) if status.success() && !self.cases[case].is_seed() => {
                 Run { case, cpu_s: began.elapsed().as_secs_f64(), ..Run::default() }
             }
             _ => outcome(case, status, &read(&output)?).map_err(|error| format!("{name}: {error}"))?,
@@ -102,7 +106,7 @@ impl<'a> Runs<'a> {
         fs::remove_file(&output)?;
         run.reached = read(&reached)?.lines().map(str::parse).collect::<std::result::Result<_, _>>()?;
         fs::remove_file(&reached)?;
-        (&self.log).write_all(to_line(mutation, &run).as_bytes())?;
+        (&self.log).write_all(to_line((mutation, self.keys[case]), &run).as_bytes())?;
         Ok(run)
     }
 }
@@ -122,7 +126,7 @@ fn wait(mut command: Command, seconds: u64) -> Result<Option<ExitStatus>> {
 }
 
 /// Reads the output of `sim run`. A process that somebody else has ended is an error, and never counts as caught.
-fn outcome(case: u64, status: Option<ExitStatus>, output: &str) -> Result<Run> {
+fn outcome(case: usize, status: Option<ExitStatus>, output: &str) -> Result<Run> {
     let unfinished = |how: &str| Ok(Run { case, noticed_by: Some(how.into()), ..Run::default() });
     let Some(status) = status else { return unfinished("timeout") };
     match (status.code(), status.signal()) {
@@ -144,25 +148,25 @@ fn outcome(case: u64, status: Option<ExitStatus>, output: &str) -> Result<Run> {
 }
 
 /// Returns a line of the log. Its last field shows that it is complete.
-fn to_line(mutation: Option<u32>, run: &Run) -> String {
+fn to_line((mutation, key): Key, run: &Run) -> String {
     let mutation = mutation.map(|number| number.to_string()).unwrap_or_default();
     let reached = run.reached.iter().map(u32::to_string).collect::<Vec<_>>().join(" ");
     let noticed_by = run.noticed_by.as_deref().unwrap_or_default();
-    format!("{mutation}\t{}\t{}\t{noticed_by}\t{}\t{reached}\tend\n", run.case, run.trace, run.cpu_s)
+    format!("{mutation}\t{key}\t{}\t{noticed_by}\t{}\t{reached}\tend\n", run.trace, run.cpu_s)
 }
 
-fn from_line(line: &str) -> Option<(Option<u32>, Run)> {
-    let [mutation, case, trace, noticed_by, cpu_s, reached, "end"] = line.split('\t').collect::<Vec<_>>()[..] else {
+fn from_line(line: &str) -> Option<(Key, Run)> {
+    let [mutation, key, trace, noticed_by, cpu_s, reached, "end"] = line.split('\t').collect::<Vec<_>>()[..] else {
         return None;
     };
     let run = Run {
-        case: case.parse().ok()?,
+        case: 0,
         trace: trace.into(),
         noticed_by: (!noticed_by.is_empty()).then(|| noticed_by.into()),
         cpu_s: cpu_s.parse().ok()?,
         reached: reached.split_whitespace().map(|site| site.parse().ok()).collect::<Option<_>>()?,
     };
-    Some((mutation.parse().ok(), run))
+    Some(((mutation.parse().ok(), key.parse().ok()?), run))
 }
 
 #[cfg(test)]
@@ -193,9 +197,9 @@ mod tests {
 
     #[test]
     fn the_log_returns_whole_lines_only() {
-        let run = Run { case: 3, trace: "00ff".into(), noticed_by: None, cpu_s: 1.5, reached: [7, 1_000].into() };
-        let line = to_line(Some(9), &run);
-        assert_eq!(from_line(line.trim_end()), Some((Some(9), run)));
+        let run = Run { case: 0, trace: "00ff".into(), noticed_by: None, cpu_s: 1.5, reached: [7, 1_000].into() };
+        let line = to_line((Some(9), 3), &run);
+        assert_eq!(from_line(line.trim_end()), Some(((Some(9), 3), run)));
         assert_eq!(from_line(&line[..line.len() - 6]), None);
     }
 }

@@ -11,7 +11,7 @@ use std::thread;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::Result;
-use crate::cases::Cases;
+use crate::cases::Case;
 use crate::runs::Run;
 use crate::site::Site;
 
@@ -19,8 +19,9 @@ pub struct Plan {
     /// The number of mutations.
     pub sample: usize,
     pub sample_seed: u64,
-    pub cases: Cases,
-    /// The number of cases after which a mutation counts as passed.
+    /// Seeds come first.
+    pub cases: Vec<Case>,
+    /// The number of seeds on which a mutation runs at most.
     pub tries: usize,
     /// The beginning of the places from which the sample is drawn.
     pub only: String,
@@ -31,44 +32,53 @@ pub struct Plan {
 pub struct Baseline {
     pub passed: Vec<Run>,
     /// Cases that fail without a mutation. They count for nothing.
-    pub failed: Vec<u64>,
+    pub failed: Vec<String>,
     /// The sites that any of the passed runs reached.
     pub reached: BTreeSet<u32>,
 }
 
 impl Baseline {
-    pub fn of(plan: &Plan, run: &(impl Fn(u64) -> Result<Run> + Sync)) -> Result<Baseline> {
-        eprintln!("running {} cases without a mutation", plan.cases.count());
-        let runs = in_parallel(plan.jobs, (0..plan.cases.count()).collect(), run)?;
+    pub fn of(plan: &Plan, run: &(impl Fn(usize) -> Result<Run> + Sync)) -> Result<Baseline> {
+        eprintln!("running {} cases without a mutation", plan.cases.len());
+        let runs = in_parallel(plan.jobs, (0..plan.cases.len()).collect(), run)?;
         let (mut passed, failed): (Vec<_>, Vec<_>) = runs.into_iter().partition(|run| run.noticed_by.is_none());
         if passed.iter().all(|run| run.reached.is_empty()) {
             return Err("no case passes and reaches a site: is the program a build of the copy?".into());
         }
-        if plan.cases.are_tests() {
-            passed.sort_by(|one, other| one.cpu_s.total_cmp(&other.cpu_s));
-        }
+        // Seeds keep their order, and the fastest tests come first.
+        passed.sort_by_key(|run| (!plan.cases[run.case].is_seed()).then_some((run.cpu_s * 1_000.0) as u64));
         let reached = passed.iter().flat_map(|run| &run.reached).copied().collect();
-        Ok(Baseline { passed, failed: failed.iter().map(|run| run.case).collect(), reached })
+        Ok(Baseline { passed, failed: failed.iter().map(|run| plan.cases[run.case].name()).collect(), reached })
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     /// A case fails, and all before it pass.
-    Caught { case: u64, by: String },
+    Caught { case: usize, by: String },
     /// All tried cases pass. Of the `reached` cases, `changed` have another trace than without the mutation.
     Passed { reached: usize, changed: usize },
 }
 
-/// Draws the sample, and runs each of its mutations.
-pub fn judge_sample<'a>(
-    sites: &'a [Site],
+impl Verdict {
+    /// Returns the case that fails.
+    pub fn caught_by(&self) -> Option<usize> {
+        match self {
+            Verdict::Caught { case, .. } => Some(*case),
+            Verdict::Passed { .. } => None,
+        }
+    }
+}
+
+/// Runs each of these mutations.
+pub fn judge_all<'a>(
+    mutations: Vec<&'a Site>,
     baseline: &Baseline,
     plan: &Plan,
     run: &(impl Fn(u32, &Run) -> Result<Run> + Sync),
 ) -> Result<Vec<(&'a Site, Verdict)>> {
-    in_parallel(plan.jobs, sample(sites, &baseline.reached, plan), &|site| {
-        let verdict = judge(site.number, &baseline.passed, plan.tries, run)?;
+    in_parallel(plan.jobs, mutations, &|site| {
+        let verdict = judge(site.number, &baseline.passed, plan, run)?;
         eprintln!("{} {}: {verdict:?}", site.kind.name(), site.place());
         Ok((site, verdict))
     })
@@ -77,13 +87,14 @@ pub fn judge_sample<'a>(
 /// Returns the first mutations in a random order. The order depends on their code and not on their numbers, so a
 /// sample keeps most of its mutations when other code changes. Seeds get only those that they reach, because they do
 /// not run the code for real disks, networks and providers.
-fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'a Site> {
+pub fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'a Site> {
+    let has_seeds = plan.cases.iter().any(Case::is_seed);
     let mut repeats = BTreeMap::new();
     let mut drawn = Vec::new();
     for site in sites.iter().filter(|site| site.is_mutation()) {
         let code = format!("{} {} {}", site.file, site.kind.name(), site.text);
         let repeat = repeats.entry(code.clone()).and_modify(|repeat| *repeat += 1).or_insert(0);
-        if (plan.cases.are_tests() || reached.contains(&site.number)) && site.place().starts_with(&plan.only) {
+        if (!has_seeds || reached.contains(&site.number)) && site.place().starts_with(&plan.only) {
             drawn.push((xxh3_64_with_seed(format!("{code} {repeat}").as_bytes(), plan.sample_seed), site));
         }
     }
@@ -91,9 +102,12 @@ fn sample<'a>(sites: &'a [Site], reached: &BTreeSet<u32>, plan: &Plan) -> Vec<&'
     drawn.into_iter().take(plan.sample).map(|(_, site)| site).collect()
 }
 
-fn judge(mutation: u32, cases: &[Run], tries: usize, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
+fn judge(mutation: u32, cases: &[Run], plan: &Plan, run: &impl Fn(u32, &Run) -> Result<Run>) -> Result<Verdict> {
     let (mut reached, mut changed) = (0, 0);
-    for unchanged in cases.iter().filter(|unchanged| unchanged.reached.contains(&mutation)).take(tries) {
+    for unchanged in cases.iter().filter(|unchanged| unchanged.reached.contains(&mutation)) {
+        if reached >= plan.tries && plan.cases[unchanged.case].is_seed() {
+            continue;
+        }
         let mutant = run(mutation, unchanged)?;
         if let Some(by) = mutant.noticed_by {
             return Ok(Verdict::Caught { case: unchanged.case, by });
@@ -135,7 +149,7 @@ mod tests {
         Plan {
             sample,
             sample_seed,
-            cases: Cases::Seeds { simulator: "sim".into(), count: 4 },
+            cases: (0..4).map(|seed| Case::Seed { simulator: "sim".into(), seed }).collect(),
             tries: 4,
             only: String::new(),
             jobs: NonZeroUsize::new(2).expect("not zero"),
@@ -149,18 +163,24 @@ mod tests {
             Ok(Run { case, noticed_by: (case == 0).then(|| "locks".into()), reached, ..Run::default() })
         };
         let baseline = Baseline::of(&plan(1, 1), &unchanged).expect("runs");
-        assert_eq!(baseline.failed, [0]);
+        assert_eq!(baseline.failed, ["seed 0"]);
         let fails = |_, run: &Run| {
             assert_eq!(run.case, 2);
             Ok(Run { noticed_by: Some("sales".into()), ..run.clone() })
         };
         assert_eq!(
-            judge(7, &baseline.passed, 4, &fails).expect("runs"),
+            judge(7, &baseline.passed, &plan(1, 1), &fails).expect("runs"),
             Verdict::Caught { case: 2, by: "sales".into() }
         );
-        let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.case as usize - 2), ..run.clone() });
-        assert_eq!(judge(7, &baseline.passed, 4, &differs).expect("runs"), Verdict::Passed { reached: 2, changed: 1 });
-        assert_eq!(judge(7, &baseline.passed, 1, &differs).expect("runs"), Verdict::Passed { reached: 1, changed: 0 });
+        let differs = |_, run: &Run| Ok(Run { trace: "x".repeat(run.case - 2), ..run.clone() });
+        assert_eq!(
+            judge(7, &baseline.passed, &plan(1, 1), &differs).expect("runs"),
+            Verdict::Passed { reached: 2, changed: 1 }
+        );
+        assert_eq!(
+            judge(7, &baseline.passed, &Plan { tries: 1, ..plan(1, 1) }, &differs).expect("runs"),
+            Verdict::Passed { reached: 1, changed: 0 }
+        );
     }
 
     #[test]

@@ -37,10 +37,10 @@ pub fn is_on(site: u32) -> bool {
 }
 
 /// Returns a condition's value, or the opposite. The two sites after `site` are its branches: true, then false.
+/// A branch that is switched on is never taken.
 #[inline(never)]
 pub fn condition(site: u32, value: bool) -> bool {
-    reach(site + if value { 1 } else { 2 });
-    value != is_on(site)
+    value != (is_on(site + if value { 1 } else { 2 }) | is_on(site))
 }
 
 /// Compares two values, or gives the opposite result for equal ones.
