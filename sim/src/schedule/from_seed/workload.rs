@@ -28,8 +28,8 @@ fn feature<T>(seed: u64, name: &str, probability: f64, draw: fn(&mut SmallRng) -
 }
 
 fn plain_tickets(rng: &mut SmallRng) -> Workload {
-    let buyers = rng.random_range(3..9);
-    let tickets = magnitude(rng, 8..=60);
+    let buyers = rng.random_range(6..17);
+    let tickets = magnitude(rng, 12..=90);
     Workload {
         buyers,
         tickets,
