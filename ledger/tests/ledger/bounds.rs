@@ -1,5 +1,7 @@
 //! Each limit admits its own value, and rejects the next one. The lines are those of [stories](crate::story).
 
+use std::ops::RangeInclusive;
+
 use holdfast_ledger::limits::*;
 use holdfast_ledger::storage::store::MemoryStore;
 
@@ -180,6 +182,37 @@ fn rows_of_one_kind_are_counted() {
         let next = nth(max + 1);
         assert!(next.lines().any(|line| run(story, line).contains(&format!("refused: {code}"))), "{next}");
     }
+}
+
+#[test]
+fn a_charge_has_a_limited_number_of_refunds() {
+    for command in ["report", "movements"] {
+        let report = |numbers: RangeInclusive<usize>| {
+            format!("payments: {command} p1 {}", String::from_iter(numbers.map(|it| format!("\"re_{it} 1 done\" "))))
+        };
+        let (story, max) = (&mut shop(), REFUNDS_PER_CHARGE_MAX);
+        assert_rejected(story, &report(0..=max), "too_many_refunds");
+        assert_accepted(story, &report(1..=max));
+        assert_rejected(story, &report(0..=0), "too_many_refunds");
+    }
+}
+
+#[test]
+fn open_transfers_are_counted_also_when_a_guest_joins_an_account() {
+    let story = &mut shop();
+    assert_accepted(story, "ann: category s1 Free price=0 capacity=99\nbob: verify\nnobody: verified bob r1");
+    let offer = |who: &str, number: usize| {
+        let (order, ticket) = (number + 1, number + 2);
+        format!(
+            "{who}: best s1 1 in=c2\n{who}: order_email o{order} \"bob@example.com\"\n{who}: confirm o{order}\n{who}: send t{ticket}"
+        )
+    };
+    let own = |number| offer("bob", number).lines().filter(|line| !line.contains('@')).collect::<Vec<_>>().join("\n");
+    (1..=OFFERS_PER_USER_MAX).for_each(|number| assert_accepted(story, &own(number)));
+    assert_rejected(story, "bob: send t2", "too_many_offers");
+    assert_accepted(story, &format!("gus: guest\n{}", offer("gus", OFFERS_PER_USER_MAX + 1)));
+    assert!(run(story, "bob: collect").contains("unchanged"));
+    assert!(!run(story, "bob: take_back x1\nbob: collect").contains("unchanged"));
 }
 
 #[test]

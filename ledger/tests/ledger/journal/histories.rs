@@ -82,6 +82,13 @@ fn a_dashboard_refund_that_fails_after_a_restore_is_owed() {
 }
 
 #[test]
+fn a_refund_that_has_failed_before_its_first_report_fails_its_claim() {
+    let mut charge = Charge::new(&[40]);
+    charge.run(&[RefundAll, Send, ACCEPTED, Fail(0), Report]);
+    assert_eq!(charge.first(RefundStatus::Failed).map(|(_, claim)| claim.amount_minor()), Some(4_000));
+}
+
+#[test]
 fn a_request_in_flight_keeps_its_amount_and_the_next_claim_shrinks() {
     let steps = [RefundTicket(0), RefundTicket(1), Send, dashboard(1_000), Report, PAID];
     assert_eq!(misbooked_by_version_7(&[40, 40], &steps).paid(), [1_000, 4_000, 3_000]);

@@ -8,7 +8,7 @@
 //! | `payments: outside p1 500 [failure=…] [version=N]` | the sum of the refunds made at the provider |
 //! | `payments: lost_refund p1 "5000" "none" [number=N]` | a refund that a restore has lost, by line |
 //! | `payments: report p1 "re_1 500 pending\|done\|failed" [disputed=500] [version=N]` | refunds at the provider |
-//! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [dispute=lost] [rejected=true]` | those of a lost charge |
+//! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [dispute=lost] [rejected=CODE]` | those of a lost charge |
 //! | `paid_by_hand o1 f1`, `resume_sale s1` | an operator's decisions |
 //! | `account o1`, `owed`, `lost pi_1`, `refunds o1`, `refund_sums s1`, `takings ann`, `requests ann` | prints the state |
 
@@ -135,7 +135,7 @@ fn report_lost<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallibl
             .take_key("dispute")
             .map(|status| if status == "lost" { Dispute::Lost } else { Dispute::Won }),
         disputed_minor: 0,
-        rejected: arguments.take_key("rejected").and(requested).map(|id| (id, "charge_disputed".into())),
+        rejected: arguments.take_key("rejected").zip(requested).map(|(failure, id)| (id, failure.into())),
         refunds: reported(arguments)?,
     };
     Ok(Command::ReportLostCharge { intent_id, report: Box::new(report) })

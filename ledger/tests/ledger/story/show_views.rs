@@ -5,10 +5,12 @@
 //! | `shows ["words"]`, `dates "Gala"`, `shows_of ann` | the listed shows, those of one name, those of a seller |
 //! | `stock s1`, `offers s1`, `map s1` | its numbers, its free tickets by price, its seats with `.` for a taken one |
 //! | `summary ann 3`, `from_waiting_list o1` | the summary of sales of a user's version; who placed an order |
+//! | `precheck bob ticket=t1 [key=…]`, `precheck bob s1 2` | the refusal that an order gets without a log entry |
 //! | `duplicates`, `sales ann`, `held bob` | seats with several tickets, a seller's statement, a buyer's tickets |
 
+use holdfast_ledger::command::{Seen, Wanted};
 use holdfast_ledger::entities::{Listing, Show, StockClass};
-use holdfast_ledger::id::{Id, ShowId, UserId};
+use holdfast_ledger::id::{Id, ShowId, TicketId, UserId};
 use holdfast_ledger::outcome::{Closed, Refusal};
 use holdfast_ledger::query::{self, Page, SaleRecord, SegmentView, ShowFilter};
 use holdfast_ledger::storage::store::Write;
@@ -16,7 +18,7 @@ use holdfast_ledger::storage::store::Write;
 use super::arguments::{Arguments, subject};
 use super::describe::{money, optional, time, words};
 use super::names::Names;
-use super::shows::text;
+use super::shows::{party, text};
 use super::{Fallible, Story};
 
 fn joined(items: impl Iterator<Item = String>, by: &str) -> String {
@@ -35,6 +37,19 @@ impl<S: Write> Story<S> {
             }
             "dates" => shows(query::shows_named(state, &text(arguments)?, None, None, 100)?),
             "shows_of" => shows(query::shows_of_seller(state, UserId(subject(arguments, self)?), 0, None, 100)?),
+            "precheck" => {
+                let (buyer, key) = (self.names.signed_in(&text(arguments)?)?, arguments.take_key("key"));
+                let refusal = match arguments.take_key("ticket") {
+                    Some(name) => {
+                        let wanted = Wanted { ticket: TicketId(self.names.id(name)?), seen: Seen::Nothing };
+                        query::refusal_of_order(state, &buyer, key, &wanted, self.clock_ms)?
+                    }
+                    None => {
+                        query::refusal_of_party(state, &buyer, key, (&party(arguments, self)?, None), self.clock_ms)?
+                    }
+                };
+                refusal.map_or("needs the log", |refusal| refusal.code()).into()
+            }
             "stock" => self.stock(ShowId(subject(arguments, self)?))?,
             "offers" => {
                 let show = ShowId(subject(arguments, self)?);

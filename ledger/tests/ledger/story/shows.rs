@@ -161,7 +161,7 @@ fn segments(category: CategoryId, arguments: &mut Arguments) -> Fallible<Vec<New
     std::iter::from_fn(|| arguments.next_pos()).map(segment).collect()
 }
 
-fn party<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Party> {
+pub fn party<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Party> {
     let preference = match arguments.take_key("in") {
         Some(name) => Preference::Categories(vec![CategoryId(story.names.id(name)?)]),
         None if flag(arguments, "cheapest") => Preference::Cheapest,
