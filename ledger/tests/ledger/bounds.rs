@@ -216,6 +216,19 @@ fn open_transfers_are_counted_also_when_a_guest_joins_an_account() {
 }
 
 #[test]
+fn a_guests_session_forgets_its_oldest_companion() {
+    let story = &mut shop();
+    assert_accepted(story, "ann: category s1 Free price=0 capacity=99\ngus: guest");
+    for order in 2..COMPANIONS_MAX + 4 {
+        let address = format!("gus: order_email o{order} \"friend{order}@example.com\"");
+        assert_accepted(story, &format!("gus: best s1 1 in=c2\n{address}"));
+        let buyer = if order == 2 { "gus".into() } else { format!("gus_as_buyer{}", order - 2) };
+        assert_accepted(story, &format!("{buyer}: confirm o{order}"));
+    }
+    assert!(run(story, "show gus").contains(&format!("companions {COMPANIONS_MAX}\n")));
+}
+
+#[test]
 fn the_oldest_key_of_a_node_makes_room() {
     let story = &mut shop();
     (0..=NODE_KEYS_MAX).for_each(|number| assert_accepted(story, &format!("advance 1s\nnode_key key{number}")));

@@ -435,6 +435,7 @@ impl Names {
         say(user.requests > 0, format!(", requests {}", user.requests));
         say(user.watches > 0, format!(", watches {}", user.watches));
         say(user.places > 0, format!(", places {}", user.places));
+        say(!user.companions().is_empty(), format!(", companions {}", user.companions().len()));
         told += &optional(", reads", user.tagged.language.map(String::from));
         told
     }

@@ -2,7 +2,7 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `payments: movements p1 "re_1 500 done" [chargeback=500] [version=N]` | what the provider lists for a payment |
+//! | `payments: movements p1 "re_1 500 done" [chargeback=500] [disputes=unread] [version=N]` | what the provider lists for a payment |
 //! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000]` | the same for a lost charge |
 //! | `settle_overpayment o1` | an operator's decision |
 //! | `journal p1`, `journal pi_1` | prints the movements |
@@ -50,7 +50,8 @@ fn report(arguments: &mut Arguments) -> Fallible<ChargeReport> {
     };
     let lost = |amount_minor| ListedDispute { id: "dp_1".into(), amount_minor, status: Dispute::Lost };
     Ok(ChargeReport {
-        disputes: Some(number(arguments, "chargeback")?.map(lost).into_iter().collect()),
+        disputes: Some(number(arguments, "chargeback")?.map(lost).into_iter().collect())
+            .filter(|_| arguments.take_key("disputes") != Some("unread")),
         refunds: reported(arguments)?.into_iter().map(listed).collect(),
         ..ChargeReport::default()
     })

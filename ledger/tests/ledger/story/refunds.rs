@@ -131,9 +131,11 @@ fn report_lost<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallibl
     let requested = query::lost_charge(story.state(), &intent_id)?.and_then(|charge| charge.requested_refund());
     let report = LostChargeReport {
         found: number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD)),
-        dispute: arguments
-            .take_key("dispute")
-            .map(|status| if status == "lost" { Dispute::Lost } else { Dispute::Won }),
+        dispute: arguments.take_key("dispute").map(|status| match status {
+            "lost" => Dispute::Lost,
+            "opened" => Dispute::Opened,
+            _ => Dispute::Won,
+        }),
         disputed_minor: 0,
         rejected: arguments.take_key("rejected").zip(requested).map(|(failure, id)| (id, failure.into())),
         refunds: reported(arguments)?,
