@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use holdfast_ledger::limits::*;
+use holdfast_ledger::money::PRICE_MINOR_MAX;
 use holdfast_ledger::storage::store::MemoryStore;
 
 use crate::story::{DAY_MS, Story};
@@ -55,6 +56,7 @@ fn assert_limits(value: impl Fn(usize) -> String, code: &str, lines: &[(&str, us
 fn texts_have_a_length() {
     let lines = [
         (r##"ann: sell "#" price=1"##, TITLE_CHARS_MAX),
+        (r##"ann: revise t1 title="#""##, TITLE_CHARS_MAX),
         (r#"ann: sell "Cup" price=1 venue=#"#, TEXT_CHARS_MAX),
         (r#"ann: sell "Cup" price=1 external=#"#, EXTERNAL_ID_CHARS_MAX),
         (r#"ann: sell "Cup" price=1 key=#"#, IDEMPOTENCY_KEY_BYTES_MAX),
@@ -71,6 +73,7 @@ fn texts_have_a_length() {
         ("bob: ask_refund o1 reason=#", REASON_CHARS_MAX),
         ("node_key #", KEY_ID_BYTES_MAX),
         ("service_key payments #", KEY_ID_BYTES_MAX),
+        ("payments: lost_charge # o1 2000", PROVIDER_TEXT_BYTES_MAX),
         ("brand #", SHOP_NAME_CHARS_MAX),
         (r#"webhook "https://#" secret=0123456789abcdef"#, URL_BYTES_MAX - "https://".len()),
     ];
@@ -123,6 +126,7 @@ fn numbers_have_a_maximum() {
         ("policy line=#", LINE_PLACES_MAX as usize),
         ("policy places_per_user=#", USER_INTERESTS_MAX as usize),
         ("policy watches_per_user=#", USER_INTERESTS_MAX as usize),
+        ("bootstrap 1 bytes=#", TOKEN_HASH_BYTES),
         ("payouts days=#", PAYOUT_DELAY_DAYS_MAX as usize),
         ("ann: category s1 Box price=1 capacity=#", CAPACITY_MAX as usize),
         ("ann: priced s1 Box price=1 tax=#", 100_000),
@@ -182,6 +186,31 @@ fn rows_of_one_kind_are_counted() {
         let next = nth(max + 1);
         assert!(next.lines().any(|line| run(story, line).contains(&format!("refused: {code}"))), "{next}");
     }
+}
+
+#[test]
+fn an_order_has_a_limited_number_of_exchanges() {
+    let story = &mut shop();
+    assert_accepted(story, "ann: category s1 Pit price=20 capacity=500\nbob: best s1 10 in=c1");
+    assert_accepted(story, "bob: pay o2\npayments: authorized p2\npayments: captured p2");
+    let exchange = |round: usize, count: usize| {
+        let tickets = String::from_iter((0..count).map(|at| format!("t{} ", 3 + round * 10 + at)));
+        format!("ann: exchange s1 o2 {tickets} to=s1 for=c{}", 2 - round % 2)
+    };
+    let rounds = EXCHANGES_PER_ORDER_MAX / 10;
+    (0..rounds).for_each(|round| assert_accepted(story, &exchange(round, 10)));
+    assert_rejected(story, &exchange(rounds, 1), "too_many");
+}
+
+#[test]
+fn a_lost_refund_has_a_possible_amount_for_each_line() {
+    let story = &mut shop();
+    assert_accepted(story, "lineage 1");
+    let report = |amounts: &str| format!("payments: lost_refund p1 {amounts}");
+    for amounts in ["none", "1 1", &(PRICE_MINOR_MAX + 1).to_string()] {
+        assert_rejected(story, &report(amounts), "invalid");
+    }
+    assert_accepted(story, &report(&PRICE_MINOR_MAX.to_string()));
 }
 
 #[test]

@@ -164,7 +164,10 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
     let named = |arguments: &mut Arguments| Fallible::Ok(UserId(subject(arguments, story)?));
     let request = |arguments: &mut Arguments| Fallible::Ok(RequestId(subject(arguments, story)?));
     let hash = |arguments: &mut Arguments| arguments.take_key("hash").unwrap_or(PASSWORD_HASH).to_string();
-    let byte = |arguments: &mut Arguments| Fallible::Ok(vec![arguments.next_pos().ok_or("which?")?.parse()?; 32]);
+    let byte = |arguments: &mut Arguments| {
+        let length = number(arguments, "bytes")?.unwrap_or(32) as usize;
+        Fallible::Ok(vec![arguments.next_pos().ok_or("which?")?.parse()?; length])
+    };
     Ok(match line.name.as_str() {
         "refresh" => Command::RefreshSession,
         "revoke" => Command::SignOut { session: story.names.signed_in(arguments.next_pos().ok_or("whose?")?)?.session },

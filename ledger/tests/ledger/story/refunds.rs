@@ -8,7 +8,7 @@
 //! | `payments: outside p1 500 [failure=…] [version=N]` | the sum of the refunds made at the provider |
 //! | `payments: lost_refund p1 "5000" "none" [number=N]` | a refund that a restore has lost, by line |
 //! | `payments: report p1 "re_1 500 pending\|done\|failed" [disputed=500] [version=N]` | refunds at the provider |
-//! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [dispute=lost] [rejected=CODE]` | those of a lost charge |
+//! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [order=o1] [dispute=lost] [rejected=CODE]` | those of a lost charge |
 //! | `paid_by_hand o1 f1`, `resume_sale s1` | an operator's decisions |
 //! | `account o1`, `owed`, `lost pi_1`, `refunds o1`, `refund_sums s1`, `takings ann`, `requests ann` | prints the state |
 
@@ -129,8 +129,9 @@ pub fn reported(arguments: &mut Arguments) -> Fallible<Vec<ReportedRefund>> {
 fn report_lost<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     let intent_id = arguments.next_pos().ok_or("which?")?.to_string();
     let requested = query::lost_charge(story.state(), &intent_id)?.and_then(|charge| charge.requested_refund());
+    let order = OrderId(arguments.take_key("order").map(|name| story.names.id(name)).transpose()?.unwrap_or_default());
     let report = LostChargeReport {
-        found: number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD)),
+        found: number(arguments, "found")?.map(|minor| (order, minor, Currency::USD)),
         dispute: arguments.take_key("dispute").map(|status| match status {
             "lost" => Dispute::Lost,
             "opened" => Dispute::Opened,
