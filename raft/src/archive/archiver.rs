@@ -206,7 +206,7 @@ impl<S: ArchiveStore> Archiver<S> {
     async fn find_tail(&mut self) -> Attempt<Tail> {
         self.examined = 0;
         if let Some(tail) = self.newest_segment().await?.as_ref().map(Tail::of)
-            && self.has_committed(tail.link).await?
+            && self.has_in_log(tail.link).await?
         {
             self.status.set_stored(tail.position());
             self.status.review(&self.store).await.map_err(message)?;
@@ -243,15 +243,9 @@ impl<S: ArchiveStore> Archiver<S> {
         Ok(None)
     }
 
-    /// Returns whether this entry is committed in this cluster, and still in the log.
-    async fn has_committed(&self, link: Link) -> Attempt<bool> {
-        let index = link.id.index;
-        if self.applied().await?.index < index {
-            // A new leader may not have applied everything that its predecessor has uploaded.
-            self.status.node().read(Consistency::Linearizable, |_| Ok(())).await.map_err(message)?;
-        }
-        let is_applied = self.applied().await?.index >= index;
-        Ok(is_applied && self.entries(index, index).await?.first().map(Link::to) == Some(link))
+    /// Returns whether the log has this archived entry. A leader's log has every committed entry that is not purged.
+    async fn has_in_log(&self, link: Link) -> Attempt<bool> {
+        Ok(self.entries(link.id.index, link.id.index).await?.first().map(Link::to) == Some(link))
     }
 
     /// Returns the applied state. Its last entry is in the log, so all earlier ones there are committed. That does not
