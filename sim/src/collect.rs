@@ -47,6 +47,10 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
         let trouble = trouble.map_or(String::new(), |trouble| format!(": {trouble}"));
         return Some(format!("of {emitted} events {published} are published{trouble}"));
     }
+    let known = world.leader().and_then(|leader| Some(world.env.relays().get(&leader)?.status().published));
+    if let Some(known) = known.filter(|known| *known < emitted) {
+        return Some(format!("of {emitted} published events the leader's relay reports {known}"));
+    }
     // The listener reads the streams of earlier lineages to their ends.
     let earlier = |lineage| world.env.broker.stats(lineage, &[LISTENER]).1;
     let open = open + (0..lineage).map(earlier).sum::<u64>();
@@ -56,7 +60,11 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
 /// Describes work that is still in progress.
 pub fn work_in_progress(world: &World) -> Option<String> {
     let live = world.env.live();
+    if let Some((number, node)) = live.iter().find(|(_, node)| !node.readiness().is_ready()) {
+        return Some(format!("n{number} is not ready: {:?}", node.readiness()));
+    }
     let (number, node) = live.iter().next()?;
+    let awaits_transfer = peek(node, awaits_transfer)?;
     let meta = peek(node, |state| Ok(state.meta().clone()))?;
     let is_reconciled = peek(node, |state| Ok(is_reconciled(state)? && knows_lost_refunds(state, world)?))?;
     let unheard = peek(node, |state| unheard_mishap(state, world))?;
@@ -72,6 +80,9 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if jobs > 0 || refunds.owed + refunds.requested + refunds.pending > for_people {
         return Some(format!("n{number} has {jobs} jobs of shows, and the refunds {refunds:?}"));
     }
+    if awaits_transfer {
+        return Some("a seller waits for a requested transfer".into());
+    }
     if !is_reconciled {
         return Some("the restored ledger is not reconciled with the bank".into());
     }
@@ -85,6 +96,11 @@ pub fn work_in_progress(world: &World) -> Option<String> {
         return Some(format!("the addresses of guests are indexed only up to {user}"));
     }
     events_in_flight(world, meta.lineage, meta.event_seq)
+}
+
+fn awaits_transfer(state: &State<StateStore>) -> Result<bool, StoreError> {
+    let requested = query::balances(state, query::BalanceFilter::Requested, None, 1)?;
+    Ok(state.payout_control()?.may_transfer() && !requested.rows.is_empty())
 }
 
 /// Describes the oldest open payment, as the end of a sentence.
