@@ -107,6 +107,29 @@ async fn the_outbox_keeps_events_that_the_broker_lost() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_relay_reports_its_progress_again_after_another_has_found_a_loss() {
+    let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
+    ledger.emit_tickets(10);
+    let _relay = relay(&ledger, &broker, quick());
+    until("the ledger gets a report", async || ledger.acked() == 10).await;
+    ledger.acknowledge(5, 1).await.unwrap();
+    ledger.emit_tickets(10);
+    until("the ledger gets another report", async || ledger.acked() == 20).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_running_relay_skips_no_event_that_was_dropped_too_early() {
+    let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
+    ledger.emit_tickets(10);
+    let relay = relay(&ledger, &broker, quick());
+    relay.has_published(10).await;
+    ledger.emit_tickets(10);
+    ledger.drop_before(15);
+    relay.is_stopped().await;
+    assert_eq!(memory.messages(&ledger_stream(0)).len(), 10);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_empty_stream_from_before_the_first_stored_event_is_replaced() {
     let (ledger, (memory, broker)) = (Ledger::new(1), memory(1));
     ledger.emit_tickets(20);

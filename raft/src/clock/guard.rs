@@ -268,6 +268,7 @@ mod tests {
         assert!(!guard.settle(1, &[1, 3, 4]), "neither of them is a voter");
         guard.learn(3, NOW_MS, 500);
         assert!(guard.settle(1, &[1, 3, 4]));
+        assert!(!guard.settle(1, &[3, 4, 5]), "this node is a learner");
         hands.pass(11_000);
         assert!(!guard.settle(1, &[1, 3, 4]), "what was heard eleven seconds ago");
     }

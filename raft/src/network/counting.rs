@@ -69,11 +69,7 @@ impl Links {
         let metrics = metrics.borrow_watched();
         let (newest, committed) = (&*metrics.membership_config, &*metrics.committed_membership_config);
         let committed = if at_work(Bug::CountUncommittedMove) { newest } else { committed };
-        let votes = |stored: &StoredMembership| {
-            stored.membership().get_joint_config().iter().any(|voters| voters.contains(&id))
-        };
-        let is_recorded = [newest, committed].iter().all(|stored| addr_in(stored, id).is_none_or(|it| it == addr));
-        is_recorded || !votes(newest) && !votes(committed) || self.moved.is_vouched(id, addr, addr_in(committed, id))
+        is_confirmed_by_log(newest, committed, id, addr) || self.moved.is_vouched(id, addr, addr_in(committed, id))
     }
 
     /// Returns whether this process is confirmed as its member.
@@ -148,6 +144,38 @@ impl Links {
     }
 }
 
+fn is_confirmed_by_log(newest: &StoredMembership, committed: &StoredMembership, id: NodeId, addr: &str) -> bool {
+    let votes = |stored: &StoredMembership| stored.membership().voter_ids().any(|voter| voter == id);
+    let is_recorded = [newest, committed].iter().all(|stored| addr_in(stored, id).is_none_or(|it| it == addr));
+    is_recorded || !votes(newest) && !votes(committed)
+}
+
 fn addr_in(stored: &StoredMembership, id: NodeId) -> Option<&str> {
     stored.membership().get_node(&id).map(|record| record.peer_addr.as_str())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use openraft::Membership;
+
+    use super::*;
+
+    /// Returns a membership of the nodes 1 and 2, which are at the address `old`.
+    fn with_voters(sets: &[&[NodeId]]) -> StoredMembership {
+        let nodes = [1, 2].map(|id| (id, NodeRecord { peer_addr: "old".into(), ..NodeRecord::default() }));
+        let sets = sets.iter().map(|voters| voters.iter().copied().collect()).collect();
+        StoredMembership::new(None, Membership::new(sets, BTreeMap::from(nodes)).expect("valid"))
+    }
+
+    #[test]
+    fn a_process_must_be_confirmed_from_the_start_of_its_promotion_to_the_end_of_its_demotion() {
+        let (learner, joint) = (with_voters(&[&[1]]), with_voters(&[&[1], &[1, 2]]));
+        assert!(is_confirmed_by_log(&learner, &learner, 2, "new"));
+        for (newest, committed) in [(&joint, &learner), (&learner, &joint)] {
+            assert!(is_confirmed_by_log(newest, committed, 2, "old"));
+            assert!(!is_confirmed_by_log(newest, committed, 2, "new"));
+        }
+    }
 }

@@ -97,4 +97,14 @@ mod tests {
         members.forget(2);
         assert_eq!(known(), None);
     }
+
+    #[test]
+    fn an_operators_word_holds_for_one_address_until_another_is_committed() {
+        let members = MovedMembers::default();
+        members.vouch(2, "new".into(), "old".into());
+        assert!(members.is_vouched(2, "new", Some("old")));
+        assert!(!members.is_vouched(2, "copy", Some("old")));
+        assert!(!members.is_vouched(2, "new", Some("later")));
+        assert!(!members.is_vouched(2, "new", Some("old")), "it does not return with the old address");
+    }
 }

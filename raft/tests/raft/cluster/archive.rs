@@ -6,21 +6,22 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::command::{Actor, Command, NewTicket, Seen, Submitted, Wanted};
+use holdfast_ledger::entities::SignedIn;
+use holdfast_ledger::money::Currency;
+use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::Versions;
 use holdfast_measure::wait::until;
 use holdfast_raft::archive::{
     ArchiveStatus, ArchiveStore, Archiver, Break, Position, Replay, ReplayError, Replayed, SegmentName, Until,
 };
 use holdfast_raft::backup::Backup;
-use holdfast_raft::disk::{Disk, SimDisk};
-use holdfast_raft::new_cluster::STATE_DIRECTORY;
+use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Start};
 use holdfast_raft::settings::Settings;
-use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use tokio::task::JoinSet;
 
-use super::harness::{Cluster, Environment, hash, put, quick};
+use super::harness::{Cluster, Environment, hash, put, quick, unpack};
 
 const INTERVAL: Duration = Duration::from_millis(20);
 
@@ -125,12 +126,18 @@ async fn founded(settings: Settings, first_user: &str) -> Cluster {
     cluster
 }
 
+async fn run(node: &Node, actor: Actor, command: Command) -> Reply {
+    node.propose(Submitted { actor, idempotency: None, command }).await.unwrap().outcome.settled.unwrap()
+}
+
+/// Makes a write that emits no event.
+async fn register_key(node: &Node) {
+    run(node, Actor::System, Command::RegisterNodeKey { key_id: "key".into(), public_key: vec![1; 32] }).await;
+}
+
 async fn replay(backup: &Backup, store: &Store, until: Until) -> Result<Replayed, (u64, Break)> {
     let disk = SimDisk::new(1);
-    for (number, file) in backup.files().iter().enumerate() {
-        let content = backup.read(number, 0, CHUNK_BYTES_MAX).await.unwrap();
-        disk.append(&format!("{STATE_DIRECTORY}/{}", file.name), &content).unwrap();
-    }
+    unpack(backup, &disk).await;
     let replay = Replay::open(Arc::new(disk), backup.cluster_id, Versions::SHIPPED).await.unwrap();
     replay.run(store, until).await.map_err(|error| match error {
         ReplayError::Incomplete { reached, cause } => (reached.index, cause),
@@ -179,9 +186,30 @@ async fn ticks_of_an_idle_cluster_wait_for_the_next_write() {
     cluster.node(0).applied_beyond(backup.holding.index + 5).await;
     until("nothing counts as behind", || ready(archiving.status.lag().is_zero())).await;
     assert_eq!(store.names().len(), 1, "only the beginning of the archive");
-    let index = put(cluster.node(0), "second").await.index;
+    register_key(cluster.node(0)).await;
     until("it is archived", || ready(store.names().len() == 2)).await;
-    assert!(replayed(&backup, &store, Until::End).await.0 >= index);
+    assert_eq!(replayed(&backup, &store, Until::End).await.1, hash(cluster.node(0)).await.1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_tick_that_ends_a_lock_is_archived() {
+    let (cluster, store) = (founded(quick(), "first").await, Store::default());
+    let (node, archiving) = (cluster.node(0), Archiving::start(cluster.node(0), &store));
+    let backup = archiving.back_up().await;
+    let signed_up = async |name| match put(node, name).await.outcome.settled {
+        Ok(Reply::SignedIn { user, session, epoch }) => Actor::User(SignedIn { user, session, epoch }),
+        other => panic!("{other:?}"),
+    };
+    let (title, price, details) = ("Concert".into(), "20".parse().unwrap(), Default::default());
+    let offer = Command::CreateTicket(NewTicket { title, price, currency: Currency::USD, external_id: None, details });
+    let Reply::Ticket { ticket, .. } = run(node, signed_up("seller").await, offer).await else { panic!("no ticket") };
+    let tickets = vec![Wanted { ticket, seen: Seen::Nothing }];
+    run(node, signed_up("buyer").await, Command::PlaceOrder { tickets }).await;
+    let locked = archiving.write("last").await;
+    tokio::time::sleep(Duration::from_secs(16 * 60)).await;
+    let archived = replay(&backup, &store, Until::End).await.unwrap().state;
+    assert!(archived.index > locked.0);
+    assert_eq!(archived.event_seq, node.backup().await.unwrap().holding.event_seq);
 }
 
 #[tokio::test(start_paused = true)]
@@ -279,6 +307,36 @@ async fn a_backup_closes_the_gap_of_a_purged_log() {
     assert!(matches!(across, Err((reached, Break::Missing { .. })) if reached == before.0), "{across:?}");
 }
 
+/// Returns how far a replay has come, and why it has rejected a segment.
+fn reason(result: Result<Replayed, (u64, Break)>) -> (u64, String) {
+    match result {
+        Err((reached, Break::Corrupt { reason, .. })) => (reached, reason),
+        result => panic!("{result:?}"),
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn segments_of_another_cluster_or_another_term_are_not_applied_to_a_backup() {
+    let (mut other, store) =
+        (founded(Settings { voters_target: 2, ..without_ticks() }, "first").await, Store::default());
+    other.join().await;
+    other.wait_for_voters(1, 2).await;
+    other.node(0).transfer_leader(other.node(1).status().node_id).await.unwrap();
+    put(other.node(1), "second").await;
+    let archiving = Archiving::start(other.node(1), &store);
+    let index = archiving.back_up().await.holding.index;
+    archiving.write("foreign").await;
+
+    let stranger = Cluster::alone(Environment::simulated(), without_ticks()).await;
+    for (own, expected) in [(founded(without_ticks(), "first").await, "does not follow"), (stranger, "belongs to")] {
+        while own.node(0).status().applied_index < index {
+            put(own.node(0), &format!("user-{}", own.node(0).status().applied_index)).await;
+        }
+        let (reached, why) = reason(replay(&own.node(0).backup().await.unwrap(), &store, Until::End).await);
+        assert!(reached == index && why.contains(expected), "{reached} of {index}: {why}");
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn segments_of_another_history_with_the_same_id_are_not_continued_or_replayed() {
     let (one, other) = (founded(without_ticks(), "one").await, founded(without_ticks(), "other").await);
@@ -289,10 +347,6 @@ async fn segments_of_another_history_with_the_same_id_are_not_continued_or_repla
     let own = of_one.write("a").await;
     of_other.write("b").await;
     let foreign = of_other.write("c").await;
-    let reason = |result| match result {
-        Err((reached, Break::Corrupt { reason, .. })) => (reached, reason),
-        result => panic!("{result:?}"),
-    };
 
     // Right after the backup, only the state's hash differs. Later the chain does.
     let (reached, why) = reason(replay(&backup, &stores[1], Until::End).await);
@@ -312,11 +366,6 @@ async fn segments_of_another_history_with_the_same_id_are_not_continued_or_repla
 
 #[tokio::test(start_paused = true)]
 async fn a_ledger_has_lost_the_history_of_a_store_that_is_ahead_or_contradicts_it() {
-    let register_key = async |node: &Node| {
-        let command = Command::RegisterNodeKey { key_id: "key".into(), public_key: vec![1; 32] };
-        let registered = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await;
-        registered.unwrap().outcome.settled.unwrap();
-    };
     let (earlier, store) = (founded(without_ticks(), "anna").await, Store::default());
     register_key(earlier.node(0)).await;
     let later = founded(without_ticks(), "anna").await;

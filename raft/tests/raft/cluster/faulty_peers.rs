@@ -102,8 +102,7 @@ async fn copy_of_a_follower(cluster: &mut Cluster) -> (usize, usize) {
     cluster.stop(original).await;
     let copy = cluster.add();
     drop(cluster.options(copy, Start::Continue));
-    let Environment::Simulated(_, disks) = &cluster.environment else { unreachable!("as it was made") };
-    disks[copy].restore(&disks[original].copy());
+    cluster.disk(copy).restore(&cluster.disk(original).copy());
     (original, copy)
 }
 

@@ -8,13 +8,16 @@ use holdfast_ledger::query;
 use holdfast_ledger::version::Versions;
 use holdfast_measure::ports::free_port;
 use holdfast_measure::wait::until;
+use holdfast_raft::backup::Backup;
 use holdfast_raft::clock::{Clock, RuntimeClock, SystemClock};
-use holdfast_raft::disk::{FsDisk, SharedDisk, SimDisk};
+use holdfast_raft::disk::{Disk, FsDisk, SharedDisk, SimDisk};
 use holdfast_raft::identity::Identity;
+use holdfast_raft::new_cluster::STATE_DIRECTORY;
 use holdfast_raft::node::{
     CommandResponse, Consistency, JoinRequest, ManageError, Node, Options, Start, StartError, Unavailable,
 };
 use holdfast_raft::settings::Settings;
+use holdfast_raft::snapshot::CHUNK_BYTES_MAX;
 use holdfast_raft::state::StateSettings;
 use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::Transport;
@@ -211,6 +214,14 @@ impl Cluster {
         at
     }
 
+    /// Returns the simulated disk of a node that has been started.
+    pub fn disk(&self, at: usize) -> &SimDisk {
+        match &self.environment {
+            Environment::Simulated(_, disks) | Environment::Filtered(_, disks) => &disks[at],
+            Environment::Real(_) => panic!("its disks are real"),
+        }
+    }
+
     pub fn node(&self, at: usize) -> &Node {
         self.nodes[at].as_ref().expect("the node runs")
     }
@@ -329,4 +340,12 @@ pub async fn has(node: &Node, consistency: Consistency, name: &str) -> Result<bo
 /// Returns the index of the last entry that this node has applied, and the hash of its state.
 pub async fn hash(node: &Node) -> (u64, u128) {
     node.read(Consistency::Stale, |state| Ok((state.meta().index, state.state_hash()))).await.unwrap()
+}
+
+/// Writes the files of a small backup to an empty disk, as a restore does.
+pub async fn unpack(backup: &Backup, disk: &dyn Disk) {
+    for (number, file) in backup.files().iter().enumerate() {
+        let content = backup.read(number, 0, CHUNK_BYTES_MAX).await.unwrap();
+        disk.append(&format!("{STATE_DIRECTORY}/{}", file.name), &content).unwrap();
+    }
 }

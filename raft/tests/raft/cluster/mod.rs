@@ -2,11 +2,13 @@
 //! memory.
 
 mod archive;
+mod counting;
 mod faulty_peers;
 mod filtered;
 mod harness;
 mod members;
 mod moved;
+mod new_cluster;
 mod reads_and_writes;
 mod refusals;
 mod restarts;

@@ -61,9 +61,32 @@ async fn a_missing_vote_is_noticed() {
     let disk = SimDisk::new(1);
     let storage = drive::open(&disk).await;
     storage.log.clone().save_vote(&Vote::new(5, 2)).await.expect("saved");
-    drive::close(storage).await;
+    let disk = disk.power_lost();
     disk.lose("log");
     assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::VoteBelowWatermark { term: 0, watermark: 5 }));
+}
+
+#[test]
+fn a_late_watermark_does_not_make_a_truncated_log_corrupt() {
+    let mut runtime = tokio::runtime::Builder::new_current_thread();
+    runtime.enable_all().start_paused(true).max_blocking_threads(1).build().expect("a runtime").block_on(async {
+        let disk = ten_entries().await;
+        let mut storage = drive::open(&disk).await;
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        // The only other thread is busy, so the watermark of the next entry waits for it.
+        let (release, released) = std::sync::mpsc::channel::<()>();
+        tokio::task::spawn_blocking(move || released.recv());
+        drive::append(&mut storage, vec![drive::filler(3, 10, 100)]).await.expect("appended");
+        let releasing = async {
+            for _ in 0..100 {
+                tokio::task::yield_now().await;
+            }
+            drop(release);
+        };
+        tokio::join!(storage.log.truncate_after(Some(drive::id(3, 4))), releasing).0.expect("truncated");
+        tokio::task::spawn_blocking(|| ()).await.expect("the thread is idle");
+        assert_eq!(drive::log(&mut drive::open(&disk.power_lost()).await).await.len(), 5);
+    });
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Command, Service};
-use holdfast_ledger::entities::Roles;
 use holdfast_ledger::version::Feature;
 use holdfast_relay::outbox::{NodeOutbox, Outbox};
 use holdfast_relay::publisher::acknowledge_alone;
@@ -71,12 +70,7 @@ async fn a_leader_without_a_broker_keeps_the_events_of_a_cluster_with_one() {
     let stats = outbox.stats().await.expect("figures");
     assert!(stats.last > 0 && stats.acked == 0, "{stats:?}");
 
-    let mut operator = world.person().await;
-    let account = operator.get("/api/users/currentuser").await["currentUser"].clone();
-    let user = account["id"].as_str().unwrap().parse().unwrap();
-    world.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;
-    let login = json!({ "email": account["email"], "password": "passw0rd" });
-    operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
+    let mut operator = world.operator().await;
     operator.send("PUT", "/api/operator/deployment", Some(json!({ "relaysEvents": false }))).await.is(200);
     until("it acknowledges without a broker", async || outbox.stats().await.expect("figures").acked >= stats.last)
         .await;

@@ -118,13 +118,42 @@ async fn an_old_service_is_shown_only_the_refund_of_all_that_is_left() {
 
 #[tokio::test(start_paused = true)]
 async fn a_refund_that_a_restore_lost_is_not_paid_again() {
-    let paid = Paid::new().await;
-    paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
-    paid.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    for version in [Feature::RefundRecords.since(), Feature::Journal.since()] {
+        let paid = Paid::at(version).await;
+        paid.pay_back(RefundId(Id::mint(0, 1_000_000, 0)), 0, 500).await;
+        paid.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+        paid.refund("5").await;
+        assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+        assert_eq!(paid.paid_back(), [500]);
+        assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn below_version_8_a_pending_refund_is_not_paid_again_after_its_key_has_expired() {
+    let paid = Paid::at(Feature::RefundRecords.since()).await;
     paid.refund("5").await;
-    assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+    let slow = Arc::new(Scripted { bank: paid.bank.clone(), has_pending_refunds: true, ..Scripted::default() });
+    paid.work(Arc::new(Forgetful::new(paid.bank.clone()))).await;
+    for _ in 0..2 {
+        assert_eq!(paid.work(slow.clone()).await, PaymentProgress::Waits);
+    }
     assert_eq!(paid.paid_back(), [500]);
-    assert_eq!(paid.recorded().await, json!([[["done", 500], ["done", 0]], 500]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_that_repeats_an_earlier_refund_is_replaced() {
+    let paid = Paid::new().await;
+    paid.refund("5").await;
+    let silent = Arc::new(Scripted { bank: paid.bank.clone(), ..Scripted::default() });
+    Scripted::refunds(&silent, Err(ProviderError::Unreachable("timed out".into())));
+    paid.work(silent.clone()).await;
+    let (id, amounts) = (RefundId(Id::mint(0, 1_000_000, 0)), vec![Some(500)]);
+    let tag = RefundTag { id, attempt: 0, reason: RefundReason::Amount, amounts };
+    let other = NewRefund { tag, amount_minor: 500, currency: Currency::USD };
+    paid.bank.refund_part(&silent.refund_keys()[0], &paid.intent, &other).await.unwrap();
+    assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);
+    assert_eq!(paid.paid_back(), [500, 500]);
 }
 
 #[tokio::test(start_paused = true)]

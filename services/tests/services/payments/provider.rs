@@ -3,11 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
-use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use futures_util::{FutureExt, TryFutureExt};
+use holdfast_services::payments::payout_provider::PayoutProvider;
 use holdfast_services::payments::provider::{
-    Authorization, Charge, Intent, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, Submission,
+    Authorization, Charge, Intent, NewRefund, PaymentProvider, ProviderError, ProviderKind, ProviderRefund, Refund,
+    Submission,
 };
 use holdfast_services::payments::sandbox::Sandbox;
 
@@ -97,7 +100,22 @@ impl PaymentProvider for Forgetful {
 /// Responds as the test has set, and otherwise like the sandbox.
 #[derive(Default)]
 pub struct Scripted {
-    bank: Sandbox,
+    pub bank: Arc<Sandbox>,
+    pub kind: ProviderKind,
+    /// How long the creation of an intent takes.
+    pub creation: Duration,
+    /// Whether every response to a capture is an error, although the capture has happened.
+    pub repeats_capture_error: bool,
+    /// Whether all refunds are listed as pending.
+    pub has_pending_refunds: bool,
+    /// The name of the ledger that all listed charges carry.
+    pub ledger: Option<String>,
+    pub script: Script,
+}
+
+/// The responses that change during a test, and what was requested.
+#[derive(Default)]
+pub struct Script {
     refusal: Mutex<Option<ProviderError>>,
     confirmations: AtomicUsize,
     refund: Mutex<Option<Result<Refund, ProviderError>>>,
@@ -107,28 +125,36 @@ pub struct Scripted {
 impl Scripted {
     /// Sets the error of all later authorisations. `None` accepts them.
     pub fn refuses(&self, refusal: Option<ProviderError>) {
-        *self.refusal.lock().unwrap() = refusal;
+        *self.script.refusal.lock().unwrap() = refusal;
     }
 
     /// Returns how often an authorisation was requested.
     pub fn confirmations(&self) -> usize {
-        self.confirmations.load(Ordering::Relaxed)
+        self.script.confirmations.load(Ordering::Relaxed)
     }
 
     /// Sets the response to all later refunds.
     pub fn refunds(&self, response: Result<Refund, ProviderError>) {
-        *self.refund.lock().unwrap() = Some(response);
+        *self.script.refund.lock().unwrap() = Some(response);
     }
 
     /// Returns the idempotency keys of the requested refunds, in order.
     pub fn refund_keys(&self) -> Vec<String> {
-        self.refund_keys.lock().unwrap().clone()
+        self.script.refund_keys.lock().unwrap().clone()
     }
 }
 
 impl PaymentProvider for Scripted {
+    fn kind(&self) -> ProviderKind {
+        self.kind
+    }
+
+    fn payouts(&self) -> Option<&dyn PayoutProvider> {
+        self.bank.payouts()
+    }
+
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
-        self.bank.create_intent(key, charge)
+        tokio::time::sleep(self.creation).then(|()| self.bank.create_intent(key, charge)).boxed()
     }
 
     fn authorize<'a>(
@@ -137,15 +163,16 @@ impl PaymentProvider for Scripted {
         intent_id: &'a str,
         token: &'a str,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
-        self.confirmations.fetch_add(1, Ordering::Relaxed);
-        match self.refusal.lock().unwrap().clone() {
+        self.script.confirmations.fetch_add(1, Ordering::Relaxed);
+        match self.script.refusal.lock().unwrap().clone() {
             Some(refusal) => std::future::ready(Err(refusal)).boxed(),
             None => self.bank.authorize(key, intent_id, token),
         }
     }
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
-        self.bank.capture(key, intent_id)
+        let error = self.repeats_capture_error.then(|| ProviderError::Unreachable("status 500".into()));
+        self.bank.capture(key, intent_id).map(|captured| error.map_or(captured, Err)).boxed()
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
@@ -153,8 +180,8 @@ impl PaymentProvider for Scripted {
     }
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
-        self.refund_keys.lock().unwrap().push(key.to_string());
-        match self.refund.lock().unwrap().clone() {
+        self.script.refund_keys.lock().unwrap().push(key.to_string());
+        match self.script.refund.lock().unwrap().clone() {
             Some(response) => std::future::ready(response).boxed(),
             None => self.bank.refund(key, intent_id),
         }
@@ -166,7 +193,8 @@ impl PaymentProvider for Scripted {
         intent_id: &'a str,
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
-        match self.refund.lock().unwrap().clone() {
+        self.script.refund_keys.lock().unwrap().push(key.to_string());
+        match self.script.refund.lock().unwrap().clone() {
             Some(response) => {
                 let made = |state| {
                     ProviderRefund::new(format!("re_{key}"), Some(refund.tag.clone()), refund.amount_minor, state)
@@ -182,7 +210,11 @@ impl PaymentProvider for Scripted {
         intent_id: &'a str,
         currency: &'a str,
     ) -> BoxFuture<'a, Result<Vec<ProviderRefund>, ProviderError>> {
-        self.bank.refunds(intent_id, currency)
+        let listed = |it: ProviderRefund| match self.has_pending_refunds {
+            true => ProviderRefund { state: Refund::Pending, ..it },
+            false => it,
+        };
+        self.bank.refunds(intent_id, currency).map_ok(move |all| all.into_iter().map(listed).collect()).boxed()
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
@@ -190,6 +222,7 @@ impl PaymentProvider for Scripted {
     }
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
-        self.bank.list(after)
+        let named = |intent| Intent { ledger: self.ledger.clone(), ..intent };
+        self.bank.list(after).map_ok(move |all| all.into_iter().map(named).collect()).boxed()
     }
 }

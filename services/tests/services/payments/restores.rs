@@ -24,6 +24,7 @@ use holdfast_testkit::clock;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
+use super::provider::Scripted;
 use super::world::{World, key, usual};
 
 fn charge(order: OrderId, payment: PaymentId) -> Charge {
@@ -32,7 +33,7 @@ fn charge(order: OrderId, payment: PaymentId) -> Charge {
 }
 
 /// Creates a charge of 20 dollars for an order behind the ledger's back, and returns its id.
-async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
+pub async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
     sandbox.create_intent(&format!("{order}:lost"), &charge(order, payment)).await.expect("created")
 }
 
@@ -44,7 +45,7 @@ async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> Stri
     id
 }
 
-fn lost_id() -> Id {
+pub fn lost_id() -> Id {
     Id::mint(0, 1_000_000, 0)
 }
 
@@ -85,6 +86,55 @@ async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
     world.start(sandbox.clone());
     buyer.settled(&payment, "captured").await;
     assert_eq!(sandbox.known(&lost).unwrap().standing, ChargeStatus::Voided);
+    assert_eq!(lost_charges(&world).await, [] as [Value; 0]);
+}
+
+async fn lost_charges(world: &World) -> Vec<Value> {
+    world.signed(Service::Payments).get("/api/services/lost-charges?state=all").await.unwrap()
+}
+
+/// Raises the lineage, and runs a service until it has reconciled the ledger. Until then no payment begins.
+async fn restore_and_reconcile(world: &World, provider: Arc<dyn PaymentProvider>) {
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
+    world.start(provider);
+    buyer.settled(&payment, "captured").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_reconciliation_leaves_known_and_new_charges_alone() {
+    let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    let (_, _, at_the_bank) = world.paid_with("tok_3ds").await;
+    assert_eq!(world.saga(sandbox.clone()).drive(at_the_bank.parse().unwrap()).await, PaymentProgress::Waits);
+    let known = sandbox.charges().remove(0).intent_id;
+    // Another instance has reconciled already, and has not recorded its new charge yet.
+    let new = created(&sandbox, OrderId(lost_id()), PaymentId(Id::mint(1, 1_000_000, 0))).await;
+    restore_and_reconcile(&world, sandbox.clone()).await;
+    let standings = [known, new].map(|id| sandbox.known(&id).unwrap().standing);
+    assert_eq!(standings, [ChargeStatus::Waits, ChargeStatus::Created]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_reconciliation_leaves_the_charges_of_another_ledger_alone() {
+    let world = World::new(usual()).await;
+    let provider = Arc::new(Scripted { ledger: Some("another".into()), ..Scripted::default() });
+    let foreign = created(&provider.bank, OrderId(lost_id()), PaymentId(lost_id())).await;
+    restore_and_reconcile(&world, provider.clone()).await;
+    assert_eq!(provider.bank.known(&foreign).unwrap().standing, ChargeStatus::Created);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_lost_charge_is_listed_with_its_refunds() {
+    let (world, sandbox) = (World::new(usual()).await, Arc::new(Sandbox::default()));
+    for (number, minor) in [(0, 500), (1, 2_000)] {
+        let id = Id::mint(0, 1_000_000, number);
+        sandbox.give_back(&captured(&sandbox, OrderId(id), PaymentId(id)).await, Some(minor)).unwrap();
+    }
+    restore_and_reconcile(&world, sandbox).await;
+    let lost = lost_charges(&world).await;
+    let mut refunded: Vec<_> = lost.iter().map(|it| it["journal"]["movements"][1]["amountMinor"].as_u64()).collect();
+    refunded.sort();
+    assert_eq!(refunded, [Some(500), Some(2_000)], "{lost:?}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -6,7 +6,7 @@ use std::time::Duration;
 use axum::Router;
 use holdfast_api::Settings;
 use holdfast_ledger::command::{Command, Service};
-use holdfast_ledger::entities::Policy;
+use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::{Version, Versions};
 use holdfast_raft::node::{Node, Options};
@@ -18,7 +18,7 @@ use holdfast_testkit::client::{Client, TestResponse, a_ticket_and_a_buyer};
 use holdfast_testkit::node::{self, SEED};
 use holdfast_testkit::world::{app, settings};
 use holdfast_testkit::{clock, network, read_until};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The interval between two polls of a payment.
 const REST: Duration = Duration::from_millis(50);
@@ -110,6 +110,17 @@ impl World {
     /// Creates a user.
     pub async fn person(&self) -> Person {
         Person(Client::signed_up(&self.url).await)
+    }
+
+    /// Creates an operator.
+    pub async fn operator(&self) -> Person {
+        let mut operator = self.person().await;
+        let account = operator.get("/api/users/currentuser").await["currentUser"].clone();
+        let user = account["id"].as_str().unwrap().parse().unwrap();
+        self.as_system(Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } }).await;
+        let login = json!({ "email": account["email"], "password": "passw0rd" });
+        operator.send("POST", "/api/users/signin", Some(login)).await.is(200);
+        operator
     }
 
     /// Places an order for one new ticket at 20 dollars, and returns it with its buyer.

@@ -1,0 +1,99 @@
+//! When a requested transfer is made, and when it is not.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::id::PayoutId;
+use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter};
+use holdfast_services::payments::provider::{PaymentProvider, ProviderKind};
+use holdfast_services::payments::sandbox::Sandbox;
+use serde_json::{Value, json};
+
+use super::provider::Scripted;
+use super::restores::lost_id;
+use super::world::{Person, World, key, usual};
+
+/// A shop in test mode, and a seller who has 20 dollars due. A service runs only when the test says so.
+struct Shop {
+    world: World,
+    bank: Arc<Sandbox>,
+    operator: Person,
+}
+
+impl Shop {
+    /// Returns the shop, and the open request for the seller's money.
+    async fn with_request() -> (Shop, NewTransfer) {
+        let world = World::new(usual()).await;
+        let (mut seller, mut buyer) = (world.person().await, world.person().await);
+        let mut shop = Shop { operator: world.operator().await, world, bank: Arc::default() };
+        shop.set_policy(json!({ "enabled": true, "feePercent": "0", "delayDays": 0 })).await;
+        let selling = async {
+            let ticket = json!({ "title": "Cup final", "price": 20, "delivery": "seller" });
+            let ticket = seller.send("POST", "/api/tickets", Some(ticket)).await.is(201).id();
+            let order = buyer.send("POST", "/api/orders", Some(json!({ "ticketId": ticket }))).await.is(201).id();
+            let payment = buyer.pay(&order, "tok_visa").await;
+            buyer.settled(&payment, "captured").await;
+            seller.send("POST", &format!("/api/orders/{order}/sent"), Some(json!({}))).await.is(200);
+            seller.send("POST", "/api/sales/payout-account", Some(json!({ "country": "DE" }))).await.is(200);
+            assert_eq!(seller.get("/api/sales/payout-account").await["status"], "ready");
+        };
+        shop.serve_during(ProviderKind::StripeTest, selling).await;
+        let request = json!({ "sellerId": shop.balance().await["sellerId"], "currency": "USD", "channel": "provider" });
+        shop.operator.send("POST", "/api/operator/payouts", Some(request)).await.is(202);
+        let mut work: Value = shop.world.signed(Service::Payments).get("/api/services/payouts").await.unwrap();
+        (shop, serde_json::from_value(work["transfers"][0].take()).unwrap())
+    }
+
+    async fn serve_during(&self, kind: ProviderKind, work: impl Future<Output = ()>) {
+        self.world.saga(Arc::new(Scripted { bank: self.bank.clone(), kind, ..Scripted::default() })).run(work).await;
+    }
+
+    /// Runs a service for many rounds, and returns the provider's transfers.
+    async fn serve(&self, kind: ProviderKind) -> Vec<NewTransfer> {
+        self.serve_during(kind, tokio::time::sleep(Duration::from_secs(3))).await;
+        let listed = self.payouts().transfers(TransferFilter::Since(0), None).await.unwrap();
+        listed.into_iter().map(|transfer| transfer.origin.unwrap().1).collect()
+    }
+
+    fn payouts(&self) -> &dyn PayoutProvider {
+        self.bank.payouts().unwrap()
+    }
+
+    async fn set_policy(&mut self, change: Value) {
+        self.operator.send("PUT", "/api/operator/payout-policy", Some(change)).await.is(200);
+    }
+
+    async fn balance(&mut self) -> Value {
+        self.operator.get("/api/operator/balances").await[0].take()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_waits_for_a_key_of_its_mode_and_for_the_end_of_a_pause() {
+    let (mut shop, request) = Shop::with_request().await;
+    assert_eq!(shop.serve(ProviderKind::StripeLive).await, []);
+    shop.set_policy(json!({ "paused": true })).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, []);
+    shop.set_policy(json!({ "paused": false })).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, [request]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_transfer_of_another_ledger_with_the_same_id_settles_no_request() {
+    let (shop, request) = Shop::with_request().await;
+    let foreign = NewTransfer { account: "acct_other".into(), ..request.clone() };
+    shop.payouts().transfer("other", "another", &foreign).await.unwrap();
+    assert!(shop.serve(ProviderKind::StripeTest).await.contains(&request));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restored_request_is_closed_unsent_and_a_lost_transfer_is_recorded() {
+    let (mut shop, request) = Shop::with_request().await;
+    let lost = NewTransfer { payout: PayoutId(lost_id()), amount_minor: 500, ..request };
+    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, [lost]);
+    let balance = shop.balance().await;
+    assert_eq!((&balance["paidOut"], &balance["requested"]), (&json!(5), &Value::Null), "{balance}");
+}
