@@ -196,6 +196,18 @@ impl LogStore {
         self.shared.held().last
     }
 
+    /// Records that this node has won with its stored vote, without waiting for the disk. If the record is lost, the node
+    /// still votes for nobody else in that term, and it has no entries of the term, because those are written after it.
+    pub(crate) async fn save_victory(&mut self, vote: Vote) -> io::Result<()> {
+        let is_stored = |stored: Vote| stored.leader_id == vote.leader_id;
+        if !self.vote().is_some_and(is_stored) {
+            return self.save_vote(&vote).await;
+        }
+        self.shared.held().vote = Some(vote);
+        // A fault is latched, and the first entry gets it.
+        self.send(Op::Vote { vote, done: oneshot::channel().0 }).await
+    }
+
     pub(crate) fn watchdog(&self) -> Watchdog {
         self.shared.watchdog.clone()
     }

@@ -114,7 +114,7 @@ impl LogStore {
         chunks.boxed()
     }
 
-    fn vote(&self) -> Option<Vote> {
+    pub(super) fn vote(&self) -> Option<Vote> {
         self.shared.held().vote
     }
 }

@@ -1,7 +1,7 @@
 //! Elections on slow disks.
 //!
 //! Storing a vote takes three syncs. openraft waits half an election timeout for a vote, and a voter's own timer runs
-//! out while it stores one. On slow disks every term would fail. Two rules prevent that. Neither applies while votes
+//! out while it stores one. On slow disks every term would fail. Three rules prevent that. None applies while votes
 //! are stored quickly and elections succeed.
 //!
 //! - **A candidate canvasses.** If its own vote is slow to store, or the last term has failed, it sends its request
@@ -9,6 +9,8 @@
 //!   it stored, and is granted at once. Only that request is counted, so safety does not depend on the canvass.
 //! - **A node that was slow to store a vote keeps quiet** for twice that time: it neither requests nor grants
 //!   pre-votes, so that the winner can store its first entry.
+//! - **A slow winner leads at once.** A leader falls silent unless a quorum responds within its lease. That is too
+//!   short for the winner and then a voter to store the result, so the winner does not wait for its own disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -202,7 +204,9 @@ impl RaftLogStorage<TypeConfig> for ElectingLog {
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let (links, began) = (self.links.clone(), TypeConfig::now());
         let (elections, settings) = (&links.elections, &links.settings);
-        let stands = !vote.committed && vote.leader_id.voted_for == links.member_id.node_id;
+        let is_own = vote.leader_id.voted_for == links.member_id.node_id;
+        let stands = is_own && !vote.committed;
+        let wins_slowly = is_own && vote.committed && elections.state().stored_in >= settings.slow_vote();
         let failed_terms = elections.state().votes_without_leader;
         elections.state().votes_without_leader = if vote.committed { 0 } else { failed_terms.saturating_add(1) };
         if let Some(failures) = elections.failures() {
@@ -214,6 +218,7 @@ impl RaftLogStorage<TypeConfig> for ElectingLog {
         let is_patient = !at_work(Bug::DropLateVotes);
         let (stored_in, has_canvassed) = match stands && is_patient {
             true => self.stand(*vote, failed_terms).await?,
+            false if wins_slowly => self.log.save_victory(*vote).await.map(|()| (Duration::ZERO, false))?,
             false => self.log.save_vote(vote).await.map(|()| (TypeConfig::now() - began, false))?,
         };
         witness::report(Step::Voted { vote: *vote });
