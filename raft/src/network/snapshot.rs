@@ -28,8 +28,8 @@ pub type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotFiles>;
 
 /// Maximum number of chunks in flight.
 const CHUNKS_IN_FLIGHT_MAX: usize = 4;
-/// Timeout for sending, writing and acknowledging a chunk.
-const CHUNK_TIMEOUT: Duration = Duration::from_secs(30);
+/// Timeout for sending, writing and acknowledging a chunk. A lost one delays the receiver by this time.
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
 /// The backoff after the first failure, which doubles up to [`BACKOFF_ELECTIONS_MAX`] election timeouts.
 const BACKOFF_FIRST: Duration = Duration::from_millis(100);
 const BACKOFF_ELECTIONS_MAX: u32 = 10;
