@@ -9,6 +9,7 @@
 
 use std::sync::Arc;
 
+use holdfast_ledger::lineage::log_start;
 use holdfast_raft::disk::{Disk, SharedDisk};
 use holdfast_raft::new_cluster::{self, STATE_DIRECTORY};
 use holdfast_raft::node::{Options, Start};
@@ -39,7 +40,10 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
         if (held.index, held.state_hash, held.event_seq) != (kept.index, kept.state_hash, kept.event_seq) {
             observed.violate(format!("the restored state is not the one that was backed up: {held:?}"));
         }
-        observed.state(number, (kept.lineage, kept.index), kept.state_hash, kept.time_ms);
+        // The first snapshot of a restored log has the state of the lineage before, in which its index means nothing.
+        if kept.index < log_start(kept.lineage + 1, 0) {
+            observed.state(number, (kept.lineage, kept.index), kept.state_hash, kept.time_ms);
+        }
     }
     let options = Options { peer_addr: Some(peer_addr), ..options };
     new_cluster::raise_lineage(options, lineage).await.map_err(|error| error.to_string())?;
