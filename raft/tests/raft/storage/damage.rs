@@ -66,6 +66,7 @@ async fn a_missing_vote_is_noticed() {
     assert_eq!(fault(&disk).await, StorageFault::Corruption(Corruption::VoteBelowWatermark { term: 0, watermark: 5 }));
 }
 
+#[cfg(not(madsim))]
 #[test]
 fn a_late_watermark_does_not_make_a_truncated_log_corrupt() {
     let mut runtime = tokio::runtime::Builder::new_current_thread();

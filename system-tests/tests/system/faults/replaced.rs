@@ -1,9 +1,14 @@
-//! Services without a disk are replaced, as pods are.
+//! Processes are replaced: services without a disk, as pods are, and those of a released build.
 
 use std::os::unix::fs::symlink;
 
+use holdfast_ledger::version::Versions;
+use serde_json::{Value, json};
+
 use super::{Drill, Setting, USUAL};
-use crate::support::{TestDir, program};
+use crate::members::done;
+use crate::support::stripe::{Moment, Step};
+use crate::support::{TestDir, holdfast_beside, program, text};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_instances_with_an_empty_broker_neither_repeat_nor_lose_an_email() {
@@ -22,6 +27,31 @@ async fn new_instances_with_an_empty_broker_neither_repeat_nor_lose_an_email() {
     let outcome = drill.end("all replaced", "the broker and the notifications service lose their data").await;
     outcome.assert_clean();
     assert_eq!(outcome.mails_repeated, 0);
+}
+
+impl Drill {
+    /// Makes a change while two refunds are open: the provider has made one of them, and has not seen the other.
+    async fn with_open_refunds(&mut self, change: impl AsyncFnOnce(&mut Drill)) {
+        let (unseen, first) = self.brought_to(Step::Refund, Moment::Arrived).await;
+        let (made, second) = self.brought_to(Step::Refund, Moment::Done).await;
+        change(self).await;
+        first.drop_answer();
+        second.drop_answer();
+        self.settled(&unseen, Step::Refund).await;
+        self.settled(&made, Step::Refund).await;
+        self.load.wait_for(20).await;
+    }
+
+    /// Runs `payments reconcile`, and returns its report.
+    async fn reconcile(&self) -> Value {
+        let file = |name: &str| self.dir.path().join(name).display().to_string();
+        let (api, key, secret) = (self.deployment.cluster.urls().join(","), file("payments.key"), file("stripe.key"));
+        let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", &key];
+        let provider = ["--provider", "stripe", "--stripe-url", &self.stripe.url, "--stripe-key-file", &secret];
+        let output = holdfast_beside(&[&ledger[..], &provider[..]].concat()).await;
+        assert!(output.status.success(), "{}{}", text(&output.stdout), text(&output.stderr));
+        serde_json::from_slice(&output.stdout).expect("a report")
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -43,10 +73,18 @@ async fn a_released_cluster_gets_the_new_services_first() {
     drill.load.wait_for(20).await;
     holdfast_measure::wait::until("the new service sends emails", async || mail.taken().len() >= sent + 20).await;
     for node in 0..3 {
-        assert_eq!(deployment.cluster.stop(node).expect("it stops"), Some(0));
-        deployment.cluster.restart(node).expect("it starts");
-        deployment.cluster.wait_for_voters().await.expect("all vote again");
-        drill.load.wait_for(20).await;
+        let replace = async |drill: &mut Drill| {
+            let cluster = &mut drill.deployment.cluster;
+            assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
+            cluster.restart(node).expect("it starts");
+            cluster.wait_for_voters().await.expect("all vote again");
+        };
+        drill.with_open_refunds(replace).await;
     }
-    drill.end("update", "the services are replaced, and then the nodes").await.assert_clean();
+    drill.with_open_refunds(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
+    assert_eq!(done(&drill.deployment.cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
+    let report = drill.reconcile().await;
+    println!("{report}");
+    assert_eq!(report["differences"], json!([]));
+    drill.end("update", "the services and then the nodes are replaced, and the version is raised").await.assert_clean();
 }

@@ -16,7 +16,7 @@ const TAKEN_OVER: Duration = Duration::from_secs(8);
 
 impl Drill {
     /// Returns an order whose request to the provider for this step is caught in a trap.
-    async fn brought_to(&self, step: Step, moment: Moment) -> (Locked, Caught) {
+    pub(super) async fn brought_to(&self, step: Step, moment: Moment) -> (Locked, Caught) {
         let locked = self.people.lock_one().await;
         match step {
             Step::Cancel => {
@@ -48,7 +48,7 @@ impl Drill {
     }
 
     /// Waits until the step is recorded, and notes the order's ending for the audit.
-    async fn settled(&mut self, locked: &Locked, step: Step) {
+    pub(super) async fn settled(&mut self, locked: &Locked, step: Step) {
         let (status, ending) = end_of(step);
         locked.settled(status).await;
         self.own.insert(locked.order.clone(), ending);

@@ -277,3 +277,13 @@ async fn the_log_of_version_7_decides_as_before_and_its_orders_survive_the_raise
     cluster.stop_all();
     assert_verified(&data);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_directory_of_version_8_opens_and_continues() {
+    let dir = TestDir::new();
+    let data = unpack(8, dir.path());
+    let mut cluster = Cluster::start(plan(dir.path(), 1)).await.expect("it continues");
+    sell(&cluster, "newcomer").await;
+    cluster.stop_all();
+    assert_verified(&data);
+}
