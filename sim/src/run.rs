@@ -214,7 +214,11 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
         progress.find(Class::Liveness, "all clocks agree, and a node does not know the cluster's time".into());
     }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();
-    if world.wait_until(settling_max, collect::is_settled).await.is_none() {
+    let settles = |_: &World| {
+        world.promote_last_learner();
+        collect::is_settled(world)
+    };
+    if world.wait_until(settling_max, settles).await.is_none() {
         let open = collect::work_in_progress(world).unwrap_or_else(|| {
             if world.has_expected_members() { "the machines are not level" } else { "the voters are not the machines" }
                 .into()

@@ -82,6 +82,27 @@ impl World {
         self.end_replacing(number);
     }
 
+    /// Promotes the one learner of a cluster that has shrunk to an even number of machines, which the leader leaves to
+    /// its operator.
+    pub fn promote_last_learner(self: &Arc<World>) {
+        let Some((leader, members)) = self.members() else { return };
+        let (machines, learners) =
+            (self.env.members.count(), Vec::from_iter(members.iter().filter(|(_, votes)| !votes)));
+        let is_left = members.len() == machines && machines % 2 == 0 && machines < self.env.settings.voters_target;
+        if let [&(node_id, _)] = learners[..]
+            && is_left
+            && !std::mem::replace(&mut self.records().is_changing, true)
+        {
+            let world = self.clone();
+            self.operate(async move {
+                let asked = world.manage(leader, Change::Promote { node_id }).await;
+                world.env.trace.note(format_args!("operator promotes node {node_id}: {asked:?}"));
+                sleep(RETRY_INTERVAL).await;
+                world.records().is_changing = false;
+            });
+        }
+    }
+
     /// Watches a machine that runs on an old copy of its data directory, and replaces it if it does not rejoin the
     /// cluster.
     pub async fn watch_old(self: Arc<World>, number: u32) {
