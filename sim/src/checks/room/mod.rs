@@ -11,6 +11,7 @@ use sha2::{Digest, Sha256};
 use super::evidence::Evidence;
 use super::lineages::is_undone;
 use super::room_evidence::{Entrance, Entry, Status, Token};
+use crate::clients::request::{Request, RoomRequest};
 
 /// The lottery is tested for independence from this many tokens on, in a table of this many rows and columns at most.
 const LOTTERY_TOKENS_MIN: usize = 1_000;
@@ -38,9 +39,15 @@ pub fn passes(evidence: &Evidence) -> Vec<String> {
         rooms.entries.iter().filter(|entry| matches!(entry.entrance, Entrance::Pass { .. } | Entrance::Unknown));
     let admitted: BTreeSet<(&str, &str)> =
         admitted.filter_map(|entry| Some((*users.get(&entry.client)?, entry.token.show.as_str()))).collect();
+    // A restore may keep a show, and undo its room.
+    let is_lost = |show: &str| {
+        let opening = Request::Room { show: show.into(), request: RoomRequest::PutRoom };
+        evidence.lost.iter().any(|call| call.request == opening)
+    };
+    let has_room = |show: &str| rooms.shows.contains(show) && !is_lost(show);
     for (id, order) in &evidence.orders {
         let mut shows = order.tickets.iter().filter_map(|ticket| evidence.shows.show_of(ticket));
-        if shows.any(|show| rooms.shows.contains(show) && !admitted.contains(&(order.user.as_str(), show))) {
+        if shows.any(|show| has_room(show) && !admitted.contains(&(order.user.as_str(), show))) {
             wrong.push(format!("order {id} was placed without a pass"));
         }
     }
