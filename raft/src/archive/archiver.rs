@@ -116,8 +116,7 @@ impl<S: ArchiveStore> Archiver<S> {
         }
         let mut is_lost = self.applied().await?.index < end.index;
         if let Some(Tail { link, .. }) = tail {
-            is_lost |=
-                self.entries(link.id.index, link.id.index).await?.first().is_some_and(|own| Link::to(own) != link);
+            is_lost |= self.link_to(link.id.index).await?.is_some_and(|own| own != link);
         }
         Ok(is_lost.then_some(end))
     }
@@ -206,7 +205,7 @@ impl<S: ArchiveStore> Archiver<S> {
     async fn find_tail(&mut self) -> Attempt<Tail> {
         self.examined = 0;
         if let Some(tail) = self.newest_segment().await?.as_ref().map(Tail::of)
-            && self.has_in_log(tail.link).await?
+            && self.link_to(tail.link.id.index).await? == Some(tail.link)
         {
             self.status.set_stored(tail.position());
             self.status.review(&self.store).await.map_err(message)?;
@@ -243,9 +242,9 @@ impl<S: ArchiveStore> Archiver<S> {
         Ok(None)
     }
 
-    /// Returns whether the log has this archived entry. A leader's log has every committed entry that is not purged.
-    async fn has_in_log(&self, link: Link) -> Attempt<bool> {
-        Ok(self.entries(link.id.index, link.id.index).await?.first().map(Link::to) == Some(link))
+    /// Returns a link to the log's entry at `index`. A leader's log has every committed entry that is not purged.
+    async fn link_to(&self, index: u64) -> Attempt<Option<Link>> {
+        Ok(self.entries(index, index).await?.first().map(Link::to))
     }
 
     /// Returns the applied state. Its last entry is in the log, so all earlier ones there are committed. That does not
