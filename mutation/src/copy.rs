@@ -118,6 +118,17 @@ mod tests {
     }
 
     #[test]
+    fn the_ledger_gets_the_switches_of_other_crates_and_no_mutation() {
+        let paths = SIMULATED.into_iter().chain([LEDGER]);
+        let mut files = paths.map(|path| (path.to_string(), b"fn f() { g(); }".to_vec())).collect();
+        let sites = rewrite_all(&mut files, &SIMULATED).expect("valid code");
+        let mut expected = SIMULATED;
+        expected.sort_unstable();
+        assert_eq!(sites.iter().map(|site| site.file.as_str()).collect::<Vec<_>>(), expected);
+        assert!(files[LEDGER].ends_with(b"pub mod switches;\n"));
+    }
+
+    #[test]
     fn the_listed_modules_exist() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         for module in SIMULATED.iter().chain(&LEFT_OUT).chain([&LEDGER]).map(|module| root.join(module)) {

@@ -10,7 +10,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use crate::cases::{self, Case};
-use crate::{Result, read};
+use crate::{Result, read, write};
 
 /// The CPU time of a case without a mutation, at most.
 const UNCHANGED_CPU_S_MAX: u64 = 600;
@@ -55,13 +55,14 @@ pub struct Runs<'a> {
 }
 
 impl<'a> Runs<'a> {
-    /// Opens the log in `dir`.
+    /// Opens the log in `dir`, and removes the runs of other cases from it.
     pub fn open(dir: &Path, cases: &'a [Case]) -> Result<Runs<'a>> {
-        let path = dir.join("runs.tsv");
-        let log = File::options().append(true).create(true).open(&path);
-        let log = log.map_err(|error| format!("{}: {error}", path.display()))?;
-        let known = read(&path)?.lines().filter_map(from_line).collect();
-        Ok(Runs { cases, keys: cases::keys(cases)?, dir: dir.into(), log, known })
+        let (path, keys) = (dir.join("runs.tsv"), cases::keys(cases)?);
+        let mut known: BTreeMap<Key, Run> = read(&path).unwrap_or_default().lines().filter_map(from_line).collect();
+        known.retain(|(_, key), _| keys.contains(key));
+        write(&path, known.iter().map(|(key, run)| to_line(*key, run)).collect::<String>().as_bytes())?;
+        let log = File::options().append(true).open(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+        Ok(Runs { cases, keys, dir: dir.into(), log, known })
     }
 
     /// Runs a case without a mutation.
