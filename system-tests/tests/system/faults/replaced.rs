@@ -3,12 +3,13 @@
 use std::os::unix::fs::symlink;
 
 use holdfast_ledger::version::Versions;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{Drill, Setting, USUAL};
 use crate::members::done;
+use crate::support::shop::reconcile;
 use crate::support::stripe::{Moment, Step};
-use crate::support::{TestDir, holdfast_beside, program, text};
+use crate::support::{TestDir, program};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_instances_with_an_empty_broker_neither_repeat_nor_lose_an_email() {
@@ -41,17 +42,6 @@ impl Drill {
         self.settled(&made, Step::Refund).await;
         self.load.wait_for(20).await;
     }
-
-    /// Runs `payments reconcile`, and returns its report.
-    async fn reconcile(&self) -> Value {
-        let file = |name: &str| self.dir.path().join(name).display().to_string();
-        let (api, key, secret) = (self.deployment.cluster.urls().join(","), file("payments.key"), file("stripe.key"));
-        let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", &key];
-        let provider = ["--provider", "stripe", "--stripe-url", &self.stripe.url, "--stripe-key-file", &secret];
-        let output = holdfast_beside(&[&ledger[..], &provider[..]].concat()).await;
-        assert!(output.status.success(), "{}{}", text(&output.stdout), text(&output.stderr));
-        serde_json::from_slice(&output.stdout).expect("a report")
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -83,8 +73,8 @@ async fn a_released_cluster_gets_the_new_services_first() {
     }
     drill.with_open_refunds(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
     assert_eq!(done(&drill.deployment.cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
-    let report = drill.reconcile().await;
+    let (agrees, report) = reconcile(&drill.deployment, &drill.dir, &drill.stripe.url, &[]).await;
     println!("{report}");
-    assert_eq!(report["differences"], json!([]));
+    assert!(agrees && report["differences"] == json!([]));
     drill.end("update", "the services and then the nodes are replaced, and the version is raised").await.assert_clean();
 }

@@ -70,17 +70,22 @@ impl<P: Provider> Shop<P> {
         self.deployment.add_service("payments", 1, &nats, &flags).await.expect("the service starts");
     }
 
-    /// Runs `payments reconcile`. Returns whether it found nothing, and its report.
     pub async fn reconcile(&self) -> (bool, Value) {
         self.reconcile_with(&[]).await
     }
 
     pub async fn reconcile_with(&self, flags: &[&str]) -> (bool, Value) {
-        let (api, service) = (self.deployment.cluster.urls().join(","), self.file("payments.key"));
-        let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", &service, "--provider", "stripe"];
-        let provider = ["--stripe-url", self.stripe.url(), "--stripe-key-file", &self.file("stripe.key")];
-        let output = holdfast_beside(&[&ledger[..], &provider[..], flags].concat()).await;
-        let report = serde_json::from_str(&text(&output.stdout));
-        (output.status.success(), report.unwrap_or_else(|_| panic!("no report: {}", text(&output.stderr))))
+        reconcile(&self.deployment, &self.dir, self.stripe.url(), flags).await
     }
+}
+
+/// Runs `payments reconcile` with the keys in `dir`. Returns whether it found nothing, and its report.
+pub async fn reconcile(deployment: &Deployment, dir: &TestDir, stripe_url: &str, flags: &[&str]) -> (bool, Value) {
+    let [service, secret] = ["payments.key", "stripe.key"].map(|name| dir.path().join(name).display().to_string());
+    let api = deployment.cluster.urls().join(",");
+    let ledger = ["payments", "reconcile", "--json", "--api", &api, "--key", &service];
+    let provider = ["--provider", "stripe", "--stripe-url", stripe_url, "--stripe-key-file", &secret];
+    let output = holdfast_beside(&[&ledger[..], &provider[..], flags].concat()).await;
+    let report = serde_json::from_str(&text(&output.stdout));
+    (output.status.success(), report.unwrap_or_else(|_| panic!("no report: {}", text(&output.stderr))))
 }
