@@ -99,7 +99,7 @@ pub fn listeners(evidence: &Evidence) -> Vec<String> {
         if !ids.insert(&heard.id) {
             wrong.push(format!("{} was heard with two contents", heard.id));
         }
-        if rows.get(heard.id.as_str()).map_or(!seen.is_unknown(heard), |row| !is_of(heard, row)) {
+        if rows.get(heard.id.as_str()).map_or_else(|| !seen.is_unknown(heard), |row| !is_of(heard, row)) {
             wrong.push(format!("{} {} was heard and did not happen", heard.kind, heard.id));
         }
         let change = (lineage_of_event(&heard.id), heard.kind.as_str(), heard.entity.as_str(), heard.version);

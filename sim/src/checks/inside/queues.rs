@@ -55,12 +55,12 @@ pub fn waiting_lists(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
-/// Returns the sizes of the parties that wait for a category at some time during the entry `index`.
-pub fn waiting_sizes(evidence: &Evidence, category: &str, index: u64) -> Vec<u32> {
-    let mut sizes = Vec::new();
-    visit_lists(evidence, |entry, id, _, parties| {
-        if entry.index == index && id.to_string() == category {
-            sizes.extend(parties.iter().map(|party| party.quantity));
+/// Returns the sizes of the parties that wait at some time during an entry, by its index and their category.
+pub fn waiting_sizes(evidence: &Evidence) -> BTreeMap<(u64, String), Vec<u32>> {
+    let mut sizes = BTreeMap::new();
+    visit_lists(evidence, |entry, category, _, parties| {
+        if !parties.is_empty() {
+            sizes.insert((entry.index, category.to_string()), parties.iter().map(|party| party.quantity).collect());
         }
     });
     sizes

@@ -157,5 +157,5 @@ fn freed_stock_goes_to_the_oldest_party_that_fits() {
     assert_eq!([wrong(2, true), wrong(3, false)], [1, 1]);
     let empty = |index| Committed { index, lists: [(category, WaitingList::default())].into(), ..Committed::default() };
     let log = of_log(vec![join(1, 3), empty(2), empty(3)]);
-    assert_eq!([2, 3].map(|index| waiting_sizes(&log, &category.to_string(), index)), [vec![3], vec![]]);
+    assert_eq!(waiting_sizes(&log), [((2, category.to_string()), vec![3])].into());
 }

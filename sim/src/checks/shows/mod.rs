@@ -48,7 +48,7 @@ pub fn capacity(evidence: &Evidence) -> Vec<String> {
 /// Checks that a show reports its exact stock, and that nobody is rejected while the stock can seat their party. Stock
 /// that fits a waiting party is promised to that one.
 pub fn stock(evidence: &Evidence) -> Vec<String> {
-    let model = Model::of(evidence);
+    let (model, waiting) = (Model::of(evidence), waiting_sizes(evidence));
     let mut wrong = Vec::new();
     for (call, response, index) in decided(evidence) {
         let states = model.states_at(index);
@@ -64,7 +64,8 @@ pub fn stock(evidence: &Evidence) -> Vec<String> {
         {
             let categories = model.candidates(show, category.as_deref());
             let is_promised = |category: &Category, state: &State| {
-                waiting_sizes(evidence, category.id, index).iter().any(|size| category.fits(state, *size as usize))
+                let sizes = waiting.get(&(index, category.id.to_string()));
+                sizes.into_iter().flatten().any(|size| category.fits(state, *size as usize))
             };
             let fits = |state: &State| {
                 categories.iter().any(|it| it.fits(state, *quantity as usize) && !is_promised(it, state))
