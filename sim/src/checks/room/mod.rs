@@ -39,15 +39,15 @@ pub fn passes(evidence: &Evidence) -> Vec<String> {
         rooms.entries.iter().filter(|entry| matches!(entry.entrance, Entrance::Pass { .. } | Entrance::Unknown));
     let admitted: BTreeSet<(&str, &str)> =
         admitted.filter_map(|entry| Some((*users.get(&entry.client)?, entry.token.show.as_str()))).collect();
-    // A restore may keep a show, and undo its room.
-    let is_lost = |show: &str| {
-        let opening = Request::Room { show: show.into(), request: RoomRequest::PutRoom };
-        evidence.lost.iter().any(|call| call.request == opening)
-    };
-    let has_room = |show: &str| rooms.shows.contains(show) && !is_lost(show);
+    // The history has only the calls that no restore has undone.
+    let opened = evidence.answered().filter_map(|(call, response)| match &call.request {
+        Request::Room { show, request: RoomRequest::PutRoom } if response.status == 200 => Some(show.as_str()),
+        _ => None,
+    });
+    let opened: BTreeSet<&str> = opened.collect();
     for (id, order) in &evidence.orders {
         let mut shows = order.tickets.iter().filter_map(|ticket| evidence.shows.show_of(ticket));
-        if shows.any(|show| has_room(show) && !admitted.contains(&(order.user.as_str(), show))) {
+        if shows.any(|show| opened.contains(show) && !admitted.contains(&(order.user.as_str(), show))) {
             wrong.push(format!("order {id} was placed without a pass"));
         }
     }

@@ -2,7 +2,6 @@ use super::*;
 use crate::checks::evidence::ShowTicket;
 use crate::checks::room_evidence::RoomEvidence;
 use crate::checks::tests::example::order;
-use crate::clients::request::Request;
 use crate::clients::tests::{answer, call};
 
 const SECRET: &str = "5ec2e7";
@@ -32,6 +31,12 @@ fn findings(check: fn(&Evidence) -> Vec<String>, change: impl FnOnce(&mut RoomEv
     };
     let mut run = Evidence { rooms, ..Evidence::default() };
     run.calls.push(call(1, Request::BeginGuest, (0, 1), answer(201, 1, "u")));
+    run.calls.push(call(
+        2,
+        Request::Room { show: "s".into(), request: RoomRequest::PutRoom },
+        (0, 1),
+        answer(200, 2, ""),
+    ));
     run.orders.insert("o".into(), order("u", false, "t"));
     run.shows.tickets.insert("t".into(), ShowTicket { show: "s".into(), category: "c".into(), seat: None });
     assert_eq!(check(&run), Vec::<String>::new());
