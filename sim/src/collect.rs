@@ -39,7 +39,7 @@ pub fn is_settled(world: &World) -> bool {
 
 /// Describes events that are still in flight.
 fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String> {
-    let (published, open) = world.env.broker.stats(lineage, &DURABLES);
+    let published = world.env.broker.published(lineage);
     if published < emitted {
         let live = world.env.live();
         let relays = world.env.relays();
@@ -51,10 +51,15 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
     if let Some(known) = known.filter(|known| *known < emitted) {
         return Some(format!("of {emitted} published events the leader's relay reports {known}"));
     }
-    // The listener reads the streams of earlier lineages to their ends.
-    let earlier = |lineage| world.env.broker.stats(lineage, &[LISTENER]).1;
-    let open = open + (0..lineage).map(earlier).sum::<u64>();
+    let open = unacknowledged(world, lineage);
     (open > 0).then(|| format!("{open} messages are not acknowledged"))
+}
+
+/// Returns the number of messages that the consumers have yet to handle.
+pub fn unacknowledged(world: &World, lineage: u16) -> u64 {
+    // The listener reads the streams of earlier lineages to their ends.
+    let earlier = |lineage| world.env.broker.unacknowledged(lineage, &[LISTENER]);
+    world.env.broker.unacknowledged(lineage, &DURABLES) + (0..lineage).map(earlier).sum::<u64>()
 }
 
 /// Describes work that is still in progress.

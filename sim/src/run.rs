@@ -38,6 +38,8 @@ pub const RECOVERY_MAX: Duration = Duration::from_secs(20);
 const LAST_RESPONSES_MAX: Duration = Duration::from_secs(30);
 /// How long locks and payments may take to end, beyond the locks' own time.
 const SETTLING_MAX: Duration = Duration::from_secs(30);
+/// The services get this much more time whenever their backlog has shrunk within as long a time.
+const BACKLOG_STEP: Duration = Duration::from_secs(10);
 /// The longest run, in virtual time beyond its duration and its last lock.
 const OVERTIME_MAX: Duration = Duration::from_secs(600);
 /// How often a run that has panicked is ended at most, because its remains may panic as well.
@@ -214,11 +216,7 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
         progress.find(Class::Liveness, "all clocks agree, and a node does not know the cluster's time".into());
     }
     let settling_max = SETTLING_MAX + schedule.workload.lock_max();
-    let settles = |_: &World| {
-        world.promote_last_learner();
-        collect::is_settled(world)
-    };
-    if world.wait_until(settling_max, settles).await.is_none() {
+    if !comes_to_rest(world, settling_max).await {
         let open = collect::work_in_progress(world).unwrap_or_else(|| {
             if world.has_expected_members() { "the machines are not level" } else { "the voters are not the machines" }
                 .into()
@@ -237,6 +235,24 @@ async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Sc
     let survey = linearizability::survey(&evidence);
     *progress.searched.lock().expect("nothing panics while it reports") = (survey.tickets, survey.undecided);
     progress.add(checks::judge(&evidence));
+}
+
+/// Returns whether all work ends within `bound`, or later while the services work off their messages. How long those
+/// take depends on the knobs: a tiny queue rejects most of the services' reads.
+async fn comes_to_rest(world: &Arc<World>, bound: Duration) -> bool {
+    let settles = |_: &World| {
+        world.promote_last_learner();
+        collect::is_settled(world)
+    };
+    let (mut wait, mut before) = (bound - BACKLOG_STEP, u64::MAX);
+    while world.wait_until(wait, settles).await.is_none() {
+        let backlog = collect::unacknowledged(world, world.env.ended_lineages.current());
+        if backlog >= before {
+            return false;
+        }
+        (wait, before) = (BACKLOG_STEP, backlog);
+    }
+    true
 }
 
 #[cfg(test)]

@@ -129,12 +129,15 @@ impl SimBroker {
         self.broker.messages(&ledger_stream(lineage))
     }
 
-    /// Returns the last number of the ledger's stream, and the number of messages that these consumers have not
-    /// acknowledged.
-    pub fn stats(&self, lineage: u16, durables: &[&str]) -> (u64, u64) {
+    /// Returns the number of the last message in a lineage's stream.
+    pub fn published(&self, lineage: u16) -> u64 {
+        self.broker.last(&ledger_stream(lineage))
+    }
+
+    /// Returns how many messages of that stream these consumers have not acknowledged.
+    pub fn unacknowledged(&self, lineage: u16, durables: &[&str]) -> u64 {
         let stream = ledger_stream(lineage);
-        let open = durables.iter().map(|durable| self.broker.unacknowledged(&stream, durable)).sum();
-        (self.broker.last(&stream), open)
+        durables.iter().map(|durable| self.broker.unacknowledged(&stream, durable)).sum()
     }
 
     pub fn note(&self, what: std::fmt::Arguments<'_>) {
