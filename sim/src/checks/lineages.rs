@@ -85,10 +85,14 @@ pub fn is_lost(ended: &[EndedLineage], id: &str) -> bool {
     place_of(id).is_some_and(is_after)
 }
 
+/// Returns the lineage of a log index. The indexes of a lineage begin at its number times 2^32.
+pub fn lineage_of_index(index: u64) -> u64 {
+    index >> 32
+}
+
 /// Returns whether a restore has undone the entry at this log index.
 pub fn is_undone(ended: &[EndedLineage], index: u64) -> bool {
-    // The indexes of a lineage begin at its number times 2^32.
-    ended.iter().any(|end| index >> 32 == u64::from(end.lineage) && index > end.index)
+    ended.iter().any(|end| lineage_of_index(index) == u64::from(end.lineage) && index > end.index)
 }
 
 /// Returns the lineage in an event's id: `{cluster}:{lineage}:{number}`.

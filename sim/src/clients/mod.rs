@@ -15,6 +15,7 @@ pub mod private_sellers;
 pub mod racers;
 pub mod request;
 pub mod room;
+mod setup;
 pub mod shows;
 pub mod staff;
 pub mod trade;

@@ -7,7 +7,7 @@ use rand::RngExt;
 use super::client::Client;
 use super::request::Request;
 use super::room::time_after;
-use super::shows::succeed;
+use super::setup::ShowSetup;
 use super::workload::pause;
 use crate::world::clocks::elapsed;
 
@@ -33,11 +33,13 @@ pub async fn compete(mut party: Client, pause_ms: u64) {
 
 /// Returns the new show. Its organiser cannot order its tickets.
 async fn publish(party: &mut Client) -> Option<String> {
+    let mut setup = ShowSetup::default();
     let (number, sale_ends, until) = (party.unique_number(), Some(time_after(SALE_MS)), elapsed() + SHOW_LASTS);
     let show =
-        succeed(party, Request::CreateShow { number, limit: 2 * CAPACITY, sale_starts: None, sale_ends }).await??;
-    let category = succeed(party, Request::CreateCategory { show: show.clone(), capacity: Some(CAPACITY) }).await??;
-    succeed(party, Request::PublishShow { show: show.clone() }).await?;
+        setup.step(party, Request::CreateShow { number, limit: 2 * CAPACITY, sale_starts: None, sale_ends }).await??;
+    let category =
+        setup.step(party, Request::CreateCategory { show: show.clone(), capacity: Some(CAPACITY) }).await??;
+    setup.step(party, Request::PublishShow { show: show.clone() }).await?;
     party.market().tiny_show = Some((show.clone(), category, until));
     Some(show)
 }
@@ -45,7 +47,8 @@ async fn publish(party: &mut Client) -> Option<String> {
 async fn order_or_wait(party: &mut Client, show: String, category: String, pause_ms: u64) {
     let quantity = party.rng().random_range(1..=CAPACITY);
     let request = Request::PlaceBest { show: show.clone(), category: Some(category.clone()), quantity };
-    if let Some(order) = succeed(party, request).await.flatten() {
+    let placed = party.call_with_key(request).await.filter(|(response, _)| response.status < 300);
+    if let Some(order) = placed.and_then(|(response, _)| response.id) {
         pause(party, pause_ms).await;
         party.call(Request::CancelOrder { order }).await;
     } else {

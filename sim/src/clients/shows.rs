@@ -8,6 +8,7 @@ use super::holders;
 use super::market::recent;
 use super::request::{Request, Segment};
 use super::room;
+use super::setup::ShowSetup;
 use super::trade::{Gate, Trade};
 use super::wire::SHOW_PRICE_MINOR;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
@@ -45,23 +46,25 @@ pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Tradi
 }
 
 async fn publish(organiser: &mut Client, shows: &Shows) -> Option<OnSale> {
+    let mut setup = ShowSetup::default();
     let number = organiser.next_seat();
     let sale_starts = shows.room.as_ref().map(|room| room::time_after(room.opens_after_ms));
-    let show =
-        succeed(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts, sale_ends: None }).await??;
+    let show = setup
+        .step(organiser, Request::CreateShow { number, limit: shows.limit, sale_starts, sale_ends: None })
+        .await??;
     let category = |capacity| Request::CreateCategory { show: show.clone(), capacity };
-    let standing = succeed(organiser, category(Some(shows.standing))).await??;
+    let standing = setup.step(organiser, category(Some(shows.standing))).await??;
     let mut seated = None;
     if shows.rows > 0 {
-        let category = succeed(organiser, category(None)).await??;
+        let category = setup.step(organiser, category(None)).await??;
         let segments = plan(organiser, shows.rows);
-        succeed(organiser, Request::AddSeats { show: show.clone(), category: category.clone(), segments }).await?;
+        setup.step(organiser, Request::AddSeats { show: show.clone(), category: category.clone(), segments }).await?;
         seated = Some(category);
     }
     if shows.room.is_some() {
         room::open(organiser, &show).await?;
     }
-    succeed(organiser, Request::PublishShow { show: show.clone() }).await?;
+    setup.step(organiser, Request::PublishShow { show: show.clone() }).await?;
     Some(OnSale { show, seated, standing })
 }
 
@@ -70,12 +73,6 @@ async fn open_gate(organiser: &mut Client, show: &str) -> Option<()> {
     let gate = Gate { show: show.into(), token: body["token"].as_str()?.into() };
     organiser.market().gates.insert(show.into(), gate);
     Some(())
-}
-
-/// Sends a request. If it succeeds, returns the id in the response.
-pub(super) async fn succeed(client: &mut Client, request: Request) -> Option<Option<String>> {
-    let (response, _) = client.call_with_key(request).await?;
-    (response.status < 300).then_some(response.id)
 }
 
 /// Returns rows of two segments, whose labels continue across the aisle. Some segments share a rank.

@@ -12,7 +12,8 @@ use super::market::{any, recent};
 use super::office::{Issued, Office, Part, RuledPrice};
 use super::request::Request;
 use super::room::now_ms;
-use super::shows::{plan, succeed};
+use super::setup::ShowSetup;
+use super::shows::plan;
 use super::trade::Trade;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
 use crate::schedule::{BoxOffice, Workload};
@@ -102,20 +103,22 @@ fn prices(venue: &BoxOffice) -> Vec<RuledPrice> {
 }
 
 async fn publish(owner: &mut Client, venue: &BoxOffice) -> Option<String> {
+    let mut setup = ShowSetup::default();
     // A restore may have lost the profile.
-    succeed(owner, Request::Office(Office::PutProfile)).await?;
+    setup.step(owner, Request::Office(Office::PutProfile)).await?;
     // The organiser of the other shows uses the multiples of the seats' distance.
     let number = owner.next_seat() + 1;
-    let show = succeed(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None, sale_ends: None })
+    let show = setup
+        .step(owner, Request::CreateShow { number, limit: BUYER_LIMIT, sale_starts: None, sale_ends: None })
         .await??;
     let category = |capacity| {
         Request::Office(Office::CreatePricedCategory { show: show.clone(), capacity, prices: prices(venue) })
     };
-    let standing = succeed(owner, category(Some(venue.standing))).await??;
-    let seated = succeed(owner, category(None)).await??;
+    let standing = setup.step(owner, category(Some(venue.standing))).await??;
+    let seated = setup.step(owner, category(None)).await??;
     let segments = plan(owner, ROWS);
-    succeed(owner, Request::AddSeats { show: show.clone(), category: seated.clone(), segments }).await?;
-    succeed(owner, Request::PublishShow { show: show.clone() }).await?;
+    setup.step(owner, Request::AddSeats { show: show.clone(), category: seated.clone(), segments }).await?;
+    setup.step(owner, Request::PublishShow { show: show.clone() }).await?;
     let mut market = owner.market();
     market.venue.on_sale = Some((show.clone(), [standing, seated]));
     market.venue.locked_seats.clear();
