@@ -30,6 +30,8 @@ pub struct BackoffSettings {
     pub pending_refund: Duration,
     /// Added to both for each payment that waits so.
     pub each_waiting: Duration,
+    /// The longest backoff of a transfer to a seller.
+    pub transfer: Duration,
 }
 
 impl Default for BackoffSettings {
@@ -40,6 +42,7 @@ impl Default for BackoffSettings {
             waiting: Duration::from_secs(30),
             pending_refund: Duration::from_secs(600),
             each_waiting: Duration::from_millis(500),
+            transfer: Duration::from_secs(900),
         }
     }
 }
@@ -109,7 +112,7 @@ impl Backoffs {
 
     /// Starts a backoff, twice as long as the last one if nothing has changed since.
     pub fn begin(&self, row: &PaymentRow, cause: Cause) {
-        let BackoffSettings { first, longest, waiting, pending_refund, each_waiting } = self.pauses;
+        let BackoffSettings { first, longest, waiting, pending_refund, each_waiting, .. } = self.pauses;
         let state = state_of(row);
         let mut entries = self.lock();
         let last = entries.get(&row.id).filter(|entry| entry.state == state && entry.cause == cause);

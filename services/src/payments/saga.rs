@@ -223,7 +223,8 @@ impl Saga {
         let Work { api, provider, gate, partition, reconciled_since, settings, .. } = &*self.0;
         let (interval, polls_when_idle) = (settings.recovery_interval, settings.sweep_interval.is_some());
         let restores = RestoreWatch { api, provider: &**provider, gate, reconciled_since, interval, polls_when_idle };
-        let payouts = super::payouts::Payouts { api, provider: &**provider, gate, partition };
+        let backoff_max = settings.pauses.transfer;
+        let payouts = super::payouts::Payouts { api, provider: &**provider, gate, partition, backoff_max };
         tokio::select! {
             biased;
             () = stop => {}

@@ -104,7 +104,8 @@ fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
 
 async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let api = signed(&env, payments_key(&env), copy).await;
-    let pauses = payments::BackoffSettings { longest: RETRY_MAX, ..payments::BackoffSettings::default() };
+    let pauses =
+        payments::BackoffSettings { longest: RETRY_MAX, transfer: RETRY_MAX, ..payments::BackoffSettings::default() };
     let saga_settings = payments::Settings {
         sweep_age_ms: SWEEP_AGE_MS,
         heartbeat_interval: HEARTBEAT_INTERVAL,

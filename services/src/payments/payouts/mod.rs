@@ -27,6 +27,8 @@ pub(super) struct Payouts<'a> {
     pub provider: &'a dyn PaymentProvider,
     pub gate: &'a Gate,
     pub partition: &'a Partition,
+    /// The longest backoff of a transfer.
+    pub backoff_max: Duration,
 }
 
 impl Payouts<'_> {
@@ -50,7 +52,7 @@ impl Payouts<'_> {
         let (mut retries, mut failure) = (transfers::Retries::new(), None);
         loop {
             let (round, begun) = (self.next_round().await, Instant::now());
-            back_off(transfers::run(&round, &mut retries).await, &mut failure).await;
+            back_off(transfers::run(&round, &mut retries, self.backoff_max).await, &mut failure).await;
             // A long list is read less often.
             sleep(begun.elapsed().min(30 * BACKOFF)).await;
         }

@@ -24,13 +24,12 @@ use crate::payments::step_error::StepError;
 const COMPARE_MARGIN_S: u64 = 86_400;
 /// The wait before the first retry. It doubles with each further one.
 const BACKOFF_MIN: Duration = Duration::from_secs(2);
-const BACKOFF_MAX: Duration = Duration::from_secs(900);
 
 /// The requests that are still open after an attempt, each with its backoff and the end of that.
 pub(super) type Retries = BTreeMap<PayoutId, (Duration, Instant)>;
 
 /// Attempts every open request that does not back off.
-pub(super) async fn run(round: &Round<'_>, retries: &mut Retries) -> Result<(), StepError> {
+pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: Duration) -> Result<(), StepError> {
     let (mut after, mut open) = (None::<String>, BTreeSet::new());
     loop {
         let work = round.read(after.as_deref()).await?;
@@ -49,7 +48,7 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries) -> Result<(), 
         for (result, request) in join_all(attempts).await.into_iter().zip(due) {
             let (payout, Err(error)) = (request.transfer.payout, result) else { continue };
             warn!(%payout, ?error, "a transfer to a seller is still open; retrying with backoff");
-            let backoff = Backoff::new(BACKOFF_MIN, BACKOFF_MAX).after(retries.get(&payout).map(|(last, _)| *last));
+            let backoff = Backoff::new(BACKOFF_MIN, backoff_max).after(retries.get(&payout).map(|(last, _)| *last));
             retries.insert(payout, (backoff, Instant::now() + backoff));
         }
         after = work.next;

@@ -100,6 +100,7 @@ impl World {
                 waiting: REST,
                 pending_refund: REST,
                 each_waiting: Duration::ZERO,
+                ..BackoffSettings::default()
             },
             recovery_interval: REST,
             ..payments::Settings::default()
