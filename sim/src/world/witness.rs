@@ -5,6 +5,7 @@ use std::sync::{Mutex, MutexGuard};
 
 use bytes::BytesMut;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::entities::CancelReason;
 use holdfast_ledger::event::{Event, EventBody, EventType};
 use holdfast_ledger::id::{CategoryId, OrderId, UserId};
 use holdfast_ledger::invariants::check_invariants;
@@ -111,6 +112,7 @@ impl Witnessed {
             decisions: batch.commands.iter().cloned().zip(applied.outcomes.iter().cloned()).collect(),
             places: Vec::new(),
             lists: self.lists(state)?,
+            expired: Vec::new(),
         };
         for event in last_events(state, applied.events)? {
             match event.body {
@@ -118,6 +120,7 @@ impl Witnessed {
                 EventBody::Order { .. } if event.event_type == EventType::OrderCreated && !entry.lists.is_empty() => {
                     note_order(state, &event, &mut entry.lists)?;
                 }
+                EventBody::Order { user, reason: Some(CancelReason::Expired), .. } => entry.expired.push(user),
                 _ => {}
             }
         }

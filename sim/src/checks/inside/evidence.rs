@@ -37,6 +37,8 @@ pub struct Committed {
     pub places: Vec<(TicketId, PlaceId, PlaceStatus)>,
     /// The categories with waiting parties before or after the entry.
     pub lists: BTreeMap<CategoryId, WaitingList>,
+    /// The users whose locks have expired in the entry.
+    pub expired: Vec<UserId>,
 }
 
 /// The waiting list of a category, after an entry.

@@ -88,8 +88,9 @@ fn visit_lists(evidence: &Evidence, mut visit: impl FnMut(&Committed, CategoryId
 }
 
 /// Returns the entry's orders that took stock which an older party fitted, each with that party. The list is served
-/// last in an entry, so the stock only shrinks from then on.
+/// last in an entry, so the stock only shrinks from then on, unless a party's turn ends its own expired locks.
 fn passed_over(entry: &Committed, list: &WaitingList, parties: &[Party]) -> Vec<(OrderId, Party)> {
+    let may_have_grown = parties.iter().any(|it| !list.waiting.contains(&it.user) && entry.expired.contains(&it.user));
     let mut passed = Vec::new();
     for (at, order) in list.orders.iter().enumerate() {
         let later = &list.orders[at + 1..];
@@ -98,7 +99,11 @@ fn passed_over(entry: &Committed, list: &WaitingList, parties: &[Party]) -> Vec<
         let found = if order.is_served {
             let taken: u32 = list.orders[at..].iter().map(|order| order.quantity).sum();
             let largest = later.iter().map(|order| order.quantity).fold(order.quantity, u32::max);
-            let room = if list.is_standing { list.room + taken } else { list.room.max(largest) };
+            let room = match (may_have_grown, list.is_standing) {
+                (true, _) => order.quantity,
+                (false, true) => list.room + taken,
+                (false, false) => list.room.max(largest),
+            };
             let older = parties.iter().take_while(|party| party.user != order.user);
             older.filter(waits).find(|party| party.quantity <= room)
         } else if is_best_available(entry, order.id) {

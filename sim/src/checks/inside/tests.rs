@@ -147,12 +147,15 @@ fn freed_stock_goes_to_the_oldest_party_that_fits() {
         entry(user.into(), user, Command::JoinWaitingList { category, quantity }, Ok(Reply::Done))
     };
     // The younger party of 1 is served, and this much room is left for the older party of 3.
-    let wrong = |room, is_standing| {
+    let with_expiry = |room, is_standing, expired: Option<u32>| {
         let orders = vec![NewOrder { id: OrderId::default(), user: UserId(id(2)), quantity: 1, is_served: true }];
         let list = WaitingList { waiting: vec![UserId(id(1))], room, is_standing, orders };
-        let served = Committed { index: 3, lists: [(category, list)].into(), ..Committed::default() };
+        let expired = expired.into_iter().map(|user| UserId(id(user))).collect();
+        let served = Committed { index: 3, lists: [(category, list)].into(), expired, ..Committed::default() };
         waiting_lists(&of_log(vec![join(1, 3), join(2, 1), served])).len()
     };
+    let wrong = |room, is_standing| with_expiry(room, is_standing, None);
+    assert_eq!([1, 2].map(|user| with_expiry(2, true, Some(user))), [1, 0], "only a party that is served frees more");
     assert_eq!([wrong(1, true), wrong(2, false)], [0, 0]);
     assert_eq!([wrong(2, true), wrong(3, false)], [1, 1]);
     let empty = |index| Committed { index, lists: [(category, WaitingList::default())].into(), ..Committed::default() };
