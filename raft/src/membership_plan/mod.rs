@@ -114,6 +114,12 @@ impl ChangeRefusal {
         }
     }
 
+    /// Returns whether an operator may conclude from it that the members are as requested.
+    pub(crate) fn reports_nothing_to_do(&self) -> bool {
+        use ChangeRefusal::{NotAMember, NotAVoter, NothingUnfinished, VotesAlready};
+        matches!(self, NotAMember { .. } | NotAVoter { .. } | VotesAlready { .. } | NothingUnfinished)
+    }
+
     /// Returns the nearest refusal that a build before version 7 can read.
     pub(crate) fn for_older_builds(self) -> ChangeRefusal {
         match self {

@@ -16,9 +16,10 @@ use crate::membership_plan::{Change, ChangeRefusal, Plan, View};
 use crate::network::LinkError;
 use crate::network::message::{ManageMessage, ManageResponse, method};
 use crate::node_ids;
-use crate::proposer::Leader;
 use crate::proposer::batch::Group;
+use crate::proposer::{Attempt, Leader};
 use crate::raise::{self, RaiseMessage, RaisePlan};
+use crate::reads::IndexSource;
 use crate::session::{Lane, RequestError};
 use crate::types::membership_step::MembershipStep;
 use crate::types::{Intent, LogId, NodeId, NodeRecord, TypeConfig};
@@ -227,6 +228,12 @@ impl Core {
         }
         let view = self.probe_members(view).await;
         let plan = view.plan(Some(change.clone()), self.lag_max());
+        // A deposed leader does not know its successor's changes.
+        if plan.refusal.as_ref().is_some_and(ChangeRefusal::reports_nothing_to_do)
+            && !matches!(self.confirm().await, Attempt::Completed(_))
+        {
+            return Err(Unavailable::NoLeader.into());
+        }
         allowed(&plan)?;
         if let Some(to) = plan.hand_over_to {
             self.transfer_here(to).await?;

@@ -2,10 +2,11 @@ use std::collections::BTreeSet;
 
 use holdfast_measure::wait::until;
 use holdfast_raft::membership_plan::{Change, ChangeRefusal};
-use holdfast_raft::node::JoinRequest;
+use holdfast_raft::node::{JoinRequest, ManageError, Unavailable};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::types::Intent;
 
+use super::filtered::{Fate, FilteredNetwork};
 use super::harness::{Cluster, Environment, put, quick};
 
 fn request(instance: u128) -> JoinRequest {
@@ -183,4 +184,16 @@ async fn a_member_learns_when_a_service_has_last_called_another_one() {
     assert_eq!([Payments, Notifications].map(is_silent), [true, true]);
     cluster.node(0).learn_service_calls().await;
     assert_eq!([Payments, Notifications].map(is_silent), [false, true]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_that_is_cut_off_does_not_report_that_nothing_is_to_do() {
+    let network = FilteredNetwork::default();
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let node_id = cluster.node(cluster.follower().await).status().node_id;
+    let leader = cluster.node(cluster.leader().await);
+    let promote = async || leader.change(Change::Promote { node_id }, None).await;
+    assert_eq!(promote().await, Err(ManageError::Refused(ChangeRefusal::VotesAlready { node_id })));
+    network.filter(|_| Fate::Breaks);
+    assert_eq!(promote().await, Err(ManageError::Unavailable(Unavailable::NoLeader)));
 }
