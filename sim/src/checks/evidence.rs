@@ -173,6 +173,8 @@ pub enum Subject {
         place: Place,
         is_withdrawn: bool,
     },
+    /// Another ticket, while anybody can lock it.
+    FreeTicket,
     Order {
         tickets: Vec<String>,
         /// The locked price of each ticket.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::entities::{
-    CancelReason, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus, ResaleStatus,
+    CancelReason, Holding, JobKind, OrderStatus, PaymentStatus, PaymentStep, RefundReason, RefundStatus, ResaleStatus,
     ShowStatus, TransferStatus, awaits_decision,
 };
 use holdfast_ledger::event::{Event, EventBody, EventType, More};
@@ -75,8 +75,11 @@ fn cause(reason: RefundReason) -> Cause {
 
 fn subject(event_type: EventType, body: &EventBody, more: &More) -> Subject {
     match body {
-        EventBody::Ticket { title, withdrawn, .. } => Listing::from_title(title)
-            .map_or(Subject::Other, |listing| Subject::Listing { place: listing.place, is_withdrawn: *withdrawn }),
+        EventBody::Ticket { title, withdrawn, holding, .. } => match Listing::from_title(title) {
+            Some(listing) => Subject::Listing { place: listing.place, is_withdrawn: *withdrawn },
+            None if *holding == Holding::Free && !withdrawn => Subject::FreeTicket,
+            None => Subject::Other,
+        },
         EventBody::Order { status, tickets, .. } => {
             let stage = match status {
                 OrderStatus::Created | OrderStatus::AwaitingPayment => Stage::Locked,

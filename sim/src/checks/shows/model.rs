@@ -37,6 +37,8 @@ pub struct State<'a> {
     capacities: BTreeMap<&'a str, u64>,
     /// The orders and tickets that a refund has parted, while the order keeps others.
     returned: BTreeSet<(&'a str, &'a str)>,
+    /// The orders and refunded tickets that the organiser has put on sale again.
+    relisted: BTreeSet<(&'a str, &'a str)>,
     /// The tickets that resales keep out of the stock: unsold listings, and resold tickets, each with the order of its reseller.
     listings: BTreeSet<&'a str>,
     resold: BTreeMap<&'a str, &'a str>,
@@ -46,11 +48,13 @@ impl<'a> State<'a> {
     /// Returns each ticket of each order, with its buyer and its own stage.
     pub fn lines(&self) -> impl Iterator<Item = (&'a str, &'a str, Stage)> {
         self.orders.iter().flat_map(move |(order, hold)| {
-            hold.tickets.iter().map(move |ticket| {
-                let is_returned = self.returned.contains(&(*order, ticket.as_str()));
-                (ticket.as_str(), hold.user, if is_returned { Stage::Refunded } else { hold.stage })
-            })
+            let kept = hold.tickets.iter().filter(move |ticket| !self.relisted.contains(&(*order, ticket.as_str())));
+            kept.map(move |ticket| (ticket.as_str(), hold.user, self.stage_of(order, ticket)))
         })
+    }
+
+    fn stage_of(&self, order: &'a str, ticket: &'a str) -> Stage {
+        if self.returned.contains(&(order, ticket)) { Stage::Refunded } else { self.orders[order].stage }
     }
 
     /// Applies an event, and returns whether it concerns the stock of a show.
@@ -71,6 +75,14 @@ impl<'a> State<'a> {
                 };
                 let returned = refund.lines.iter().map(|(ticket, _)| ticket).filter(is_returned);
                 self.returned.extend(returned.map(|ticket| (refund.order.as_str(), ticket.as_str())));
+            }
+            Subject::FreeTicket => {
+                let had_it = self.orders.iter().filter(|(_, hold)| hold.tickets.contains(&row.entity));
+                let lines = had_it.map(|(order, _)| (*order, row.entity.as_str()));
+                let refunded: Vec<_> =
+                    lines.filter(|(order, it)| self.stage_of(order, it) == Stage::Refunded).collect();
+                self.relisted.extend(&refunded);
+                return !refunded.is_empty();
             }
             Subject::Resale(resale) if resale.stage == ResaleStage::Listed => _ = self.listings.insert(&resale.listing),
             Subject::Resale(resale) if resale.stage == ResaleStage::Sold => {
@@ -183,7 +195,7 @@ impl<'a> Category<'a> {
         state.capacities.get(self.id).copied().unwrap_or_else(seats)
     }
 
-    /// Counts its tickets. A refunded seat stays off sale; a refunded standing ticket leaves room for another.
+    /// Counts its tickets. A refunded seat is off sale until it is relisted. A refunded standing ticket leaves room.
     pub fn stock(&self, state: &State) -> Stock {
         let is_in_stock =
             |ticket| self.has(ticket) && !state.listings.contains(ticket) && !state.resold.contains_key(ticket);
@@ -206,7 +218,7 @@ impl<'a> Category<'a> {
     /// avoided. Then it has the best rank, is in the first run of free seats, and is nearest to its segment's middle.
     /// Of two such windows, one that leaves even numbers of seats wins.
     pub fn best_seats(&self, state: &State, party: usize) -> Option<&[&'a str]> {
-        let taken: BTreeSet<&str> = state.orders.values().flat_map(|hold| hold.tickets).map(String::as_str).collect();
+        let taken: BTreeSet<&str> = state.lines().map(|(ticket, ..)| ticket).collect();
         let is_free = |ticket: &&&str| !taken.contains(**ticket);
         let mut windows = Vec::new();
         for (number, (rank, seats)) in self.segments.iter().enumerate() {

@@ -130,6 +130,14 @@ fn released_seats_join_their_neighbours() {
 }
 
 #[test]
+fn a_refunded_seat_is_free_once_it_is_relisted() {
+    let refunded = || Run::new().order("o", &["b4"], Stage::Refunded);
+    assert_eq!(refunded().reject(party("seated", 4), "no_adjacent_seats").failing(), NONE);
+    let relisted = refunded().event("b4", Subject::FreeTicket);
+    assert_eq!(relisted.reject(party("seated", 4), "no_adjacent_seats").failing(), ["stock"]);
+}
+
+#[test]
 fn tickets_beyond_the_capacity_are_seen() {
     let full = || Run::new().order("late", &["s1"], Stage::Released).best("standing", &["s1", "s2"]);
     assert_eq!(full().failing(), NONE);
