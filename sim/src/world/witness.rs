@@ -44,8 +44,8 @@ pub(super) struct Witnessed {
     pub syncs: u64,
     /// The number of entries after which the state is scanned again.
     next_scan: usize,
-    /// The users who may be on the waiting list of each category.
-    waiting: BTreeMap<CategoryId, BTreeSet<UserId>>,
+    /// The users who have ever asked to join the waiting list of each category. A restore may put them back on it.
+    joiners: BTreeMap<CategoryId, BTreeSet<UserId>>,
 }
 
 impl Witness {
@@ -102,7 +102,7 @@ impl Witnessed {
     ) -> Result<(), StoreError> {
         for submitted in &batch.commands {
             if let Command::JoinWaitingList { category, .. } = submitted.command {
-                self.waiting.entry(category).or_default().extend(submitted.actor.user());
+                self.joiners.entry(category).or_default().extend(submitted.actor.user());
             }
         }
         let mut entry = Committed {
@@ -134,17 +134,14 @@ impl Witnessed {
         Ok(())
     }
 
-    /// Reads the waiting lists that somebody was on or has asked to join, and forgets the users who are not on them.
-    fn lists(&mut self, state: &State<StateStore>) -> Result<BTreeMap<CategoryId, WaitingList>, StoreError> {
+    /// Reads the waiting lists that somebody has asked to join.
+    fn lists(&self, state: &State<StateStore>) -> Result<BTreeMap<CategoryId, WaitingList>, StoreError> {
         let mut lists = BTreeMap::new();
-        for (id, users) in std::mem::take(&mut self.waiting) {
+        for (&id, users) in &self.joiners {
             let Some(category) = query::category(state, id)? else { continue };
             let mut waiting = Vec::new();
-            for user in users {
+            for &user in users {
                 waiting.extend(query::waiting_party(state, user, id)?.map(|_| user));
-            }
-            if !waiting.is_empty() {
-                self.waiting.insert(id, waiting.iter().copied().collect());
             }
             let (room, is_standing) = (category.largest_party(), category.capacity().is_some());
             lists.insert(id, WaitingList { waiting, room, is_standing, orders: Vec::new() });

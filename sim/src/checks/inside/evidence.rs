@@ -35,7 +35,7 @@ pub struct Committed {
     pub decisions: Vec<(Submitted, Outcome)>,
     /// The changes of places in lines, in the order of their events.
     pub places: Vec<(TicketId, PlaceId, PlaceStatus)>,
-    /// The categories with waiting parties before or after the entry.
+    /// The waiting lists that somebody has asked to join.
     pub lists: BTreeMap<CategoryId, WaitingList>,
     /// The users whose locks have expired in the entry.
     pub expired: Vec<UserId>,
