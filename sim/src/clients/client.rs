@@ -196,9 +196,9 @@ impl Client {
         self.call(Request::Office(office)).await
     }
 
-    /// The same, but never without an idempotency key.
-    pub async fn call_with_key(&mut self, request: Request) -> Option<(CallResult, Value)> {
-        self.send(request, 0).await
+    /// Retries under an idempotency key, and returns the response if it is a success.
+    pub async fn succeed(&mut self, request: Request) -> Option<CallResult> {
+        self.send(request, 0).await.map(|(response, _)| response).filter(|response| response.status < 300)
     }
 
     async fn send(&mut self, request: Request, keyless_percent: u32) -> Option<(CallResult, Value)> {

@@ -47,8 +47,7 @@ async fn publish(party: &mut Client) -> Option<String> {
 async fn order_or_wait(party: &mut Client, show: String, category: String, pause_ms: u64) {
     let quantity = party.rng().random_range(1..=CAPACITY);
     let request = Request::PlaceBest { show: show.clone(), category: Some(category.clone()), quantity };
-    let placed = party.call_with_key(request).await.filter(|(response, _)| response.status < 300);
-    if let Some(order) = placed.and_then(|(response, _)| response.id) {
+    if let Some(order) = party.succeed(request).await.and_then(|response| response.id) {
         pause(party, pause_ms).await;
         party.call(Request::CancelOrder { order }).await;
     } else {

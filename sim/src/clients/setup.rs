@@ -15,7 +15,7 @@ pub(super) struct ShowSetup {
 impl ShowSetup {
     /// Sends a request. If it succeeds, returns the id in the response.
     pub(super) async fn step(&mut self, organiser: &mut Client, request: Request) -> Option<Option<String>> {
-        let (response, _) = organiser.call_with_key(request).await.filter(|(response, _)| response.status < 300)?;
+        let response = organiser.succeed(request).await?;
         let lineage = lineage_of_index(response.log_index.expect("a change reports its log index"));
         (*self.lineage.get_or_insert(lineage) == lineage).then_some(response.id)
     }
