@@ -39,10 +39,8 @@ pub const MONEY_BACK_EVENTS: &[&str] = &[
     "charge.dispute.closed",
     "charge.dispute.funds_reinstated",
 ];
-/// Between two reads of the account's events, and two attempts with a charge that could not be read.
-const INTERVAL: Duration = Duration::from_secs(30);
-/// Between two reads of the events where webhooks bring them. Stripe allows an idle account 10,000 reads a month
-/// (<https://docs.stripe.com/rate-limits>), and two instances then make 5,760.
+/// Between two reads of the account's events where webhooks bring them. Stripe allows an idle account 10,000 reads
+/// a month (<https://docs.stripe.com/rate-limits>), and two instances then make 5,760.
 const INTERVAL_WITH_WEBHOOKS: Duration = Duration::from_secs(15 * 60);
 /// Between a webhook that names no charge and the read of the events, so that many such webhooks share one read.
 const HINT_DELAY: Duration = Duration::from_secs(3);
@@ -123,7 +121,8 @@ impl AccountWatch {
         let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
         let (mut troubled, mut events_due) = (TroubledRead::default(), next);
-        let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { INTERVAL };
+        let interval = self.saga.account_interval();
+        let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { interval };
         let mut reconciled_since = self.saga.reconciled_since();
         loop {
             tokio::select! {
@@ -139,14 +138,14 @@ impl AccountWatch {
                     if events_due <= Instant::now() {
                         since_s = self.read_events(since_s, &mut waiting, &mut unread).await;
                         let is_down = matches!(unread.0, Some(ProviderError::Unreachable(_)));
-                        events_due = Instant::now() + if is_down { INTERVAL } else { events_interval };
+                        events_due = Instant::now() + if is_down { interval } else { events_interval };
                     }
                     for intent_id in std::mem::take(&mut waiting) {
                         if !self.check(&intent_id).await {
                             waiting.insert(intent_id);
                         }
                     }
-                    next = Instant::now() + INTERVAL;
+                    next = Instant::now() + interval;
                 }
                 Some(hint) = queue.recv() => match hint {
                     Hint::Charge(intent_id) => {

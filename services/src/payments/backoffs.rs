@@ -32,6 +32,8 @@ pub struct BackoffSettings {
     pub each_waiting: Duration,
     /// The longest backoff of a transfer to a seller.
     pub transfer: Duration,
+    /// The longest backoff of a lost charge's refund that has not arrived.
+    pub lost_refund: Duration,
 }
 
 impl Default for BackoffSettings {
@@ -43,6 +45,7 @@ impl Default for BackoffSettings {
             pending_refund: Duration::from_secs(600),
             each_waiting: Duration::from_millis(500),
             transfer: Duration::from_secs(900),
+            lost_refund: Duration::from_secs(600),
         }
     }
 }

@@ -23,8 +23,8 @@ use super::row::Balance;
 use crate::client::{RequestError, Signed};
 
 const PATH: &str = "/api/services/lost-charges";
-/// The delays between two attempts of a refund that has not arrived.
-const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(600));
+/// The first backoff of a refund that has not arrived.
+const BACKOFF_MIN: Duration = Duration::from_secs(1);
 
 /// A row of the list.
 #[derive(Deserialize)]
@@ -116,13 +116,17 @@ pub(super) async fn all(api: &Signed) -> Result<Vec<LostCharge>, RequestError> {
 }
 
 /// Carries out the refunds of lost charges.
-#[derive(Default)]
 pub(super) struct Refunds {
+    backoff: Backoff,
     /// The last delay and the next attempt of each refund that has not arrived.
     retries: BTreeMap<(String, Option<RefundId>), (Duration, Instant)>,
 }
 
 impl Refunds {
+    pub(super) fn new(backoff_max: Duration) -> Refunds {
+        Refunds { backoff: Backoff::new(BACKOFF_MIN, backoff_max), retries: BTreeMap::new() }
+    }
+
     /// Reads the unsettled charges, and requests the refunds that are due. `has_records`: the cluster is at version 7.
     pub(super) async fn poll(
         &mut self,
@@ -143,7 +147,7 @@ impl Refunds {
             if let Err(why) = advance(api, provider, &row, has_records).await {
                 warn!(intent = row.intent_id, %why, "a lost charge cannot be refunded; retrying with backoff");
             }
-            let delay = BACKOFF.after(retry.map(|(delay, _)| delay));
+            let delay = self.backoff.after(retry.map(|(delay, _)| delay));
             self.retries.insert(key, (delay, Instant::now() + delay));
         }
         Ok(())

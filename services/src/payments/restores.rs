@@ -25,11 +25,13 @@ pub(super) struct RestoreWatch<'a> {
     pub interval: Duration,
     /// Whether it polls although no payment waits.
     pub polls_when_idle: bool,
+    /// The longest backoff of a lost charge's refund.
+    pub backoff_max: Duration,
 }
 
 impl<'a> RestoreWatch<'a> {
     pub(super) async fn run(self) -> Infallible {
-        let (mut recovery, mut refunds, mut failure) = (None, Refunds::default(), None);
+        let (mut recovery, mut refunds, mut failure) = (None, Refunds::new(self.backoff_max), None);
         loop {
             let begun = Instant::now();
             let error = self.poll(&mut recovery, &mut refunds).await.err();

@@ -54,6 +54,8 @@ pub struct Settings {
     pub poll_again: Duration,
     /// The interval between two checks for a restore, and for lost charges to refund.
     pub recovery_interval: Duration,
+    /// The interval between two reads of the account's events, and two attempts with a charge that could not be read.
+    pub account_interval: Duration,
     /// The interval between two reports that this instance is alive.
     pub heartbeat_interval: Duration,
     /// The backoffs between the steps of a payment.
@@ -72,6 +74,7 @@ impl Default for Settings {
             sweep_age_ms: 0,
             poll_again: Duration::from_millis(5),
             recovery_interval: Duration::from_secs(2),
+            account_interval: Duration::from_secs(30),
             heartbeat_interval: Duration::from_secs(1),
             pauses: BackoffSettings::default(),
             drain: Duration::from_secs(20),
@@ -156,6 +159,10 @@ impl Saga {
         self.0.reconciled_since.subscribe()
     }
 
+    pub(super) fn account_interval(&self) -> Duration {
+        self.0.settings.account_interval
+    }
+
     pub(super) fn stands_by(&self) -> bool {
         self.0.partition.stands_by()
     }
@@ -221,8 +228,15 @@ impl Saga {
     pub async fn run(&self, stop: impl Future<Output = ()>) {
         begin_counters();
         let Work { api, provider, gate, partition, reconciled_since, settings, .. } = &*self.0;
-        let (interval, polls_when_idle) = (settings.recovery_interval, settings.sweep_interval.is_some());
-        let restores = RestoreWatch { api, provider: &**provider, gate, reconciled_since, interval, polls_when_idle };
+        let restores = RestoreWatch {
+            api,
+            provider: &**provider,
+            gate,
+            reconciled_since,
+            interval: settings.recovery_interval,
+            polls_when_idle: settings.sweep_interval.is_some(),
+            backoff_max: settings.pauses.lost_refund,
+        };
         let backoff_max = settings.pauses.transfer;
         let payouts = super::payouts::Payouts { api, provider: &**provider, gate, partition, backoff_max };
         tokio::select! {

@@ -39,6 +39,7 @@ const RETRY_MAX: Duration = Duration::from_secs(2);
 /// The age from which the payments service looks for a payment by itself, in milliseconds of ledger time. Events report
 /// the younger ones.
 const SWEEP_AGE_MS: u64 = 500;
+const ACCOUNT_INTERVAL: Duration = Duration::from_secs(8);
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
 const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of email ids that one instance stores.
@@ -104,10 +105,16 @@ fn settings(durable: &str, filter: Option<String>) -> consumer::Settings {
 
 async fn carry_payments(env: Arc<Environment>, copy: u32) {
     let api = signed(&env, payments_key(&env), copy).await;
-    let pauses =
-        payments::BackoffSettings { longest: RETRY_MAX, transfer: RETRY_MAX, ..payments::BackoffSettings::default() };
+    // The backoffs and intervals of production would outlast the time that a run has for coming to rest.
+    let pauses = payments::BackoffSettings {
+        longest: RETRY_MAX,
+        transfer: RETRY_MAX,
+        lost_refund: RETRY_MAX,
+        ..payments::BackoffSettings::default()
+    };
     let saga_settings = payments::Settings {
         sweep_age_ms: SWEEP_AGE_MS,
+        account_interval: ACCOUNT_INTERVAL,
         heartbeat_interval: HEARTBEAT_INTERVAL,
         pauses,
         ..payments::Settings::default()
