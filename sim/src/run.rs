@@ -190,6 +190,7 @@ async fn work(
 /// Waits, within bounds, until the healed cluster has finished all work, and runs the checks.
 async fn recover(world: &Arc<World>, working: Vec<JoinHandle<()>>, schedule: &Schedule, progress: &Progress) {
     world.env.trace.note(format_args!("everything is healed"));
+    world.env.bank.heal();
     let healed = |world: &World| world.has_recovered() && world.leader().is_some();
     let Some(recovery) = world.wait_until(RECOVERY_MAX, healed).await else {
         return progress

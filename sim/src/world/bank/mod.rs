@@ -68,6 +68,7 @@ type Lines = BTreeMap<String, Line>;
 struct Accounts {
     rng: SmallRng,
     outages: u32,
+    is_healed: bool,
     authorisation_delay: Duration,
     lines: Lines,
     transfers: Vec<ListedTransfer>,
@@ -84,6 +85,7 @@ impl SimProvider {
         let accounts = Accounts {
             rng: stream(seed, "bank"),
             outages: 0,
+            is_healed: false,
             authorisation_delay: Duration::ZERO,
             lines: BTreeMap::new(),
             transfers: Vec::new(),
@@ -110,6 +112,11 @@ impl SimProvider {
         accounts.outages = if begins { accounts.outages + 1 } else { accounts.outages - 1 };
     }
 
+    /// Responds to every later request, and quickly. No bound on recovery holds while a request may be slow by chance.
+    pub fn heal(&self) {
+        self.accounts().is_healed = true;
+    }
+
     /// Delays every authorisation that begins from now on.
     pub fn delay_authorisations(&self, delay: Duration) {
         self.accounts().authorisation_delay = delay;
@@ -127,9 +134,8 @@ impl SimProvider {
 
     async fn take_time_up_to(&self, slow_ms: u64) -> Result<(), ProviderError> {
         let delay_ms = {
-            let slow_one_in = self.slow_one_in;
-            let rng = &mut self.accounts().rng;
-            let max_ms = if rng.random_range(0..slow_one_in) == 0 { slow_ms } else { STEP_MS_MAX };
+            let Accounts { rng, is_healed, .. } = &mut *self.accounts();
+            let max_ms = if !*is_healed && rng.random_range(0..self.slow_one_in) == 0 { slow_ms } else { STEP_MS_MAX };
             rng.random_range(0..max_ms)
         };
         sleep(Duration::from_millis(delay_ms)).await;
@@ -168,7 +174,7 @@ impl SimProvider {
                 }
             };
             self.trace.note(format_args!("bank {key} {response:?}"));
-            if accounts.rng.random_range(0..100) < self.lost_answers_percent {
+            if !accounts.is_healed && accounts.rng.random_range(0..100) < self.lost_answers_percent {
                 return Err(ProviderError::Unreachable("the answer was lost".into()));
             }
             response.map_err(ProviderError::Refused)
