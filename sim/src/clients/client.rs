@@ -16,7 +16,7 @@ use tokio::time::sleep;
 use super::history::{CallResult, History};
 use super::market::Market;
 use super::office::Office;
-use super::request::Request;
+use super::request::{Request, RoomRequest};
 use super::trade::Trade;
 use super::wire::read;
 use crate::checks::errands::Exchange;
@@ -238,7 +238,7 @@ impl Client {
                     }
                     self.shared.trace.note(format_args!("c{} gets {response:?}", self.number));
                     self.shared.history.end(number, response.clone(), elapsed().as_nanos() as u64);
-                    self.token = http.token.or(self.token.take());
+                    self.token = http.token.filter(|_| !may_create_guest(&sent)).or(self.token.take());
                     if sent.opens_session() {
                         self.user = response.id.clone().or(self.user.take());
                     }
@@ -303,6 +303,12 @@ impl Client {
         let draw = self.rng.random_range(0..1_000);
         draw < self.shared.loss_permille.load(Ordering::Relaxed)
     }
+}
+
+/// A waiting room makes a guest of a buyer whose session has ended. The client does not take that session, because the
+/// checks know one account for each client.
+fn may_create_guest(request: &Request) -> bool {
+    matches!(request, Request::Room { request: RoomRequest::EnterRoom { .. }, .. })
 }
 
 /// Returns whether a response is a decision of the ledger. A 503 is not one, and neither is a payment's 202.
