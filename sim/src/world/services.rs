@@ -108,6 +108,8 @@ async fn carry_payments(env: Arc<Environment>, copy: u32) {
     // The backoffs and intervals of production would outlast the time that a run has for coming to rest.
     let pauses = payments::BackoffSettings {
         longest: RETRY_MAX,
+        waiting: RETRY_MAX,
+        pending_refund: RETRY_MAX,
         transfer: RETRY_MAX,
         lost_refund: RETRY_MAX,
         ..payments::BackoffSettings::default()
