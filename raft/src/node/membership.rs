@@ -182,6 +182,10 @@ impl Core {
                 let view = self.with_problems(self.view().await?).await;
                 let plan = view.plan(Some(Change::Transfer { to }), self.lag_max());
                 allowed(&plan)?;
+                // A deposed leader does not know that it has a successor.
+                if to == self.node_id() && !matches!(self.confirm().await, Attempt::Completed(_)) {
+                    return Err(Unavailable::NoLeader.into());
+                }
                 self.transfer_here(to).await.map(|()| 0)
             }
             ManageMessage::Change { change, basis } => {

@@ -197,3 +197,14 @@ async fn a_leader_that_is_cut_off_does_not_report_that_nothing_is_to_do() {
     network.filter(|_| Fate::Breaks);
     assert_eq!(promote().await, Err(ManageError::Unavailable(Unavailable::NoLeader)));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_that_is_cut_off_does_not_accept_a_transfer_to_itself() {
+    let network = FilteredNetwork::default();
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let leader = cluster.node(cluster.leader().await);
+    let transfer = async || leader.transfer_leader(leader.status().node_id).await;
+    assert_eq!(transfer().await, Ok(()));
+    network.filter(|_| Fate::Breaks);
+    assert_eq!(transfer().await, Err(ManageError::Unavailable(Unavailable::NoLeader)));
+}
