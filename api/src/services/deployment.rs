@@ -155,7 +155,6 @@ pub async fn record(
     let reconciled = reconciled.map(|lineage| Command::RecordReconciled { lineage });
     let rate = payments_per_second.map(|payments_per_s| Command::RecordProviderRate { payments_per_s });
     for command in [provider, reconciled, rate].into_iter().flatten() {
-        super::check_version(&app, &command)?;
         app.propose(Actor::Service(caller.0), None, command).await??;
     }
     let seen = app.read(Consistency::Linearizable, DeploymentView::read).await?;

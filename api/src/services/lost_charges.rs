@@ -241,7 +241,6 @@ pub async fn record_lost_movements(
 
 async fn propose(app: &App, headers: &HeaderMap, command: Command) -> Result<Response, ApiError> {
     precondition::check_untagged(headers)?;
-    super::check_version(app, &command)?;
     let done = app.propose(Actor::Service(Service::Payments), None, command).await??;
     Ok(json(http::StatusCode::OK, &serde_json::Map::new(), done.decided_at))
 }

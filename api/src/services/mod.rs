@@ -21,13 +21,7 @@ mod sales_summaries;
 mod sellers;
 mod transfers;
 
-use holdfast_ledger::command::Command;
-use holdfast_ledger::outcome::Refusal;
-use holdfast_ledger::version::FIRST;
-
-use crate::app::App;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
-use crate::wire::error::{ApiError, refused};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
@@ -65,14 +59,4 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(sellers::sellers), Need::SignIn, Load::Exempt)
         .route(routes!(directory::remove_webhook), Need::SignIn, Load::Exempt)
         .route(routes!(directory::disable_webhook), Need::SignIn, Load::Exempt)
-}
-
-/// Rejects a command that needs a higher cluster version.
-fn check_version(app: &App, command: &Command) -> Result<(), ApiError> {
-    let needs = command.properties().needs;
-    if needs == FIRST {
-        return Ok(());
-    }
-    let version = app.node.status().version;
-    if needs > version { Err(refused(&Refusal::VersionTooLow { needs, version }, 0)) } else { Ok(()) }
 }

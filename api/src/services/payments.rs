@@ -441,7 +441,6 @@ pub async fn record(
         Some(command) => command,
         None => body.parse::<RecordBody>()?.command(id, &step)?.ok_or_else(|| ApiError::not_found("not_found"))?,
     };
-    super::check_version(&app, &command)?;
     precondition::check_payment(&app, &headers, id).await?;
     // A restore can lose the record of a charge while the provider authorises it, and without that record nobody could
     // capture or void it.

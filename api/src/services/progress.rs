@@ -63,7 +63,6 @@ pub async fn record_progress(
     precondition::check_untagged(&headers)?;
     let ProgressReport { lineage, consumers } = body.parse()?;
     let command = Command::RecordProgress { lineage, reports: consumers, tagged: Default::default() };
-    super::check_version(&app, &command)?;
     let done = app.propose(Actor::Service(Service::Notifications), None, command).await??;
     Ok(json(StatusCode::OK, &serde_json::Map::new(), done.index))
 }

@@ -248,6 +248,33 @@ impl Core {
             _ => Err(Unavailable::Stopping),
         }
     }
+
+    /// Waits until this node has applied everything that any node acknowledged before this call. `forwarded`: another
+    /// node has asked this one because it leads.
+    pub async fn catch_up(&self, forwarded: bool) -> Result<u64, Unavailable> {
+        self.applied(self.reads().index(forwarded).await?).await
+    }
+
+    /// Gives up on `wait` after the timeout of a read.
+    pub async fn within_read_timeout(
+        &self,
+        wait: impl Future<Output = Result<u64, Unavailable>> + Send,
+    ) -> Result<u64, Unavailable> {
+        let result = TypeConfig::timeout(self.settings.read_timeout(), wait).await;
+        let result = result.unwrap_or(Err(Unavailable::NoLeader));
+        result.map_err(|error| if self.links.is_removed() { Unavailable::Removed } else { error })
+    }
+
+    /// Proposes a group and waits for its response.
+    ///
+    /// A rejection for the cluster's version is final. A node that is behind may not have applied a raise, although an
+    /// earlier attempt of the same request was committed after it. So such a node catches up before it rejects.
+    pub async fn propose(&self, group: Group, forwarded: bool) -> GroupResult {
+        if group.needs() > self.links.version() {
+            self.within_read_timeout(self.catch_up(forwarded)).await?;
+        }
+        self.proposer().propose(group, forwarded).await
+    }
 }
 
 impl Core {

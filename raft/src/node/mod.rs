@@ -34,7 +34,6 @@ use holdfast_ledger::State;
 use holdfast_ledger::command::Submitted;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_ledger::version::Version;
-use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 use serde::{Deserialize, Serialize};
 
@@ -50,7 +49,7 @@ use crate::settings::Settings;
 use crate::state::StateStore;
 use crate::storage::StorageSettings;
 use crate::transport::Transport;
-use crate::types::{LogId, NodeId, NodeRecord, TypeConfig};
+use crate::types::{LogId, NodeId, NodeRecord};
 use crate::version::Build;
 
 /// A node that is at most this many entries behind is ready to serve.
@@ -187,7 +186,7 @@ impl Node {
     pub async fn propose_many(&self, submitted: Vec<Submitted>) -> Result<Vec<CommandResponse>, Unavailable> {
         let core = &self.running.core;
         core.check_serving()?;
-        core.proposer().propose(Group::encode(&submitted), false).await
+        core.propose(Group::encode(&submitted), false).await
     }
 
     /// Returns how many proposals this node has retried because their outcome was unknown.
@@ -216,14 +215,12 @@ impl Node {
                 Consistency::AtLeast(index) => core.applied(index).await,
                 Consistency::Linearizable => {
                     core.check_serving()?;
-                    core.applied(core.reads().index(false).await?).await
+                    core.catch_up(false).await
                 }
             }
         };
         if consistency != Consistency::Stale {
-            let timeout = core.settings.read_timeout();
-            let fresh = TypeConfig::timeout(timeout, fresh).await.unwrap_or(Err(Unavailable::NoLeader));
-            fresh.map_err(|error| if self.is_removed() { Unavailable::Removed } else { error })?;
+            core.within_read_timeout(fresh).await?;
         }
         Ok(())
     }

@@ -230,8 +230,7 @@ async fn propose_shown(core: Arc<Core>, body: Bytes) -> PeerResponse {
 async fn proposed(core: &Core, body: Bytes) -> Result<Vec<GroupResult>, PeerFailure> {
     let groups = batch::decode_groups(body, core.versions).map_err(malformed)?;
     let _responding = core.responding.read().await;
-    let proposer = core.proposer();
-    let responses = groups.into_iter().map(|group| proposer.propose(group, true));
+    let responses = groups.into_iter().map(|group| core.propose(group, true));
     Ok(futures_util::future::join_all(responses).await)
 }
 

@@ -9,6 +9,7 @@ mod harness;
 mod members;
 mod moved;
 mod new_cluster;
+mod raise;
 mod reads_and_writes;
 mod refusals;
 mod restarts;
