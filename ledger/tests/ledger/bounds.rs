@@ -74,6 +74,8 @@ fn texts_have_a_length() {
         ("node_key #", KEY_ID_BYTES_MAX),
         ("service_key payments #", KEY_ID_BYTES_MAX),
         ("payments: lost_charge # o1 2000", PROVIDER_TEXT_BYTES_MAX),
+        (r##"payments: report_lost pi_9 "# 5 done" found=2000"##, PROVIDER_TEXT_BYTES_MAX),
+        (r##"payments: movements p1 "# 5 done""##, PROVIDER_TEXT_BYTES_MAX),
         ("brand #", SHOP_NAME_CHARS_MAX),
         (r#"webhook "https://#" secret=0123456789abcdef"#, URL_BYTES_MAX - "https://".len()),
     ];
@@ -223,6 +225,12 @@ fn a_charge_has_a_limited_number_of_refunds() {
         assert_rejected(story, &report(0..=max), "too_many_refunds");
         assert_accepted(story, &report(1..=max));
         assert_rejected(story, &report(0..=0), "too_many_refunds");
+
+        // A refund that is still owed counts too.
+        let story = &mut shop();
+        assert_accepted(story, "refund_lines o1 amount=1");
+        assert_rejected(story, &report(1..=max), "too_many_refunds");
+        assert_accepted(story, &report(2..=max));
     }
 }
 

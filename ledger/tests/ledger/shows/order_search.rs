@@ -1,4 +1,4 @@
-//! The cost of finding an order, as the number of rows that are read. `--nocapture` prints the figures.
+//! The pages of a search for orders, and its cost as the number of rows that are read. `--nocapture` prints the figures.
 
 use std::cell::Cell;
 use std::ops::Range;
@@ -83,4 +83,15 @@ fn finding_an_order_reads_as_many_rows_among_30_000_as_among_3_000() {
         println!("{search:?} reads {} rows among 3,000 orders, and {} among 30,000", among_few[at], among_many[at]);
     }
     assert_eq!(among_few, among_many);
+}
+
+#[test]
+fn the_pages_of_a_search_have_each_order_once() {
+    let mut shop = Shop::with_show(10, 100);
+    shop.issue_to_guests(0..100);
+    let page = |after, limit| query::orders_of_show(&shop.state, shop.show, "guest0001", after, limit).unwrap();
+    let (whole, first) = (page(None, PAGE_ROWS), page(None, 6));
+    let second = page(first.next.as_ref(), 6);
+    assert_eq!((whole.rows.len(), &second.next), (10, &None));
+    assert_eq!([first.rows.clone(), second.rows].concat(), whole.rows);
 }

@@ -321,6 +321,7 @@ impl<S: Write> Story<S> {
             }
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
+            "receipts" => self.printed_receipts(arguments)?,
             "owed" => self.printed_owed()?,
             "balance" => self.printed_balance(arguments)?,
             "statement" => self.printed_statement(arguments)?,

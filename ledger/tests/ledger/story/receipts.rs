@@ -5,11 +5,12 @@
 //! | `ann: taxed s1 "Stalls" price=20 rate="7.7" …` | like `category`, with a tax rate |
 //! | `ann: own_webhook "https://…" [id=w1] [secret=…] [type=…]`, `ann: remove_own_webhook w1` | an organiser's webhook |
 //! | `bookings ann` | prints a seller's bookings, and the totals of their resales |
+//! | `receipts o1` | prints the tickets that each receipt of an order names |
 
 use holdfast_ledger::command::{Command, PricedCategory};
 use holdfast_ledger::entities::BookingLine;
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::id::{CategoryId, ShowId, UserId, WebhookId};
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId, UserId, WebhookId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
 
@@ -39,6 +40,17 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
 }
 
 impl<S: Write> Story<S> {
+    pub(super) fn printed_receipts(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let (state, order) = (self.state(), OrderId(subject(arguments, self)?));
+        let mut printed = Vec::new();
+        for (number, booking) in query::bookings_of_order(state, order)?.into_iter().enumerate() {
+            let booking = query::receipt_record(state, order, number, booking)?.booking;
+            let tickets: Vec<_> = booking.lines.iter().map(|line| self.names.of(line.ticket.0)).collect();
+            printed.push(format!("{:?}: {}", booking.kind, tickets.join(", ")));
+        }
+        Ok(printed.join("\n"))
+    }
+
     pub(super) fn printed_bookings(&self, arguments: &mut Arguments) -> Fallible<String> {
         let (state, seller) = (self.state(), UserId(subject(arguments, self)?));
         let line = |line: &BookingLine| {

@@ -159,7 +159,10 @@ impl Names {
             BuyerLimit { max, held } => format!("has {held} of {max}"),
             TicketChanged { changes, .. } => {
                 let change = |it: &holdfast_ledger::entities::TicketChange| {
-                    format!("{} was {}, is {}", self.of(it.ticket.0), listing(&it.before), listing(&it.after))
+                    let is_moved = it.before.details.venue != it.after.details.venue;
+                    let [before, after] = [&it.before, &it.after]
+                        .map(|it| listing(it) + &optional("in", it.details.venue.as_ref().filter(|_| is_moved)));
+                    format!("{} was {before}, is {after}", self.of(it.ticket.0))
                 };
                 joined(changes.iter().map(change), "; ")
             }
