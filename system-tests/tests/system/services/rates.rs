@@ -162,7 +162,7 @@ async fn a_waiting_room_lets_in_no_more_people_than_the_provider_can_charge() {
     until("the pace is the operator's", async || join_and_see(8).await).await;
 }
 
-/// Fifty requests in progress, of five seconds each, charge fewer than ten buyers a second.
+/// Fifty requests in progress, of five seconds each, charge at most ten buyers a second.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_ceiling_of_waiting_rooms_follows_a_slow_provider() {
     let dir = TestDir::new();
@@ -180,5 +180,5 @@ async fn the_ceiling_of_waiting_rooms_follows_a_slow_provider() {
         let ticket = shop.people.sell(json!({ "title": "Seat", "price": 20 })).await.body;
         shop.people.lock(ticket["id"].as_str().expect("an id")).await.pay("tok_slow_5000");
     }
-    until("the rate is the measured one", async || ceiling().await < 10).await;
+    until("the rate is the measured one", async || ceiling().await <= 10).await;
 }
