@@ -7,7 +7,6 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 
 use crate::import::number;
-use crate::support::browser::{DESK, Driver};
 use crate::support::{TIMEOUT, TestDir, cluster, program, text};
 
 const EMAIL: &str = "ann@example.com";
@@ -141,26 +140,4 @@ async fn an_interrupted_plan_is_resumed() {
 #[ignore = "80,000 seats are slow in a build for tests"]
 async fn an_interrupted_stadium_is_resumed() {
     interrupt_and_resume(80).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn the_page_of_a_large_plan_continues_by_itself() {
-    let seller = Seller::new().await;
-    let show = seller.draft().await;
-    let driver = Driver::start(seller.dir.path()).await;
-    let browser = driver.open(&seller.cluster.urls()[0], DESK).await;
-    browser.go("/auth/signin").await;
-    browser.fill("Email", EMAIL).await;
-    browser.fill("Password", PASSWORD).await;
-    browser.css("main form button").await.click().await.expect("a click");
-    browser.wait_until_signed_in().await;
-    browser.go(&format!("/sell/shows/{show}/plan")).await;
-    browser.fill("Or paste rows", "rows,seats,category,price\n1-101,1-100,Upper,30").await;
-    browser.press("Preview").await;
-    browser.wait_for("Seats to add: 10,100").await;
-    assert_eq!(browser.violations().await, Vec::<String>::new());
-    browser.press("Add to the show").await;
-    browser.wait_for_path(|path| path == format!("/sell/shows/{show}"), "the show").await;
-    assert_eq!(seller.free(&show).await, 10_100);
-    browser.close().await;
 }

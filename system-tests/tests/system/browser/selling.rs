@@ -65,6 +65,27 @@ async fn a_file_is_checked_before_its_lines_go_on_sale() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_page_of_a_large_plan_continues_by_itself() {
+    let shop = Storefront::open(1).await;
+    let (browser, email) = shop.buyer(DESK).await;
+    let organiser = shop.account(&email).await;
+    let draft = json!({
+        "name": "Final", "venue": "Arena", "timeZone": "America/Chicago", "startsAt": "2031-09-27T23:05:00Z", "currency": "USD",
+    });
+    let draft = shop.ask(ApiRequest::post("/api/shows", draft).by(&organiser), 201).await;
+    let show = draft["id"].as_str().expect("an id");
+    browser.go(&format!("/sell/shows/{show}/plan")).await;
+    browser.fill("Or paste rows", "rows,seats,category,price\n1-101,1-100,Upper,30").await;
+    browser.press("Preview").await;
+    browser.wait_for("Seats to add: 10,100").await;
+    assert_eq!(browser.violations().await, Vec::<String>::new());
+    browser.press("Add to the show").await;
+    browser.wait_for_path(|path| path == format!("/sell/shows/{show}"), "the show").await;
+    assert_eq!(shop.ask(ApiRequest::get(format!("/api/shows/{show}")).by(&organiser), 200).await["free"], 10_100);
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_locked_ticket_takes_its_next_price_at_release() {
     let shop = Storefront::open(1).await;
     let (browser, email) = shop.buyer(DESK).await;
