@@ -118,15 +118,22 @@ impl Bookkeeper<'_> {
         if self.book.done_by(RefundChannel::Dispute) + self.amount_of(&unnamed) <= lost_minor {
             unnamed.into_iter().for_each(|id| self.book.claim(id).channel = RefundChannel::Dispute);
         }
-        let mut wrong = None;
-        for dispute in with(Dispute::Lost).chain(with(Dispute::Won)) {
+        let ended: Vec<_> = with(Dispute::Lost).chain(with(Dispute::Won)).collect();
+        for dispute in &ended {
             let all = self.unadopted(|_, it| it.channel == RefundChannel::Dispute);
             let exact = all.iter().copied().find(|id| self.amount_of(&[*id]) == dispute.amount_minor);
-            if !all.is_empty() {
-                let chargeback = Repayment::new(RefundChannel::Dispute, Some(&dispute.id), dispute.amount_minor);
-                wrong = self.adopt(chargeback, exact.map_or(all, |id| vec![id]));
+            let chargeback = Repayment::new(RefundChannel::Dispute, Some(&dispute.id), dispute.amount_minor);
+            if let Some(id) = exact {
+                self.adopt(chargeback, vec![id]);
+            } else if !all.is_empty() {
+                return self.adopt(chargeback, all);
             }
         }
-        wrong
+        // Version 7 books a refund that fails after a lost dispute as another chargeback.
+        let rest = self.unadopted(|_, it| it.channel == RefundChannel::Dispute);
+        if ended.is_empty() || rest.is_empty() {
+            return None;
+        }
+        self.adopt(Repayment::new(RefundChannel::Dispute, None, 0), rest)
     }
 }

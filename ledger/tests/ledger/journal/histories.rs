@@ -117,6 +117,16 @@ fn the_rule_of_a_tenth_takes_the_tickets_and_leaves_a_failed_refund_owed() {
     assert_eq!((charge.order().status, charge.open_amounts()), (OrderStatus::Refunded, [0, 700, 0]));
 }
 
+/// Version 7 books the failed refund as a second chargeback, so one of its two has the dispute's amount.
+#[test]
+fn a_refund_that_fails_after_a_chargeback_is_not_part_of_it() {
+    for disputed_minor in [7_300, 700] {
+        let steps = [RefundAmount(700), Send, PAID, Dispute(disputed_minor, Lost), Report, Fail(0)];
+        let charge = misbooked_by_version_7(&[40, 40], &steps);
+        assert_eq!((charge.paid(), charge.account().owed_minor), (vec![disputed_minor as i64], 700));
+    }
+}
+
 #[test]
 fn a_dashboard_refund_after_a_bank_transfer_is_overpaid() {
     let steps = [RefundTicket(0), Send, PAID, Report, Fail(0), Report, PayByHand, dashboard(8_000)];
