@@ -10,20 +10,20 @@ ifeq ($(filter /%,$(firstword $(CARGO_TARGET_DIR))),)
 override CARGO_TARGET_DIR := $(CURDIR)/$(CARGO_TARGET_DIR)
 endif
 # Each compiler takes up to 2 GB of memory, so a machine with little memory starts fewer of them.
-export CARGO_BUILD_JOBS ?= $(shell deploy/setup/jobs.sh)
+export CARGO_BUILD_JOBS ?= $(shell dev/scripts/jobs.sh)
 # On Linux, RocksDB is `prebuilt` if micromamba can install it, and otherwise `compiled` by setup.sh, once for all profiles. Packages
 # and benchmarks always have the compiled one, with its hardware checksums. On other systems, cargo compiles it.
 ifeq ($(shell uname -s),Linux)
 COMPILED_ROCKSDB := ROCKSDB_LIB_DIR="$(or $(ROCKSDB_LIB_DIR),$(CARGO_TARGET_DIR)/rocksdb)" ROCKSDB_STATIC=1
 PREBUILT := $(CARGO_TARGET_DIR)/rocksdb-prebuilt
 PREBUILT_ROCKSDB := ROCKSDB_LIB_DIR="$(PREBUILT)/link" HOLDFAST_RUN_PATH="$(PREBUILT)/env/lib"
-ROCKSDB ?= $(if $(ROCKSDB_LIB_DIR),compiled,$(shell deploy/setup/rocksdb-prebuilt.sh "$(PREBUILT)"))
+ROCKSDB ?= $(if $(ROCKSDB_LIB_DIR),compiled,$(shell dev/scripts/rocksdb-prebuilt.sh "$(PREBUILT)"))
 QUICK_ROCKSDB = $(if $(filter prebuilt,$(ROCKSDB)),$(PREBUILT_ROCKSDB),$(COMPILED_ROCKSDB))
 endif
 
 PROGRAM := $(CARGO_TARGET_DIR)/quick/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
-WRAPPED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/deploy/setup/compile.sh"
+WRAPPED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/dev/scripts/compile.sh"
 QUICK_ENV = env $(QUICK_ROCKSDB) $(WRAPPED)
 # Incremental compilation slows a first build down, so only the commands for the time between two edits have it.
 EDITING_ENV = $(QUICK_ENV) HOLDFAST_INCREMENTAL="$(CARGO_TARGET_DIR)/incremental"
@@ -33,7 +33,7 @@ MADSIM := CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim"
 SIM_ENV := env $(MADSIM) $(WRAPPED)
 SIM_TARGET := --locked --target-dir "$(CARGO_TARGET_DIR)/sim"
 SIM_TESTS := $(SIM_TARGET) -p holdfast-sim -p holdfast-raft --lib --tests
-MUTATION := --quiet --locked --manifest-path mutation/Cargo.toml
+MUTATION := --quiet --locked --manifest-path dev/mutation/Cargo.toml
 MUTATE := cargo run $(MUTATION) --
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
 IN_MUTANTS = cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target"
@@ -43,10 +43,10 @@ MUTANT_PROGRAMS = sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.
 THIS := $(MAKE) --no-print-directory
-STAGE := deploy/setup/stage.sh
-SETUP = $(QUICK_ENV) deploy/setup.sh "$(CARGO_TARGET_DIR)"
+STAGE := dev/scripts/stage.sh
+SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 # This script says which tests belong to which set.
-RUN_TESTS := deploy/setup/run-tests.sh
+RUN_TESTS := dev/scripts/run-tests.sh
 WORKSPACE_TESTS := --cargo-profile quick $(CARGO_FLAGS)
 IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture
 SUITES := cluster payments browser manuals seeds
@@ -123,7 +123,7 @@ package: setup-release
 
 fmt: setup
 	cargo fmt --all --check
-	cargo fmt --manifest-path mutation/Cargo.toml --check
+	cargo fmt --manifest-path dev/mutation/Cargo.toml --check
 
 # The lints alone, without the tests.
 clippy: setup
@@ -161,7 +161,7 @@ mutants-ledger: setup
 	$(MUTANT_TESTS) -p holdfast-ledger
 	$(MUTANT_PROGRAMS) | xargs $(MUTATE) score "$(MUTANTS)" $(OPTIONS)
 
-# Removes each step of the safety arguments in mutation/safety.txt, and requires that a seed or a test fails.
+# Removes each step of the safety arguments in dev/mutation/safety.txt, and requires that a seed or a test fails.
 mutants-safety: mutants-build
 	export $(QUICK_ROCKSDB) && $(MUTANT_TESTS) -p holdfast-features -p holdfast-raft -p holdfast-events -p holdfast-services
 	export $(QUICK_ROCKSDB) && $(MUTANT_PROGRAMS) | LD_LIBRARY_PATH="$$HOLDFAST_RUN_PATH" \
@@ -233,11 +233,11 @@ setup:
 	@$(SETUP)
 
 setup-release:
-	@$(COMPILED_ROCKSDB) deploy/setup.sh "$(CARGO_TARGET_DIR)"
+	@$(COMPILED_ROCKSDB) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 
 # Installs the other programs that all tests start, in $(CARGO_TARGET_DIR)/tools.
 tools: tools-test tools-cluster tools-payments tools-browser tools-manuals
 
-# Installs those for one purpose, which deploy/tools.sh lists.
+# Installs those for one purpose, which dev/scripts/tools.sh lists.
 tools-%:
 	@$(SETUP) $*

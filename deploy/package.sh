@@ -35,7 +35,8 @@ echo 'u holdfast - "Holdfast, a ledger for tickets" /var/lib/holdfast' >"$root/u
 cat "$here/../LICENSE-MIT" "$here/../LICENSE-APACHE" >"$root/usr/share/doc/holdfast/copyright"
 cp -r "$here/../README.md" "$here/../CHANGELOG.md" "$here/../SECURITY.md" "$here/../docs" "$root/usr/share/doc/holdfast"
 mkdir "$root/usr/share/doc/holdfast/deploy" "$root/usr/share/doc/holdfast/language"
-cp -r "$here/../language/catalogues" "$root/usr/share/doc/holdfast/language"
+cp -r "$here/../lib/language/catalogues" "$root/usr/share/doc/holdfast/language"
+sed 's|\.\./lib/language/|../language/|' "$here/../docs/selling/LANGUAGES.md" >"$root/usr/share/doc/holdfast/docs/selling/LANGUAGES.md"
 cp -r "$here/README.md" "$here/balancers" "$here/grafana" "$here/prometheus" "$root/usr/share/doc/holdfast/deploy"
 "$program" completions bash >"$root/usr/share/bash-completion/completions/holdfast"
 "$program" completions zsh >"$root/usr/share/zsh/vendor-completions/_holdfast"
@@ -72,6 +73,6 @@ Description: distributed ledger for tickets
  A buyer locks a ticket for 15 minutes while they pay. Nobody else can buy it,
  its price cannot change, and nobody is charged for a ticket they do not get.
 CONTROL
-install -m 755 "$here/setup/postinst.sh" "$root/DEBIAN/postinst"
+install -m 755 "$here/postinst.sh" "$root/DEBIAN/postinst"
 dpkg-deb -Zgzip --build --root-owner-group "$root" "$out/holdfast_${version}_$architecture.deb" >/dev/null
 echo "$out/holdfast_${version}_$architecture.deb"

@@ -32,7 +32,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /var/cache/holdfast/rocksdb
-          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'deploy/setup/rocksdb.sh') }}
+          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'dev/scripts/rocksdb.sh') }}
       - run: rustup component add clippy rustfmt
       - run: .ci/run
       - run: make doc
@@ -56,7 +56,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /var/cache/holdfast/rocksdb
-          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'deploy/setup/rocksdb.sh') }}
+          key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'dev/scripts/rocksdb.sh') }}
       - run: rustup component add clippy rustfmt
       - run: make test-long SUITE=${{ matrix.suite }}
 

@@ -7,7 +7,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Exits with a message if RocksDB would end the process with an illegal instruction.
 ///
-/// `deploy/setup/rocksdb.sh` compiles it with SSE 4.2, which even its static constructors use. So this is a constructor
+/// `dev/scripts/rocksdb.sh` compiles it with SSE 4.2, which even its static constructors use. So this is a constructor
 /// too, whose priority makes it run before them. A build without that library, as by `cargo install`, compiles RocksDB
 /// for the same CPU as the Rust code. On AArch64, RocksDB tests the CPU itself.
 #[cfg(all(not(madsim), target_arch = "x86_64", target_os = "linux"))]

@@ -12,7 +12,7 @@ use xxhash_rust::xxh3::Xxh3;
 
 /// Directories of the sources, from the workspace's root.
 pub const DIRECTORIES: [&str; 7] =
-    ["ledger/src", "raft/src", "events/src", "relay/src", "api/src", "services/src", "sim/src"];
+    ["ledger/src", "raft/src", "events/src", "events/relay/src", "api/src", "services/src", "sim/src"];
 /// Manifests that count, besides that of each crate.
 pub const MANIFESTS: [&str; 2] = ["Cargo.toml", "Cargo.lock"];
 /// Sources that start runs or show their results, and decide nothing.

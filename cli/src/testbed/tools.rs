@@ -1,4 +1,4 @@
-//! Finds the other programs that `deploy/tools.sh` installed.
+//! Finds the other programs that `dev/scripts/tools.sh` installed.
 
 use std::path::{Path, PathBuf};
 

@@ -45,7 +45,7 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "the parsers of user input have no clock, no network and no files",
-        directories: &["intake/src"],
+        directories: &["lib/intake/src"],
         words: &["std::time", "SystemTime", "Instant", "now", "std::fs", "std::net", "async", "tokio"],
         except: &[],
     },
@@ -53,7 +53,7 @@ const ABSENCES: &[Absence] = &[
         name: "openraft is named in raft/ alone",
         directories: &[
             "ledger/src",
-            "intake/src",
+            "lib/intake/src",
             "events/src",
             "services/src",
             "api/src",
@@ -68,7 +68,7 @@ const ABSENCES: &[Absence] = &[
         name: "RocksDB is named in raft/ alone",
         directories: &[
             "ledger/src",
-            "intake/src",
+            "lib/intake/src",
             "events/src",
             "services/src",
             "api/src",
@@ -131,11 +131,11 @@ const ABSENCES: &[Absence] = &[
     },
     Absence {
         name: "outside the ledger, one file of each crate tests the cluster's version",
-        directories: &["raft/src", "relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
+        directories: &["raft/src", "events/relay/src", "events/src", "services/src", "api/src", "web/src", "cli/src"],
         words: &["Feature"],
         except: &[
             "raft/src/version.rs",
-            "relay/src/outbox.rs",
+            "events/relay/src/outbox.rs",
             "services/src/versions.rs",
             "api/src/versions.rs",
             "web/src/ui/versions.rs",
@@ -150,7 +150,8 @@ const ABSENCES: &[Absence] = &[
 ];
 
 /// Crates in which an import cycle has at most [`CIRCLE_FILES_MAX`] files, all in one top-level module.
-const LAYERED: &[&str] = &["api", "bench", "cli", "events", "intake", "ledger", "raft", "services", "sim", "web"];
+const LAYERED: &[&str] =
+    &["api", "cli", "dev/bench", "events", "ledger", "lib/intake", "raft", "services", "sim", "web"];
 const CIRCLE_FILES_MAX: usize = 7;
 
 /// The directories and files of `api/src` from the bottom up. Each imports only from those before it.
@@ -291,7 +292,7 @@ fn paths_in_documents_exist() {
         let prose = text.split("\n```").step_by(2).flat_map(str::lines);
         for path in prose.flat_map(|line| line.split('`').skip(1).step_by(2)) {
             let dir = path.split_once('/').map(|(dir, _)| dir);
-            if dir.is_some_and(|dir| LAYERED.contains(&dir)) && !path.contains(' ') {
+            if dir.is_some_and(|dir| LAYERED.contains(&dir) || ["dev", "lib"].contains(&dir)) && !path.contains(' ') {
                 assert!(root().join(path).exists(), "{} names {path}, which does not exist", page.display());
                 checked += 1;
             }
@@ -352,7 +353,7 @@ fn libraries_are_compiled_with_one_set_of_features() {
         let again: Vec<_> = compiled.difference(&shared).collect();
         assert!(
             again.is_empty(),
-            "{selection}: give these the workspace's features in features/Cargo.toml: {again:#?}"
+            "{selection}: give these the workspace's features in dev/features/Cargo.toml: {again:#?}"
         );
     }
     assert!(!libraries("-p holdfast-raft --edges normal").is_subset(&shared), "other features would be seen");
@@ -388,7 +389,7 @@ fn every_directory_is_in_the_architecture_document() {
 #[test]
 fn every_test_file_is_declared() {
     let mut files = Vec::new();
-    LAYERED.iter().chain(&["system-tests"]).for_each(|name| sources(&root().join(name).join("tests"), &mut files));
+    LAYERED.iter().chain(&["dev/system-tests"]).for_each(|name| sources(&root().join(name).join("tests"), &mut files));
     assert!(files.len() > 100, "only {} files are found", files.len());
     for file in &files {
         let module = if file.ends_with("mod.rs") { file.parent().expect("a directory") } else { file };

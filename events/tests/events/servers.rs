@@ -33,7 +33,7 @@ fn tools() -> PathBuf {
 fn installed(version: &str) -> Option<PathBuf> {
     let program = tools().join(version);
     if !program.exists() {
-        eprintln!("not tested: {} is not there; deploy/setup.sh brings it", program.display());
+        eprintln!("not tested: {} is not there; dev/scripts/setup.sh brings it", program.display());
         return None;
     }
     Some(program)

@@ -166,7 +166,7 @@ async fn mirror(env: Arc<Environment>, copy: u32) {
     Consumer::new(env.broker.broker(), settings, inbox, mirroring).run(stop).await;
 }
 
-/// Follows tickets, as `examples/ticket-mirror` does.
+/// Follows tickets, as `events/examples/ticket-mirror` does.
 struct Mirroring {
     env: Arc<Environment>,
     rng: Mutex<SmallRng>,

@@ -56,7 +56,7 @@ fn known() -> BTreeSet<String> {
     let scenarios = fs::read_dir(repository().join("sim/scenarios")).expect("the folder of scenarios");
     let stem = |entry: fs::DirEntry| Some(entry.path().file_stem()?.to_str()?.to_string());
     known.extend(scenarios.filter_map(|entry| stem(entry.expect("a file"))));
-    ["sim/src", "sim/tests", "raft/src", "raft/tests", "ledger/src", "cli/tests", "system-tests/tests"]
+    ["sim/src", "sim/tests", "raft/src", "raft/tests", "ledger/src", "cli/tests", "dev/system-tests/tests"]
         .iter()
         .for_each(|dir| functions(&repository().join(dir), &mut known));
     known

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const SIMULATED: [&str; 6] = ["api", "events", "raft", "relay", "services", "sim"];
+const SIMULATED: [&str; 6] = ["api", "events", "events/relay", "raft", "services", "sim"];
 
 fn sources(path: PathBuf) -> Vec<PathBuf> {
     match fs::read_dir(&path) {
