@@ -313,7 +313,7 @@ fn every_rule_is_in_the_architecture_document() {
 /// Returns the packages that `selection` needs, each on a line with its features.
 fn cargo_tree(selection: &str) -> String {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["tree", "--locked", "--offline", "--prefix", "none", "--format", "{p}:{f}"]);
+    cargo.args(["tree", "--locked", "--prefix", "none", "--format", "{p}:{f}"]);
     let output = cargo.args(selection.split(' ')).current_dir(root()).output().expect("cargo runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).expect("text")
@@ -331,6 +331,7 @@ fn the_shipped_program_has_no_test_features() {
     let shipped = tree("normal,build");
     assert!(shipped.contains("holdfast-ledger"), "{shipped}");
     assert_eq!(of_tests(&shipped), 0, "{shipped}");
+    assert_eq!(of_tests(&cargo_tree("--edges normal,build")), 0, "a default member turns on a feature for tests");
     assert!(of_tests(&tree("normal,dev")) > 0, "the tests have it, and so would be seen here");
 }
 
