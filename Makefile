@@ -45,7 +45,7 @@ DENY_ENV := $(CARGO_TARGET_DIR)/deny
 THIS := $(MAKE) --no-print-directory
 STAGE := dev/scripts/stage.sh
 SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
-# This script says which tests belong to which set.
+# Its first argument is a profile in .config/nextest.toml, which selects the tests.
 RUN_TESTS := dev/scripts/run-tests.sh
 WORKSPACE_TESTS := --cargo-profile quick $(CARGO_FLAGS)
 IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture

@@ -21,6 +21,7 @@ async fn has_three_copies(server: &Server) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn events_continue_while_one_of_three_servers_is_down() {
     let Some(mut servers) = cluster().await else { return };
     let urls: Vec<String> = servers.iter().map(Server::url).collect();
@@ -42,6 +43,7 @@ async fn events_continue_while_one_of_three_servers_is_down() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn a_server_that_is_cut_off_from_its_cluster_is_skipped() {
     let Some(mut servers) = cluster().await else { return };
     let Some(healthy) = Server::start(VERSIONS[0]).await else { return };
@@ -60,6 +62,7 @@ async fn a_server_that_is_cut_off_from_its_cluster_is_skipped() {
 
 /// NATS 2.10 and 2.11 would drop the retries of rejected publishes as duplicates if they had message ids.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn events_continue_when_the_stream_changes_its_leader() {
     let Some(servers) = cluster().await else { return };
     let urls: Vec<String> = servers.iter().map(Server::url).collect();

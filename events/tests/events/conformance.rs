@@ -316,6 +316,7 @@ async fn the_broker_in_memory_conforms() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn both_versions_of_nats_conform() {
     for version in VERSIONS {
         let Some(server) = Server::start(version).await else { continue };

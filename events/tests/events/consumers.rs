@@ -225,6 +225,7 @@ async fn a_bad_event_becomes_a_dead_letter_and_can_be_replayed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn dead_letters_work_on_nats() {
     for version in VERSIONS {
         let Some(server) = Server::start(version).await else { continue };

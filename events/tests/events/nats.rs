@@ -16,6 +16,7 @@ fn patient() -> Settings {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn each_event_is_published_once_through_broker_kills() {
     for version in VERSIONS {
         let Some(mut server) = Server::start(version).await else { continue };
@@ -38,6 +39,7 @@ async fn each_event_is_published_once_through_broker_kills() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn a_wiped_or_restored_broker_is_filled_again() {
     for version in VERSIONS {
         let Some(mut server) = Server::start(version).await else { continue };
@@ -105,6 +107,7 @@ async fn a_wrong_address_is_one_log_line_with_retries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn a_stream_with_unsafe_settings_is_rejected() {
     let Some(server) = Server::start(VERSIONS[0]).await else { return };
     let client = async_nats::connect(server.url()).await.expect("a server");
@@ -125,6 +128,7 @@ async fn a_stream_with_unsafe_settings_is_rejected() {
 
 /// The events behind the stray message's place are in flight already, and the broker accepts them.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn a_stray_message_stops_the_relay_until_the_stream_is_removed() {
     let Some(server) = Server::start(VERSIONS[0]).await else { return };
     let (ledger, broker, stream) = (Ledger::new(1), server.broker(), ledger_stream(0));
@@ -151,6 +155,7 @@ async fn a_stray_message_stops_the_relay_until_the_stream_is_removed() {
 
 /// Like a broker whose disk is full, this one responds to everything and stores nothing.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs nats-server: make test-long SUITE=payments"]
 async fn a_failure_stays_visible_until_an_event_is_stored() {
     let Some(server) = Server::start(VERSIONS[0]).await else { return };
     let (ledger, broker) = (Ledger::new(1), server.broker());

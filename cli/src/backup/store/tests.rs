@@ -78,6 +78,7 @@ async fn a_directory_keeps_a_long_file() {
 }
 
 #[tokio::test]
+#[ignore = "needs a server that speaks S3: make test-long SUITE=cluster"]
 async fn a_store_that_speaks_s3_keeps_a_long_file_in_parts() {
     let server = S3::start();
     let builder = client_of(&server.1);
