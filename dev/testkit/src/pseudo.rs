@@ -4,13 +4,30 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
+use std::process::Command;
 
 use holdfast_language::{BUILT_IN, Directory};
 
 /// CLDR has Cyrillic names of days and months for it.
 pub const TAG: &str = "ru";
 
-/// Adds the language as an operator would. A process can do that once, so such a test needs its own, as nextest gives it.
+/// Runs the current test in a new process, and panics if it fails there. Does nothing and returns `false` if the test
+/// has a process of its own already, as under nextest.
+pub fn rerun_in_own_process() -> bool {
+    if std::env::args().any(|argument| argument == "--exact") {
+        return false;
+    }
+    let thread = std::thread::current();
+    let test = thread.name().expect("a test's thread has its name");
+    let program = std::env::current_exe().expect("the test program");
+    let output = Command::new(program).args(["--exact", test]).output().expect("the test program starts");
+    let report = String::from_utf8_lossy(&output.stdout);
+    assert!(report.contains(" 1 passed;"), "{report}{}", String::from_utf8_lossy(&output.stderr));
+    true
+}
+
+/// Adds the language as an operator would. A process can do that only before its first message, so such a test begins
+/// with [`rerun_in_own_process`].
 pub fn install() {
     let lines = BUILT_IN[0].1.lines().filter(|line| !line.starts_with("format-")).map(|line| {
         let (id, text) = line.split_at(line.find('=').unwrap_or(0));

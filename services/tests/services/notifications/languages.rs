@@ -114,6 +114,9 @@ fn all_text(email: &Email) -> String {
 
 #[tokio::test(start_paused = true)]
 async fn no_email_to_a_buyer_has_text_from_outside_the_catalogue() {
+    if pseudo::rerun_in_own_process() {
+        return;
+    }
     pseudo::install();
     let routes = routes(pseudo::TAG.into(), pseudo::TAG.into());
     let usual = sent(&routes, &usual_events()).await;

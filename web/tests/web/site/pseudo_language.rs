@@ -112,6 +112,9 @@ async fn seated(organiser: &Client, details: Value) -> (Show, String) {
 
 #[tokio::test(start_paused = true)]
 async fn every_page_and_pdf_is_in_the_pseudo_language() {
+    if pseudo::rerun_in_own_process() {
+        return;
+    }
     pseudo::install();
     turn_on(json!([pseudo::TAG, "en"])).await;
     let (mut tour, mut organiser) = (Tour::default(), Client::new().await);
