@@ -14,10 +14,14 @@ export CARGO_BUILD_JOBS ?= $(shell dev/scripts/jobs.sh)
 # On Linux, RocksDB is `prebuilt` if micromamba can install it, and otherwise `compiled` by setup.sh, once for all profiles. Packages
 # and benchmarks always have the compiled one, with its hardware checksums. On other systems, cargo compiles it.
 ifeq ($(shell uname -s),Linux)
-COMPILED_ROCKSDB := ROCKSDB_LIB_DIR="$(or $(ROCKSDB_LIB_DIR),$(CARGO_TARGET_DIR)/rocksdb)" ROCKSDB_STATIC=1
 PREBUILT := $(CARGO_TARGET_DIR)/rocksdb-prebuilt
+# `make env` names the prebuilt library, which must not pass for a compiled one.
+ifneq ($(ROCKSDB_LIB_DIR),$(PREBUILT)/link)
+GIVEN_ROCKSDB := $(ROCKSDB_LIB_DIR)
+endif
+COMPILED_ROCKSDB := ROCKSDB_LIB_DIR="$(or $(GIVEN_ROCKSDB),$(CARGO_TARGET_DIR)/rocksdb)" ROCKSDB_STATIC=1
 PREBUILT_ROCKSDB := ROCKSDB_LIB_DIR="$(PREBUILT)/link" HOLDFAST_RUN_PATH="$(PREBUILT)/env/lib"
-ROCKSDB ?= $(if $(ROCKSDB_LIB_DIR),compiled,$(shell dev/scripts/rocksdb-prebuilt.sh "$(PREBUILT)"))
+ROCKSDB ?= $(if $(GIVEN_ROCKSDB),compiled,$(shell dev/scripts/rocksdb-prebuilt.sh "$(PREBUILT)"))
 QUICK_ROCKSDB = $(if $(filter prebuilt,$(ROCKSDB)),$(PREBUILT_ROCKSDB),$(COMPILED_ROCKSDB))
 endif
 
@@ -54,8 +58,10 @@ SUITES := cluster payments browser manuals seeds
 # Steps build on each other, and cargo uses all CPUs by itself. So `make -j8` must not start them together.
 .NOTPARALLEL:
 unexport MAKEFLAGS
+# A shell with the variables of `make env` must get the same builds as any other.
+unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH RUST_TEST_THREADS
 
-.PHONY: run build check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test
+.PHONY: run build env check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
@@ -65,6 +71,13 @@ run: tools-run build
 
 build: setup
 	$(QUICK_ENV) cargo build --profile quick --locked -p holdfast -p holdfast-features
+
+# Prints the variables for cargo and rust-analyzer, with which they do not compile RocksDB again: eval "$(make env)"
+# `cargo test` runs one test at a time, because those in one process would share its limits on uploads and PDFs.
+env:
+	@$(SETUP) >&2
+	@printf '%s\n' CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)" $(QUICK_ROCKSDB) $(WRAPPED) RUST_TEST_THREADS=1 | \
+		sed 's/^\([^=]*\)=\(.*\)/export \1="\2"/'
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
 check: tools-check
