@@ -283,7 +283,7 @@ fn the_check_sees_a_planted_word_and_no_comment() {
 fn paths_in_documents_exist() {
     let mut checked = 0;
     let entries = |dir: PathBuf| fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
-    for page in entries(root().join("docs")).flat_map(entries) {
+    for page in entries(root().join("docs")).flat_map(entries).chain(entries(root().join("docs"))) {
         if page.extension().is_none_or(|extension| extension != "md") {
             continue;
         }
