@@ -76,6 +76,7 @@ package() {
         arch:pdf-reader | macos:pdf-reader) echo poppler ;;
         suse:pdf-reader) echo poppler-tools ;;
         *:pdf-reader) echo poppler-utils ;;
+        fedora:shellcheck | suse:shellcheck) echo ShellCheck ;;
         *:tracer) echo strace ;;
         *:profiler) echo valgrind ;;
         alpine:emulator) echo qemu-x86_64 ;;

@@ -4,7 +4,7 @@
 # Usage: tools.sh DIR PURPOSE
 #   run       nats-server, for `holdfast demo`
 #   check     cargo-nextest
-#   test      both, an SMTP server, Chromium with its driver, and the linters of JavaScript
+#   test      both, an SMTP server, Chromium with its driver, and the linters of JavaScript, Python and shell
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, and strace
@@ -21,6 +21,8 @@ axe_version=4.14.1
 axe_sha256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
 # The oldest supported broker, from Debian 12. Debian's archive signs its packages, so only the version is pinned here.
 old_nats_version=2.9.10
+# This is the version of Debian 12.
+shellcheck_version=0.9.0
 # shellcheck source-path=SCRIPTDIR
 . "$here/system.sh"
 
@@ -172,6 +174,24 @@ script_linters() {
     installed javascript "$assets/package-lock.json"
 }
 
+python_linters() {
+    fresh linters "$here/tools/linters.txt" && return
+    echo "setup: installing ruff and mypy"
+    python_tools linters linters
+}
+
+# Installs conda-forge's ShellCheck, unless the system has the pinned version.
+shell_linter() {
+    PATH="$tools/shellcheck/bin:$PATH" shellcheck --version 2>/dev/null | grep -qx "version: $shellcheck_version" && return
+    rm -rf "$tools/shellcheck"
+    if command -v micromamba >/dev/null; then
+        echo "setup: installing ShellCheck $shellcheck_version with micromamba"
+        micromamba create --quiet --yes --prefix "$tools/shellcheck" --override-channels --channel conda-forge \
+            "shellcheck==$shellcheck_version" && return
+    fi
+    echo "setup: ShellCheck $shellcheck_version is not available, so the system's version is used, whose findings may differ"
+}
+
 python_servers() {
     fresh python "$here/tools/tests.txt" && return
     echo "setup: installing aiosmtpd"
@@ -248,6 +268,9 @@ fi
 if is_for test payments browser; then
     command -v npm >/dev/null || needs node
 fi
+if is_for test; then
+    command -v shellcheck >/dev/null || needs shellcheck
+fi
 if is_for test browser; then
     command -v chromium >/dev/null && command -v chromedriver >/dev/null || needs browser
     # Optional: it makes the browser tests faster.
@@ -293,7 +316,10 @@ case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
     bench) beside etcd_server ;;
-    test) beside script_linters manifests ;;
+    test)
+        beside script_linters manifests
+        beside python_linters shell_linter
+        ;;
     cluster) beside s3_server ;;
     payments) beside old_broker mail_server mirror ;;
     browser) beside axe ;;
