@@ -61,7 +61,7 @@ unexport MAKEFLAGS
 # A shell with the variables of `make env` must get the same builds as any other.
 unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH RUST_TEST_THREADS
 
-.PHONY: run build env check test-crate test test-long test-build sim sim-build fmt clippy scripts fuzz soak drill upgrade-test
+.PHONY: run build env check test-crate test test-long test-build sim sim-build models fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
@@ -116,7 +116,13 @@ suite-seeds: tools-check test-build
 	$(STAGE) random $(QUICK_ENV) $(RUN_TESTS) random $(WORKSPACE_TESTS) $(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
 	$(STAGE) seeds $(SIM_ENV) $(RUN_TESTS) seeds --cargo-profile sim $(SIM_TARGET) -p holdfast-sim --test sim \
 		$(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
+	$(if $(TESTS),,$(STAGE) models $(THIS) models || code=1;) \
 	exit $$code
+
+# Checks the models of replication with Spin. It needs neither Rust nor RocksDB, so it does without setup.sh.
+models:
+	@dev/scripts/tools.sh "$(CARGO_TARGET_DIR)/tools" models
+	raft/models/check.sh
 
 test-build: setup
 	$(QUICK_ENV) cargo test --no-run --profile quick $(CARGO_FLAGS)
@@ -250,7 +256,7 @@ setup-release:
 	@$(COMPILED_ROCKSDB) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 
 # Installs the other programs that all tests start, in $(CARGO_TARGET_DIR)/tools.
-tools: tools-test tools-cluster tools-payments tools-browser tools-manuals
+tools: tools-test tools-cluster tools-payments tools-browser tools-manuals tools-models
 
 # Installs those for one purpose, which dev/scripts/tools.sh lists.
 tools-%:

@@ -5,6 +5,7 @@
 #   run       nats-server, for `holdfast demo`
 #   check     cargo-nextest
 #   test      both, an SMTP server, Chromium with its driver, and the linters of JavaScript, Python and shell
+#   models    Spin, and a C compiler for the verifiers that it generates
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, and strace
@@ -261,7 +262,12 @@ needs() {
 is_for() {
     case " $* " in *" $purpose "*) ;; *) return 1 ;; esac
 }
-python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null || needs python
+if is_for models; then
+    command -v spin >/dev/null || needs spin
+    command -v gcc >/dev/null || needs compiler
+else
+    python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null || needs python
+fi
 if is_for test cluster manuals; then
     command -v curl >/dev/null && command -v ip >/dev/null || needs network
 fi
@@ -315,6 +321,7 @@ beside() {
 case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
+    models) ;;
     bench) beside etcd_server ;;
     test)
         beside script_linters manifests
@@ -329,7 +336,7 @@ case $purpose in
         ;;
     *) echo "setup: there are no tools for $purpose" >&2 && exit 2 ;;
 esac
-is_for run check bench || beside broker python_servers test_runner
+is_for run check models bench || beside broker python_servers test_runner
 for group in $running; do
     wait "$group" || exit 1
 done
