@@ -105,10 +105,11 @@ impl Pod {
             .args([number("runAsUser"), number("runAsGroup"), number("fsGroup")]);
         let (program, at) = &plan.program;
         command.arg(program).args([at, "ro"]);
-        command.args(crate::support::prebuilt_libraries().into_iter().flat_map(|dir| [dir, dir, "ro"]));
         for mount in &plan.mounts {
             command.arg(&mount.from).args([mount.at.as_str(), if mount.read_only { "ro" } else { "rw" }]);
         }
+        // This mount is the last, because a volume such as `/tmp` would hide a library below it.
+        command.args(crate::support::prebuilt_libraries().into_iter().flat_map(|dir| [dir, dir, "ro"]));
         command.args(["--", at]).args(&plan.args);
         command.env_clear().env("PATH", PATH);
         command.envs(plan.variables.iter().map(|(name, value)| (name, value)));
