@@ -8,7 +8,7 @@ use holdfast_testkit::network::SHARED_URL;
 use serde_json::{Value, json};
 
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json");
-const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/API.md");
+const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/ROUTES.md");
 /// The end of the guide's hand-written part.
 const MARK: &str = "<!-- operations: made by a test -->\n";
 
@@ -54,7 +54,7 @@ async fn the_guide_to_the_interface_lists_every_operation() {
     }
     assert!(
         listed == served,
-        "docs/reference/API.md is not what is served: run this with UPDATE_GOLDENFILES=1 and read the diff"
+        "docs/reference/ROUTES.md is not what is served: run this with UPDATE_GOLDENFILES=1 and read the diff"
     );
 }
 

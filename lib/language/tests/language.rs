@@ -38,7 +38,7 @@ fn no_message_is_missing_or_unused() {
         web/src web/templates web/assets";
     let mut code: String = directories.split(' ').map(|directory| sources(&workspace(directory))).collect();
     code = code.lines().map(str::trim).collect();
-    let (english, errors) = (variables_by_message(BUILT_IN[0].1), sources(&workspace("docs/reference/API.md")));
+    let (english, errors) = (variables_by_message(BUILT_IN[0].1), sources(&workspace("docs/reference/ROUTES.md")));
     let literals: BTreeSet<&str> = code.split('"').collect();
     let is_used = |id: &str| match id.split('-').collect::<Vec<_>>()[..] {
         ["error" | "refusal", code, ..] => errors.contains(&format!("| `{code}` |")),
