@@ -195,11 +195,11 @@ mutants-build: setup
 screens: tools-browser
 	$(QUICK_ENV) cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
 
-# Measures the build that people install, and rewrites the tables of docs/reference/PERFORMANCE.md. QUICK=1 has fewer rounds and
+# Measures the build that people install, and rewrites the tables of docs/results/BENCHMARKS.md. QUICK=1 has fewer rounds and
 # shorter loads. OF=FILE measures another build, and only prints its tables.
 RELEASE := $(CARGO_TARGET_DIR)/release
 MEASURED := $(or $(OF),$(RELEASE)/holdfast)
-WRITE := $(if $(OF),,--write docs/reference/PERFORMANCE.md)
+WRITE := $(if $(OF),,--write docs/results/BENCHMARKS.md)
 BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
 bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders
 

@@ -21,7 +21,7 @@ fn pages() -> Vec<String> {
         let names = fs::read_dir(root().join("docs").join(dir)).expect(dir).flatten().map(|entry| entry.file_name());
         names.map(move |name| format!("{dir}/{}", name.display())).filter(|name| name.ends_with(".md"))
     };
-    [".", "selling", "operating", "reference", "internals"].into_iter().flat_map(in_directory).collect()
+    [".", "selling", "operating", "reference", "internals", "results"].into_iter().flat_map(in_directory).collect()
 }
 
 /// Returns the text of all sources below a directory.

@@ -1,4 +1,5 @@
-//! The tables of `docs/reference/RELIABILITY.md` are complete, and name only things that exist.
+//! The tables of `docs/reference/RELIABILITY.md` and `docs/results/PLANTED-BUGS.md` are complete, and those of faults
+//! and guarantees name only things that exist.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -79,9 +80,9 @@ fn every_check_and_every_planted_bug_has_a_row() {
     for check in CHECKS {
         assert!(names(&promises).contains(&check.name), "no promise names the check {}", check.name);
     }
-    let bugs = section("Planted bugs");
+    let bugs = fs::read_to_string(repository().join("docs/results/PLANTED-BUGS.md")).expect("the page of planted bugs");
     for bug in Bug::ALL {
-        assert!(bugs.iter().any(|line| line.starts_with(&format!("| {bug} |"))), "{bug} is not in the table");
+        assert!(bugs.lines().any(|line| line.starts_with(&format!("| {bug} |"))), "{bug} is not in the table");
     }
 }
 
