@@ -203,6 +203,8 @@ bugs! {
     PayForUnsentTicket = "pay-for-unsent-ticket",
     /// The deadline of a delivery passes without a refund.
     KeepMoneyOfUnsentTicket = "keep-money-of-unsent-ticket",
+    /// A node adopts a vote for itself from a rejection, and so leads the term that its copy has won.
+    AdoptCopysVote = "adopt-copys-vote",
 }
 
 impl fmt::Display for Bug {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use holdfast_ledger::State;
+use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::storage::store::Read;
 use openraft::raft::{
     AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
@@ -222,6 +223,19 @@ pub fn put_append(out: &mut BytesMut, vote: &Vote, prev: Option<LogId>, commit: 
 /// sides filter, because the other one may run an older build.
 pub fn own_commit(vote: &Vote, commit: Option<LogId>) -> Option<LogId> {
     commit.filter(|commit| LogIdRecord::from(*commit).term <= vote.leader_id.term)
+}
+
+/// The candidate in a vote that only carries a term. No member has this id.
+pub(super) const NOBODY: NodeId = 0;
+
+/// Returns the vote in a peer's rejection as the node `own` may adopt it.
+///
+/// A later vote for this node was given to a copy of it. With that vote committed, openraft would lead without an
+/// election. With it uncommitted, openraft would keep the leadership or candidacy of its earlier term. So only the
+/// term is passed on, which makes this node a follower.
+pub(super) fn rejecting_vote(own: NodeId, vote: Vote) -> Vote {
+    let is_own = vote.leader_id.voted_for == own && !at_work(Bug::AdoptCopysVote);
+    if is_own { Vote::new(vote.leader_id.term, NOBODY) } else { vote }
 }
 
 /// Decodes the output of [`put_append`]. Payloads share the frame's bytes.

@@ -114,14 +114,16 @@ impl Peer {
         let session = session.map_err(|error| failed(error.into()))?;
         let response = links.within(&session, timeout, session.call(method, &body)).await.map_err(failed)?;
         let reply: VoteReply = format::decode(&response).map_err(|error| self.malformed(error))?;
-        if reply.granted {
-            if method == method::VOTE {
-                let term = request.vote.leader_id.term;
-                links.metrics_reach(move |metrics| metrics.vote.leader_id.term >= term).await;
-            }
-            let counted = links.count(self.target, &session, Promise::Grants { method, request: &body }, timeout).await;
-            counted.map_err(|error| Unreachable::new(&error))?;
+        if !reply.granted {
+            let vote = message::rejecting_vote(links.member_id.node_id, reply.vote.into());
+            return Ok(VoteReply { vote: vote.into(), ..reply });
         }
+        if method == method::VOTE {
+            let term = request.vote.leader_id.term;
+            links.metrics_reach(move |metrics| metrics.vote.leader_id.term >= term).await;
+        }
+        let counted = links.count(self.target, &session, Promise::Grants { method, request: &body }, timeout).await;
+        counted.map_err(|error| Unreachable::new(&error))?;
         Ok(reply)
     }
 }
@@ -167,6 +169,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
             Ok(reply) if reply.granted => elections.note_response(self.target, "granted its vote".into()),
             Ok(reply) if reply.last_log_id > last_log_id => {
                 elections.note_response(self.target, "has a newer log".into())
+            }
+            Ok(reply) if reply.vote.node == message::NOBODY => {
+                elections.note_response(self.target, "has already voted in this term".into())
             }
             Ok(reply) if reply.vote.term < vote.leader_id.term => {
                 elections.note_response(self.target, format!("still follows node {}", reply.vote.node))

@@ -266,6 +266,7 @@ where
                 None => return Some(Err(peer.malformed("the beginning of the log conflicts").into())),
             },
             Ok(AppendReply::HigherVote(vote)) => {
+                let vote = message::rejecting_vote(links.member_id.node_id, vote);
                 return Some(Ok(Err(AppendError::HigherVote(vote))));
             }
             Err(error) => return Some(Err(peer.malformed(error).into())),

@@ -16,7 +16,7 @@ use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::InstantOf;
 
 use super::counting::{Promise, Uncounted};
-use super::message::{BeginMessage, VoteOnly, method};
+use super::message::{BeginMessage, VoteOnly, method, rejecting_vote};
 use super::{LinkError, Peer, pace};
 use crate::format::{self, FormatError, VoteRecord};
 use crate::session::{Call, Lane, Session};
@@ -101,12 +101,13 @@ pub(super) async fn send(
     let (from, in_flight, chunk_bytes) = (Position::default(), VecDeque::new(), pace::BYTES_FIRST);
     let mut transfer = Transfer { peer, session, files: snapshot.snapshot, from, in_flight, chunk_bytes };
     let error = match transfer.run(vote).await {
+        Ok(higher) if higher.term != term => {
+            return Ok(SnapshotResponse::new(rejecting_vote(links.member_id.node_id, higher.into())));
+        }
         Ok(installed) => {
-            if installed.term == term {
-                let last = snapshot.meta.last_log_id;
-                links.floors.acknowledged(to, last, last);
-                links.floors.note_matched(to, term, last);
-            }
+            let last = snapshot.meta.last_log_id;
+            links.floors.acknowledged(to, last, last);
+            links.floors.note_matched(to, term, last);
             if let Some(failure) = links.snapshot_failures.lock().remove(&to) {
                 tracing::info!(node_id = to, failed_attempts = failure.attempts, "the snapshot has arrived");
             }

@@ -16,6 +16,7 @@ pub const APPEND: u8 = 1;
 pub const VOTE: u8 = 2;
 pub const PROPOSE_SHOWN: u8 = 15;
 pub const SNAPSHOT_CHUNK: u8 = 10;
+pub const SNAPSHOT_END: u8 = 11;
 pub const SNAPSHOT_RESUME: u8 = 17;
 
 pub struct Request {

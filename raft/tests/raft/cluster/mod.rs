@@ -2,6 +2,7 @@
 //! memory.
 
 mod archive;
+mod copies;
 mod counting;
 mod faulty_peers;
 mod filtered;
