@@ -205,6 +205,8 @@ bugs! {
     KeepMoneyOfUnsentTicket = "keep-money-of-unsent-ticket",
     /// A node adopts a vote for itself from a rejection, and so leads the term that its copy has won.
     AdoptCopysVote = "adopt-copys-vote",
+    /// The agreement of all voters leaves out the leader's own disk.
+    CountWithoutOwnDisk = "count-without-own-disk",
 }
 
 impl fmt::Display for Bug {

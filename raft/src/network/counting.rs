@@ -9,7 +9,7 @@
 //! on to openraft only
 //!
 //! 1. if the responder and the node itself are confirmed, or
-//! 2. once every other voter has given the same vote or acknowledgement.
+//! 2. once every other voter has given the same vote or acknowledgement, and a leader has synced the entry itself.
 //!
 //! So a quorum is a majority of confirmed processes, or all voters. Let the entry `m` move a member from the process
 //! `old` to `new`. A node counts `old` while it lacks `m`, neither while it has `m` uncommitted, and `new` afterwards.
@@ -112,7 +112,22 @@ impl Links {
             let agrees = TypeConfig::timeout(timeout, self.agrees(id, &record, promise, timeout)).await;
             if matches!(agrees, Ok(Some(true))) { Ok(()) } else { Err(Uncounted::NotUnanimous(id)) }
         });
-        try_join_all(agreements).await.map(drop)
+        try_join_all(agreements).await?;
+        match promise {
+            Promise::Follows { stored: Some(entry), .. } if !at_work(Bug::CountWithoutOwnDisk) => {
+                self.await_own_sync(entry, timeout).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Waits until this leader has synced an entry. It sends entries while it writes them, and may restart without them.
+    async fn await_own_sync(&self, entry: LogId, timeout: Duration) -> Result<(), Uncounted> {
+        let mut synced_end = self.synced_end.clone();
+        match TypeConfig::timeout(timeout, synced_end.wait_until_ge(&(entry.index() + 1))).await {
+            Ok(Ok(_)) => Ok(()),
+            _ => Err(Uncounted::NotUnanimous(self.member_id.node_id)),
+        }
     }
 
     /// Returns whether a voter makes the same promise; `None` without a readable response.

@@ -230,6 +230,7 @@ mod tests {
             Settings::default(),
             Fatal::default(),
             version,
+            crate::runtime::watch_channel(0).1,
         ))
     }
 

@@ -19,7 +19,7 @@ use super::snapshot::TransferFailures;
 use crate::fault::{Fatal, StorageFault};
 use crate::format::{LogIdRecord, VoteRecord};
 use crate::identity::MemberId;
-use crate::runtime::Spawner;
+use crate::runtime::{Spawner, WatchReceiver};
 use crate::session::{DurableExtent, Lane, OpenError, PeerFailure, RequestError, Session, SessionRefusal};
 use crate::settings::Settings;
 use crate::state::{ClusterVersion, Raft};
@@ -73,6 +73,8 @@ pub struct Links {
     pub(super) record: NodeRecord,
     pub settings: Settings,
     pub floors: Floors,
+    /// All entries of this node's log with a lower index are synced.
+    pub synced_end: WatchReceiver<u64>,
     /// Latches faults of this node's own data that peers report.
     pub(super) fatal: Fatal,
     slots: Mutex<BTreeMap<(NodeId, Lane), Slot>>,
@@ -103,6 +105,7 @@ impl Links {
         settings: Settings,
         fatal: Fatal,
         (versions, version): (Versions, ClusterVersion),
+        synced_end: WatchReceiver<u64>,
     ) -> Links {
         Links {
             transport,
@@ -111,6 +114,7 @@ impl Links {
             settings,
             fatal,
             floors: Floors::default(),
+            synced_end,
             slots: Mutex::default(),
             spawner: Spawner::current(),
             raft: OnceLock::new(),

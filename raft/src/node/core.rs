@@ -32,7 +32,6 @@ use crate::proposer::{Attempt, GroupResult, Leader, Proposer, Replicator};
 use crate::reads::{IndexSource, Reads};
 use crate::response::Unavailable;
 use crate::roster::Roster;
-use crate::runtime::WatchReceiver;
 use crate::session::{Lane, PeerFailure, RequestError};
 use crate::settings::Settings;
 use crate::state::{Raft, StateHandle};
@@ -94,8 +93,6 @@ pub(crate) struct Core {
     pub(super) service_calls_ms: [AtomicU64; 2],
     /// The node is not ready until this time by the monotonic clock, in milliseconds, because it drains.
     pub(super) draining_until_ms: AtomicU64,
-    /// All entries of the log with a lower index are synced.
-    pub synced_end: WatchReceiver<u64>,
     /// Taken when the node stops.
     pub closing: Mutex<Option<Closing>>,
     pub proposer: OnceLock<Proposer>,
@@ -138,7 +135,7 @@ impl Core {
 
     /// Waits until the log is durable up to the entry at `index`, or to a snapshot that took its place.
     pub async fn synced(&self, index: u64) -> Result<(), Unavailable> {
-        let mut synced_end = self.synced_end.clone();
+        let mut synced_end = self.links.synced_end.clone();
         while *synced_end.borrow_watched() <= index {
             tokio::select! {
                 biased;

@@ -63,7 +63,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     };
 
     let storage = Storage::open(disk.clone(), storage_settings).await?;
-    let (closing, synced_end, watchdog) = (storage.closing(), storage.log.synced_end(), storage.watchdog());
+    let (closing, watchdog) = (storage.closing(), storage.watchdog());
     let Storage { log, machine, state, fatal, stages } = storage;
     let links = Arc::new(Links::new(
         transport,
@@ -71,6 +71,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         settings.clone(),
         fatal.clone(),
         (versions, state.version()),
+        log.synced_end(),
     ));
     let (log, machine) = (ElectingLog::new(log, links.clone()), machine.in_sequence());
     let raft = Raft::new(member_id.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
@@ -114,7 +115,6 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         roster: Mutex::default(),
         reported: Mutex::default(),
         draining_until_ms: AtomicU64::new(0),
-        synced_end,
         closing: Mutex::new(Some(closing)),
         proposer: OnceLock::new(),
         reads: OnceLock::new(),

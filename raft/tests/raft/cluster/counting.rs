@@ -40,20 +40,30 @@ async fn a_moved_voter_elects_nobody_without_the_third_until_an_operator_vouches
     put(moved, "anna").await;
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_moved_voter_commits_an_entry_only_once_the_third_has_it_on_disk() {
+/// Asserts that a write during a move waits for the disk of one of the [`roles`].
+async fn assert_waits_for_disk_of(role: usize) {
     const SYNC: Duration = Duration::from_secs(1);
     let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
-    let [leader, moved, slow] = roles(&cluster).await;
+    let roles @ [leader, moved, _] = roles(&cluster).await;
     cluster.stop(moved).await;
     let sync_us = SYNC.as_micros() as u64;
-    cluster.disk(slow).set_latency(Latency { synced_us: sync_us..sync_us + 1, unsynced_us: 0..1 });
+    cluster.disk(roles[role]).set_latency(Latency { synced_us: sync_us..sync_us + 1, unsynced_us: 0..1 });
     cluster.move_away(moved);
     cluster.restart(moved).await;
     // The clock is paused, so this measures only the waits.
     let began = Instant::now();
     put(cluster.node(leader), "anna").await;
     assert!(began.elapsed() >= SYNC, "{:?}", began.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_moved_voter_commits_an_entry_only_once_the_leader_has_it_on_disk() {
+    assert_waits_for_disk_of(0).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_moved_voter_commits_an_entry_only_once_the_third_has_it_on_disk() {
+    assert_waits_for_disk_of(2).await;
 }
 
 #[tokio::test(start_paused = true)]
