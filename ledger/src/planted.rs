@@ -207,6 +207,8 @@ bugs! {
     AdoptCopysVote = "adopt-copys-vote",
     /// The agreement of all voters leaves out the leader's own disk.
     CountWithoutOwnDisk = "count-without-own-disk",
+    /// A voter grants its vote to every process of the candidate, so a node and its copy can both win a term.
+    GrantToEveryProcess = "grant-to-every-process",
 }
 
 impl fmt::Display for Bug {

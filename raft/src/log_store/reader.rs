@@ -114,7 +114,7 @@ impl LogStore {
         chunks.boxed()
     }
 
-    pub(super) fn vote(&self) -> Option<Vote> {
+    pub(crate) fn vote(&self) -> Option<Vote> {
         self.shared.held().vote
     }
 }

@@ -15,6 +15,7 @@ use openraft::{RaftMetrics, ReadPolicy, ServerState};
 use openraft_rt::Instant as _;
 use openraft_rt::WatchReceiver as _;
 
+use super::grants::Grants;
 use super::problem::{MisdirectedCall, Problem};
 use super::receive_snapshot::PartialSnapshot;
 use super::stalls::Stalls;
@@ -69,6 +70,7 @@ pub(crate) struct Core {
     /// Time of the leader's last append by the monotonic clock, in milliseconds; 0: none since the start.
     pub heard_ms: AtomicU64,
     pub(super) detector: FailureDetector,
+    pub(super) grants: Grants,
     pub(super) stalls: Stalls,
     /// Shared by the writes in flight. A leadership transfer takes it, to let them finish and to keep new ones out.
     pub(super) writing: tokio::sync::RwLock<()>,

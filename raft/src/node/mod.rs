@@ -7,6 +7,7 @@ mod commits;
 mod core;
 mod drain;
 mod failover;
+mod grants;
 mod health;
 mod membership;
 mod problem;

@@ -13,6 +13,7 @@ use openraft::raft::{AppendEntriesRequest, TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
+use super::grants::ConnectionId;
 use super::receive_snapshot::Incoming;
 use super::validate;
 use crate::failure_detector::Contact;
@@ -35,6 +36,7 @@ pub struct Requests {
     core: Arc<Core>,
     /// The node that sends the requests.
     peer: NodeId,
+    connection: ConnectionId,
     lane: Lane,
     /// Whether its build lacks the problems and refusals of version 7.
     is_older: bool,
@@ -50,6 +52,7 @@ impl Requests {
     pub fn new(core: Arc<Core>, hello: &Hello) -> Requests {
         let (peer, is_older) = (hello.node_id, !crate::version::reads_weak_members(hello.build.versions));
         Requests {
+            connection: core.grants.next_connection(),
             core,
             peer,
             lane: hello.lane,
@@ -101,7 +104,7 @@ impl Handler for Requests {
                 Ok(Some(whole)) => append(core, self.peer, self.lane, whole).boxed(),
                 added => std::future::ready(added.map(|_| Bytes::new()).map_err(malformed)).boxed(),
             },
-            method::VOTE => vote(core, self.peer, body).boxed(),
+            method::VOTE => vote(core, self.peer, self.connection, body).boxed(),
             method::PRE_VOTE => pre_vote(core, self.peer, body).boxed(),
             method::TRANSFER_LEADER => transfer_leader(core, body).boxed(),
             method::READ_INDEX => async move { Ok(format::encode(&core.reads().index(true).await)) }.boxed(),
@@ -164,7 +167,7 @@ async fn heartbeat(core: &Core, request: AppendEntriesRequest<TypeConfig>) -> Re
     }
 }
 
-async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
+async fn vote(core: Arc<Core>, peer: NodeId, connection: ConnectionId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
     core.links.elections.note_rival(request.vote.term);
@@ -174,7 +177,8 @@ async fn vote(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
         let own = core.raft.with_raft_state(|state| *state.vote_ref()).await.map_err(stopped)?;
         converted.leadership_transfer_from = (own.leader_id.term + 1 == request.vote.term).then_some(own);
     }
-    let response = core.raft.vote(converted).await.map_err(stopped)?;
+    let mut response = core.raft.vote(converted).await.map_err(stopped)?;
+    response.vote_granted = response.vote_granted && core.grants.admit(request.vote.term, connection);
     Ok(format::encode(&VoteReply::from(response)))
 }
 

@@ -10,6 +10,7 @@ use holdfast_ledger::version::{FIRST, Version, Versions};
 use openraft::ServerState;
 use openraft::type_config::TypeConfigExt;
 
+use super::grants::Grants;
 use super::{Core, Options, Start, StartError, Unavailable, tasks};
 use crate::clock::ClockGuard;
 use crate::disk::SharedDisk;
@@ -73,6 +74,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         (versions, state.version()),
         log.synced_end(),
     ));
+    let grants = Grants::new(log.vote().map_or(0, |vote| vote.leader_id.term));
     let (log, machine) = (ElectingLog::new(log, links.clone()), machine.in_sequence());
     let raft = Raft::new(member_id.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
         .await
@@ -103,6 +105,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         listens,
         heard_ms: AtomicU64::new(0),
         detector: Default::default(),
+        grants,
         stalls: Default::default(),
         writing: Default::default(),
         responding: Default::default(),

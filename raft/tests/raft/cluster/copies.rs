@@ -6,12 +6,15 @@ use bytes::Bytes;
 use futures_util::FutureExt;
 use holdfast_measure::wait::until;
 use holdfast_raft::format;
-use holdfast_raft::message::{self, AppendReply, VoteOnly};
+use holdfast_raft::message::{self, AppendReply, VoteMessage, VoteOnly, VoteReply};
+use holdfast_raft::node::Status;
+use holdfast_raft::session::{DurableExtent, Hello, Lane, Session};
 use holdfast_raft::settings::Settings;
-use holdfast_raft::types::Vote;
+use holdfast_raft::types::{LogId, Vote};
+use openraft::raft::VoteRequest;
 use tokio::time::sleep;
 
-use super::filtered::{APPEND, Fate, FilteredNetwork, SNAPSHOT_END};
+use super::filtered::{APPEND, Fate, FilteredNetwork, SNAPSHOT_END, VOTE};
 use super::harness::{Cluster, Environment, put, quick};
 
 /// Longer than a leader's lease.
@@ -53,4 +56,54 @@ async fn a_rejected_append_does_not_give_a_leader_its_copys_term() {
 #[tokio::test(start_paused = true)]
 async fn a_rejected_snapshot_does_not_give_a_leader_its_copys_term() {
     assert_steps_down_for_its_copy(SNAPSHOT_END, |vote| format::encode(&VoteOnly { vote: vote.into() })).await;
+}
+
+/// Returns the request of a member whose log is longer than all others, for a vote in a later term.
+fn candidacy(candidate: &Status, terms_later: u64) -> (Vote, LogId) {
+    let term = candidate.term + terms_later;
+    (Vote::new(term, candidate.node_id), LogId::new_term_index(term - 1, 1_000))
+}
+
+/// Opens a session to the node number `voter`, as one of the candidate's processes.
+async fn connect(cluster: &Cluster, candidate: &Status, voter: usize) -> Session {
+    let voter = cluster.node(voter);
+    let instance = |id| candidate.members.iter().find(|member| member.0 == id).unwrap().1.instance;
+    let (vote, last) = candidacy(candidate, 10);
+    let hello = Hello {
+        cluster_id: candidate.cluster_id,
+        node_id: candidate.node_id,
+        instance: instance(candidate.node_id),
+        reach: DurableExtent { vote: Some(vote.into()), last_log_id: Some(last.into()) },
+        expected_node_id: voter.status().node_id,
+        expected_instance: instance(voter.status().node_id),
+        lane: Lane::Control,
+        build: candidate.build.clone(),
+        version: candidate.version,
+        applied: 0,
+    };
+    Session::open(&*cluster.environment.transport(), voter.peer_addr(), &hello, LEASE_OVER).await.unwrap()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_vote_is_repeated_only_on_its_connection_and_never_after_a_restart() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let candidate = cluster.node(1).status();
+    cluster.stop(1).await;
+    cluster.stop(0).await;
+    sleep(LEASE_OVER).await;
+    let is_granted = async |session: &Session, terms_later| {
+        let (vote, last) = candidacy(&candidate, terms_later);
+        let request = format::encode(&VoteMessage::from(&VoteRequest::new(vote, Some(last))));
+        format::decode::<VoteReply>(&session.call(VOTE, &request).await.unwrap()).unwrap().granted
+    };
+    let original = connect(&cluster, &candidate, 2).await;
+    let copy = connect(&cluster, &candidate, 2).await;
+    assert!(is_granted(&original, 10).await);
+    assert!(!is_granted(&copy, 10).await, "both processes have the vote");
+    assert!(is_granted(&original, 10).await);
+    cluster.stop(2).await;
+    cluster.restart(2).await;
+    let copy = connect(&cluster, &candidate, 2).await;
+    assert!(!is_granted(&copy, 10).await, "the restart has freed the vote");
+    assert!(is_granted(&copy, 11).await);
 }
