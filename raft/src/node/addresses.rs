@@ -38,14 +38,21 @@ impl Node {
     }
 
     /// Records an operator's word that these members run nowhere else. Their votes and acknowledgements then count at
-    /// this node before the new addresses are committed. If an earlier process still runs, writes can be lost.
-    pub fn vouch_for_addresses(&self, addresses: Addresses) {
+    /// this node before the new addresses are committed. Writes can be lost if an earlier process still runs, or if a
+    /// directory was copied before its process stopped.
+    ///
+    /// Returns `false` and records nothing if `addresses` has all voters, because those elect the newest log anyway.
+    pub fn vouch_for_addresses(&self, addresses: Addresses) -> bool {
+        if self.core().raft.voter_ids().all(|id| addresses.contains_key(&id)) {
+            return false;
+        }
         for (id, addr) in addresses {
             if let Some((_, record)) = self.core().committed_record(id).filter(|(_, record)| record.peer_addr != addr) {
                 tracing::warn!(node_id = id, addr, "an operator vouches that a member has left {}", record.peer_addr);
                 self.core().links.moved.vouch(id, addr, record.peer_addr);
             }
         }
+        true
     }
 
     /// Returns the address that this node advertises to its peers.
@@ -96,8 +103,8 @@ impl Core {
         (!self.links.is_self_confirmed() && !self.commits()).then(|| {
             format!(
                 "it has moved to {}, and counts only once all voters, or a majority without it, have agreed. Start the \
-                 missing voters. If they are lost, and this node's earlier process has stopped for good, run `holdfast \
-                 cluster meet --old-processes-stopped`",
+                 missing voters. If they are lost, run `holdfast cluster meet --old-processes-stopped`, but only if \
+                 each moved node's earlier process has stopped for good, and its data directory is from after that stop",
                 self.record.peer_addr
             )
         })

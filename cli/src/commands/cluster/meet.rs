@@ -6,7 +6,7 @@
 //! the log.
 //!
 //! A node that has moved counts only once all voters, or a majority without it, have agreed. If too many are lost for
-//! that, the operator can vouch that it is no copy of a node that still runs.
+//! that, the operator can vouch that it is no copy of a node that still runs, or that ran on after the copy was made.
 
 use std::time::{Duration, Instant};
 
@@ -27,8 +27,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct MeetArgs {
-    /// Let moved nodes vote although other voters are missing. If a moved node still runs at its old address, or is
-    /// started there again, acknowledged writes can be lost
+    /// Let moved nodes vote although other voters are missing. Each moved node's old process must have stopped for good,
+    /// and its data directory must be from after that stop. Otherwise acknowledged writes can be lost. It has no effect
+    /// when all voters respond
     #[arg(long)]
     pub old_processes_stopped: bool,
     #[command(flatten)]
@@ -51,8 +52,13 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
         .iter()
         .filter_map(|(_, status)| Some(PeerAddress { node_id: status.node_id, peer_addr: status.peer_addr.clone()? }));
     let all = PeerAddresses { cluster_id, nodes: nodes.collect(), old_processes_stopped: args.old_processes_stopped };
+    let mut is_flag_ignored = args.old_processes_stopped;
     for (address, _) in &responding_nodes {
-        operators.request_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
+        let response = operators.request_at::<Value>(address, "/cluster/addresses", Some(&all)).await?;
+        is_flag_ignored &= response["vouched"] == false;
+    }
+    if is_flag_ignored {
+        say_aside!("all voters respond, so --old-processes-stopped has no effect");
     }
     if !args.reach.json {
         all.nodes.iter().for_each(|node| say!("node {} is at {}", node.node_id, node.peer_addr));

@@ -22,7 +22,8 @@ pub struct PeerAddresses {
     /// 32 hex digits. Nodes of other clusters reject the request.
     pub cluster_id: String,
     pub nodes: Vec<PeerAddress>,
-    /// Whether the operator vouches that no earlier process of these nodes still runs.
+    /// Whether the operator vouches that no earlier process of these nodes still runs, and that their directories are
+    /// from after those processes stopped. It has no effect if `nodes` has all voters.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub old_processes_stopped: bool,
 }
@@ -53,8 +54,6 @@ pub async fn learn(
     }
     let addresses = || nodes.iter().map(|it| (it.node_id, it.peer_addr.clone())).collect();
     node.learn_addresses(addresses());
-    if old_processes_stopped {
-        node.vouch_for_addresses(addresses());
-    }
-    Ok(Json(json!({ "noted": true })))
+    let vouched = old_processes_stopped && node.vouch_for_addresses(addresses());
+    Ok(Json(json!({ "noted": true, "vouched": vouched })))
 }

@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use holdfast_measure::wait::until;
 use holdfast_raft::disk::Latency;
+use holdfast_raft::node::Consistency;
 use holdfast_raft::settings::Settings;
 use tokio::time::{Instant, sleep};
 
 use super::filtered::{Fate, FilteredNetwork};
-use super::harness::{Cluster, Environment, put, quick};
+use super::harness::{Cluster, Environment, has, put, quick};
 
 /// Longer than many elections and transfers take.
 const A_WHILE: Duration = Duration::from_secs(20);
@@ -36,8 +37,37 @@ async fn a_moved_voter_elects_nobody_without_the_third_until_an_operator_vouches
     assert_eq!(terms(), before, "nobody has even won a pre-vote");
     let moved = cluster.node(moved);
     let address = BTreeMap::from([(moved.status().node_id, moved.advertised_addr().to_string())]);
-    cluster.running().for_each(|(_, node)| node.vouch_for_addresses(address.clone()));
+    for (_, node) in cluster.running() {
+        node.vouch_for_addresses(address.clone());
+    }
     put(moved, "anna").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_operators_word_for_all_voters_elects_no_outdated_copy() {
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let [current, first, second] = roles(&cluster).await;
+    let outdated = [first, second].map(|at| (at, cluster.disk(at).copy()));
+    put(cluster.node(current), "anna").await;
+    for at in [first, second, current] {
+        cluster.stop(at).await;
+        cluster.move_away(at);
+    }
+    outdated.iter().for_each(|(at, copy)| cluster.disk(*at).restore(copy));
+    for at in 0..3 {
+        cluster.restart(at).await;
+    }
+    let addresses: BTreeMap<_, _> =
+        cluster.running().map(|(_, node)| (node.status().node_id, node.advertised_addr().to_string())).collect();
+    // The outdated copies get a head start.
+    cluster.stop(current).await;
+    for (_, node) in cluster.running() {
+        node.learn_addresses(addresses.clone());
+        node.vouch_for_addresses(addresses.clone());
+    }
+    sleep(A_WHILE).await;
+    cluster.restart(current).await;
+    assert_eq!(has(cluster.node(first), Consistency::Linearizable, "anna").await, Ok(true));
 }
 
 /// Asserts that a write during a move waits for the disk of one of the [`roles`].
