@@ -209,6 +209,8 @@ bugs! {
     CountWithoutOwnDisk = "count-without-own-disk",
     /// A voter grants its vote to every process of the candidate, so a node and its copy can both win a term.
     GrantToEveryProcess = "grant-to-every-process",
+    /// A leader whose clock has never agreed with a majority grants locks at the old ledger time.
+    StampWithoutAgreement = "stamp-without-agreement",
 }
 
 impl fmt::Display for Bug {

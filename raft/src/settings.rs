@@ -64,8 +64,6 @@ pub struct Settings {
     pub clock_interval_ms: u64,
     /// Maximum difference between two clocks that agree, in milliseconds.
     pub clock_tolerance_ms: u64,
-    /// Time that a leader's first stamp waits for an agreement of the clocks, in milliseconds.
-    pub clock_wait_ms: u64,
     /// Interval at which the leader checks whether the ledger has something due, in milliseconds. Ticks are at least
     /// this far apart.
     pub tick_interval_ms: u64,
@@ -112,7 +110,6 @@ impl Default for Settings {
             read_timeout_ms: 5_000,
             clock_interval_ms: 1_000,
             clock_tolerance_ms: 1_000,
-            clock_wait_ms: 2_000,
             tick_interval_ms: 100,
             cleanup_interval_ms: 60_000,
             housekeeping_interval_ms: 500,

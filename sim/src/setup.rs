@@ -124,7 +124,6 @@ fn settings(schedule: &Schedule) -> Settings {
         read_timeout_ms: 2_000,
         clock_interval_ms: 200,
         clock_tolerance_ms: 1_000,
-        clock_wait_ms: 1_000,
         cleanup_interval_ms: 5_000,
         housekeeping_interval_ms: 200,
         unfinished_wait_ms: 2_000,

@@ -16,14 +16,6 @@ const LONE_STEP_AFTER_MS: u64 = 10_000;
 /// Neither ledger time nor a stamp passes this.
 const STAMP_MS_MAX: u64 = holdfast_ledger::limits::TIME_MS_MAX;
 
-/// A leader's time for an entry, and whether a majority of the voters agrees with it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Stamp {
-    pub time_ms: u64,
-    /// A majority of the voters' clocks agreed with this not long ago, or this is the only voter.
-    pub agreed: bool,
-}
-
 /// A reading of a peer's wall clock.
 #[derive(Debug, Clone, Copy)]
 struct Sample {
@@ -34,7 +26,7 @@ struct Sample {
 }
 
 struct Guard {
-    /// The stamp minus the monotonic clock, in milliseconds; `None` until the clocks agreed or a stamp was made.
+    /// The stamp minus the monotonic clock, in milliseconds; `None` until the clocks have agreed.
     offset_ms: Option<i64>,
     last_stamp_ms: u64,
     /// Since when a lone voter's wall clock has been ahead of the stamp, by the monotonic clock.
@@ -126,7 +118,7 @@ impl ClockGuard {
         self.lock().agreed
     }
 
-    /// Returns whether stamps have a basis: an agreement, or an earlier stamp.
+    /// Returns whether the clocks have agreed since this process started.
     pub fn has_time(&self) -> bool {
         self.lock().offset_ms.is_some()
     }
@@ -138,23 +130,22 @@ impl ClockGuard {
         guard.samples.iter().map(|(peer, sample)| (*peer, sample.offset_ms - own_ms)).collect()
     }
 
-    /// Returns the time that a stamp would have now, without making one; 0 while stamps have no basis.
+    /// Returns the time that a stamp would have now, without making one; 0 until the clocks have agreed.
     pub fn now_ms(&self) -> u64 {
         let now_ms = self.clock.monotonic_ms() as i64;
         self.lock().offset_ms.map_or(0, |offset_ms| now_ms.saturating_add(offset_ms).max(0) as u64)
     }
 
-    /// Returns the time for an entry. If the clocks never agreed, it continues from `ledger_ms()`, the ledger's present
-    /// time, by the monotonic clock.
-    pub fn stamp(&self, ledger_ms: impl FnOnce() -> u64) -> Stamp {
+    /// Returns the time for an entry; `None` if the clocks have never agreed.
+    pub fn stamp(&self) -> Option<u64> {
         let now_ms = self.clock.monotonic_ms() as i64;
         let mut guard = self.lock();
-        let offset_ms = *guard.offset_ms.get_or_insert_with(|| ledger_ms() as i64 - now_ms);
+        let offset_ms = guard.offset_ms?;
         let time_ms = now_ms.saturating_add(offset_ms).max(0) as u64;
         let time_ms = if at_work(Bug::StampOwnClock) { self.clock.wall_ms() } else { time_ms };
         let time_ms = time_ms.max(guard.last_stamp_ms).min(STAMP_MS_MAX);
         guard.last_stamp_ms = time_ms;
-        Stamp { time_ms, agreed: guard.agreed }
+        Some(time_ms)
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, Guard> {
@@ -205,17 +196,17 @@ mod tests {
     fn a_lone_voter_follows_only_a_lasting_step_forward() {
         let (hands, guard) = guard();
         assert!(guard.settle(1, &[1]));
-        assert_eq!(guard.stamp(|| 0), Stamp { time_ms: NOW_MS, agreed: true });
+        assert_eq!(guard.stamp(), Some(NOW_MS));
         hands.pass(10);
         hands.wall_ms.fetch_add(HOUR_MS, Ordering::Relaxed);
         assert!(guard.settle(1, &[1]));
-        assert_eq!(guard.stamp(|| 0).time_ms, NOW_MS + 10);
+        assert_eq!(guard.stamp().unwrap(), NOW_MS + 10);
         let after_ten_seconds = |error_ms: u64| {
             hands.pass(10_000);
             let true_ms = NOW_MS + hands.monotonic_ms() - 500;
             hands.wall_ms.store(true_ms + error_ms, Ordering::Relaxed);
             guard.settle(1, &[1]);
-            guard.stamp(|| 0).time_ms - true_ms
+            guard.stamp().unwrap() - true_ms
         };
         assert_eq!([0, HOUR_MS, HOUR_MS, 0, 0].map(after_ten_seconds), [0, 0, HOUR_MS, HOUR_MS, HOUR_MS]);
     }
@@ -227,7 +218,7 @@ mod tests {
         guard.learn(2, NOW_MS, 500);
         guard.learn(3, NOW_MS + 20, 500);
         assert!(guard.settle(1, &[1, 2, 3]));
-        let time_ms = guard.stamp(|| 0).time_ms;
+        let time_ms = guard.stamp().unwrap();
         assert!(time_ms.abs_diff(NOW_MS) <= 1_100, "an hour ahead would end every lease: {time_ms}");
     }
 
@@ -235,29 +226,32 @@ mod tests {
     fn stamps_step_forward_to_the_majority_and_never_back() {
         let (hands, guard) = guard();
         guard.settle(1, &[1]);
-        let alone_ms = guard.stamp(|| 0).time_ms;
+        let alone_ms = guard.stamp().unwrap();
         for peer in [2, 3] {
             guard.learn(peer, NOW_MS + HOUR_MS, 500);
         }
         assert!(guard.settle(1, &[1, 2, 3]));
-        let ahead_ms = guard.stamp(|| 0).time_ms;
+        let ahead_ms = guard.stamp().unwrap();
         assert!(ahead_ms >= alone_ms + HOUR_MS - 1_100);
         for peer in [2, 3] {
             guard.learn(peer, NOW_MS, 500);
         }
         hands.pass(5);
         assert!(guard.settle(1, &[1, 2, 3]));
-        assert_eq!(guard.stamp(|| 0).time_ms, ahead_ms, "it waits until the majority has caught up");
+        assert_eq!(guard.stamp().unwrap(), ahead_ms, "it waits until the majority has caught up");
     }
 
     #[test]
-    fn without_agreement_time_continues_from_the_ledger() {
+    fn stamps_need_one_agreement_and_then_follow_the_monotonic_clock() {
         let (hands, guard) = guard();
         guard.learn(2, NOW_MS + HOUR_MS, 500);
         assert!(!guard.settle(1, &[1, 2, 3]));
-        assert_eq!(guard.stamp(|| NOW_MS - 7), Stamp { time_ms: NOW_MS - 7, agreed: false });
-        hands.pass(50);
-        assert_eq!(guard.stamp(|| NOW_MS - 7).time_ms, NOW_MS + 43);
+        assert_eq!(guard.stamp(), None);
+        guard.learn(3, NOW_MS, 500);
+        assert!(guard.settle(1, &[1, 2, 3]));
+        hands.pass(11_000);
+        assert!(!guard.settle(1, &[1, 2, 3]));
+        assert_eq!(guard.stamp(), Some(NOW_MS + 11_000));
     }
 
     #[test]

@@ -7,16 +7,19 @@
 //! same way. Between exchanges a stamp follows the monotonic clock.
 //!
 //! The stamp steps forward if the majority is ahead of it, as after an outage. It never steps back. A stamp that is
-//! ahead waits until the majority has reached it. Without a majority the leader continues from the last ledger time by
-//! its monotonic clock, and logs a warning. A lone voter begins at its wall clock, and follows it forward once it has
-//! been ahead for ten seconds.
+//! ahead waits until the majority has reached it. A leader that loses the majority continues by its monotonic clock,
+//! and logs a warning. A lone voter begins at its wall clock, and follows it forward once it has been ahead for ten
+//! seconds.
+//!
+//! A process that has never seen an agreement does not know how long the cluster was down. The first agreement could end
+//! its locks at once. Any entry can grant a lock, to a buyer who waits for a ticket, so such a leader stamps nothing.
 //!
 //! The guard sets no clock, and does not choose between two halves that disagree.
 
 pub mod agreement;
 mod guard;
 
-pub use guard::{ClockGuard, Stamp};
+pub use guard::ClockGuard;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

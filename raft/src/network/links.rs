@@ -263,7 +263,7 @@ impl Links {
     }
 
     /// Returns the [`session`](Links::session) to a peer within `timeout`.
-    pub(super) async fn session_within(
+    pub async fn session_within(
         self: &Arc<Self>,
         to: NodeId,
         record: &NodeRecord,

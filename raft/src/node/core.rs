@@ -40,9 +40,6 @@ use crate::stop::Stop;
 use crate::storage::Closing;
 use crate::types::{NodeId, NodeRecord, Payload, TypeConfig};
 
-/// Interval between two checks whether the clocks have agreed.
-const CLOCK_POLL_INTERVAL: Duration = Duration::from_millis(20);
-
 /// How long forwarded proposals still wait for the former leader after another one was elected.
 const LATE_RESPONSE: Duration = Duration::from_millis(100);
 
@@ -206,13 +203,6 @@ impl Core {
         matches!(select(stop, sleep).await, Either::Right(_))
     }
 
-    /// Resolves once the clocks have agreed for the first time.
-    async fn first_time(&self) {
-        while !self.guard.has_time() {
-            TypeConfig::sleep(CLOCK_POLL_INTERVAL).await;
-        }
-    }
-
     /// Fails if the node is stopping or no longer a member. It starts nothing new then.
     pub fn check_running(&self) -> Result<(), Unavailable> {
         if self.stop.is_raised() || self.fatal.latched().is_some() {
@@ -306,14 +296,9 @@ impl Replicator for Core {
         Core::leader_changed(self).await
     }
 
-    async fn stamp(&self) -> u64 {
-        if !self.guard.has_time() {
-            let wait = Duration::from_millis(self.settings.clock_wait_ms);
-            let _ = TypeConfig::timeout(wait, self.first_time()).await;
-        }
-        // Without a state this node has stopped, and the stamp is not used.
-        let ledger_ms = || self.state().map_or(0, |state| state.with_state(|state| state.meta().now_ms));
-        self.guard.stamp(ledger_ms).time_ms
+    fn stamp(&self) -> Option<u64> {
+        // An earlier stamp leaves ledger time as it is.
+        self.guard.stamp().or(at_work(Bug::StampWithoutAgreement).then_some(0))
     }
 
     fn version(&self) -> Version {

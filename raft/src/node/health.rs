@@ -141,6 +141,7 @@ impl Core {
             (ProblemKind::SteppedDown, stepped_down),
             (ProblemKind::ElectionsFail, self.links.elections.failures()),
             (ProblemKind::MoveUnconfirmed, self.unconfirmed_move()),
+            (ProblemKind::ClockOff, self.disagreeing_clocks()),
         ];
         for (kind, message) in of_this_node {
             problems.extend(message.map(|message| Problem { node_id: own, kind, message }));
@@ -190,6 +191,7 @@ impl Core {
 /// Keeps the metric of the problems current, and transfers leadership away from a disk that hangs.
 pub(super) async fn watch(core: Arc<Core>) {
     let (mut was_sought, mut stalled) = (false, Vec::new());
+    let mut lacked_time = false;
     loop {
         core.note_arrears();
         let problems = core.problems();
@@ -201,6 +203,11 @@ pub(super) async fn watch(core: Arc<Core>) {
             tracing::warn!(node_id = problem.node_id, "a member makes no progress: {}", problem.message);
         }
         stalled = of_kind(ProblemKind::ReplicationStalls).map(|problem| problem.node_id).collect();
+        let clocks = core.disagreeing_clocks();
+        if let Some(message) = clocks.as_ref().filter(|_| !lacked_time) {
+            tracing::error!("{message}");
+        }
+        lacked_time = clocks.is_some();
         // The other kinds are logged where they occur.
         let misdirected = of_kind(ProblemKind::SecondCluster).next();
         match (was_sought, misdirected) {

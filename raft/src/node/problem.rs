@@ -42,7 +42,7 @@ pub enum ProblemKind {
     DrillFailed,
     /// The node's disk is nearly full.
     DiskFull,
-    /// The node's wall clock differs from ledger time.
+    /// The node's wall clock differs from ledger time, or it leads and its clock has never agreed with a majority.
     ClockOff,
     /// One of the node's certificates is about to expire.
     CertificateExpires,

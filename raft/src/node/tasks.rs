@@ -110,10 +110,10 @@ async fn exchange_clocks(core: Arc<Core>) {
     let mut agreed_before = true;
     loop {
         let voters = voters(&core);
-        query_clocks(&core, &voters).await;
         let ids: Vec<NodeId> = voters.iter().map(|(id, _)| *id).collect();
+        query_clocks(&core, &voters, &ids).await;
         let agreed = !ids.is_empty() && core.guard.settle(core.node_id(), &ids);
-        if agreed_before && !agreed && core.leads() {
+        if agreed_before && !agreed && core.leads() && core.guard.has_time() {
             tracing::warn!("the voters' clocks do not agree: time follows this node's monotonic clock");
         }
         agreed_before = agreed;
@@ -131,13 +131,13 @@ fn voters(core: &Core) -> Vec<(NodeId, NodeRecord)> {
     membership.voter_ids().filter_map(|id| Some((id, membership.get_node(&id)?.clone()))).collect()
 }
 
-async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
+async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)], ids: &[NodeId]) {
     let timeout = Duration::from_millis(core.settings.clock_interval_ms);
     let others = voters.iter().filter(|(id, _)| *id != core.node_id());
     let mut asked: FuturesUnordered<_> = others
         .map(|(id, record)| async move {
             // The session may have to be opened first. That time must not count as part of the round trip.
-            core.links.session(*id, record, Lane::Control).await.ok()?;
+            core.links.session_within(*id, record, Lane::Control, timeout).await.ok()?;
             let asked_ms = core.guard.monotonic_ms();
             let response = core.links.call(*id, record, Lane::Control, method::CLOCK, &[], timeout).await.ok()?;
             let took_ms = core.guard.monotonic_ms().saturating_sub(asked_ms);
@@ -148,7 +148,12 @@ async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) {
             Some(())
         })
         .collect();
-    while asked.next().await.is_some() {}
+    while asked.next().await.is_some() {
+        // Writes wait for the first agreement, so that does not wait for a silent voter.
+        if !core.guard.has_time() {
+            core.guard.settle(core.node_id(), ids);
+        }
+    }
 }
 
 /// Moves ledger time on while this node leads: when something is due, and now and then to clean up old data.
@@ -183,8 +188,7 @@ async fn tick(core: Arc<Core>) {
 fn is_due(core: &Core) -> bool {
     let Ok(state) = core.state() else { return false };
     let (has_due, deadline_ms) = state.with_state(|state| (state.has_due(), state.next_tick_ms()));
-    has_due
-        || deadline_ms.is_some_and(|deadline_ms| core.guard.has_time() && core.guard.stamp(|| 0).time_ms >= deadline_ms)
+    has_due || deadline_ms.is_some_and(|deadline_ms| core.guard.stamp() >= Some(deadline_ms))
 }
 
 /// Promotes learners that have caught up, while this node leads. On every node, makes a snapshot after a certain number

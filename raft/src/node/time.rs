@@ -1,11 +1,32 @@
-//! The cluster's time, for decisions that are made without a log entry.
+//! The cluster's time, for decisions that are made without a log entry, and the problem of a leader that lacks it.
 
-use super::Node;
+use super::{Core, Node};
 
 impl Node {
     /// Returns the time on which the voters' clocks agree, in milliseconds since the Unix epoch; 0 while this node has
     /// not learned it. Unlike ledger time, it also moves between entries.
     pub fn agreed_time_ms(&self) -> u64 {
         self.core().guard.now_ms()
+    }
+}
+
+impl Core {
+    /// Describes the clocks, if this leader has read those of a majority and still does not know the time.
+    pub(super) fn disagreeing_clocks(&self) -> Option<String> {
+        if self.guard.has_time() || !self.leads() {
+            return None;
+        }
+        let describe = |(id, ahead_ms): (_, i64)| {
+            let side = if ahead_ms < 0 { "behind" } else { "ahead" };
+            format!("node {id} is {} s {side}", ahead_ms.abs() / 1_000)
+        };
+        let peers: Vec<String> = self.guard.offsets_ms().into_iter().map(describe).collect();
+        (!peers.is_empty() && peers.len() >= self.raft.voter_ids().count() / 2).then(|| {
+            format!(
+                "Nobody can buy, because no majority of the voters' clocks has agreed since this leader started. Compared \
+                 with its clock, {}. Synchronise the clocks with NTP, or start the missing voters.",
+                peers.join(" and ")
+            )
+        })
     }
 }

@@ -71,8 +71,8 @@ pub trait Replicator: Send + Sync + 'static {
     /// Resolves when there may be another leader, or never.
     fn leader_changed(&self) -> impl Future<Output = ()> + Send;
 
-    /// Returns the leader's time for an entry.
-    fn stamp(&self) -> impl Future<Output = u64> + Send;
+    /// Returns the leader's time for an entry; `None` while it does not know the time.
+    fn stamp(&self) -> Option<u64>;
 
     /// Returns the cluster's version, as far as this node has applied.
     fn version(&self) -> Version {
@@ -346,7 +346,7 @@ async fn write<C: Replicator>(
     slow: &SlowLog,
 ) -> Unsettled {
     let begun = TypeConfig::now();
-    let time_ms = replicator.stamp().await;
+    let Some(time_ms) = replicator.stamp() else { return Unsettled::not_proposed(batch) };
     let payload = batch::payload(replicator.version(), time_ms, batch.iter().map(|proposal| &proposal.group));
     let written = TypeConfig::timeout_at(deadline, replicator.write(payload)).await;
     match written.unwrap_or(Attempt::Unknown) {

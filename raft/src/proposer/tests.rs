@@ -53,8 +53,8 @@ impl Replicator for Fake {
         std::future::pending().await
     }
 
-    async fn stamp(&self) -> u64 {
-        77
+    fn stamp(&self) -> Option<u64> {
+        Some(77)
     }
 
     async fn write(&self, payload: Payload) -> Attempt<Applied> {

@@ -99,7 +99,7 @@ pub struct Cluster {
     addrs: Vec<String>,
     clock: RuntimeClock,
     /// How far each node's wall clock is ahead of the machine's.
-    ahead_ms: Vec<u64>,
+    pub ahead_ms: Vec<u64>,
     /// The versions that each node's build knows.
     pub versions: Vec<Versions>,
 }

@@ -15,3 +15,4 @@ mod reads_and_writes;
 mod refusals;
 mod restarts;
 mod snapshots;
+mod unfit_leaders;

@@ -1,0 +1,33 @@
+//! Leaders that have a quorum, but must not write.
+
+use holdfast_raft::node::{Consistency, ProblemKind, Unavailable};
+
+use super::harness::{Cluster, Environment, has, put, quick, sign_up};
+
+async fn assert_rejects_writes(cluster: &Cluster) {
+    for (at, node) in cluster.running() {
+        assert_eq!(node.propose(sign_up("rejected")).await, Err(Unavailable::NoLeader), "node number {at}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leader_writes_nothing_after_an_outage_until_a_majority_of_clocks_agrees() {
+    const OUTAGE_MS: u64 = 20 * 60_000;
+    let mut cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let before = put(cluster.node(0), "anna").await;
+    for at in 0..3 {
+        cluster.stop(at).await;
+    }
+    cluster.ahead_ms = vec![OUTAGE_MS, OUTAGE_MS + 3_600_500, OUTAGE_MS];
+    cluster.restart(0).await;
+    cluster.restart(1).await;
+    let leader = cluster.node(cluster.leader().await).clone();
+    assert_rejects_writes(&cluster).await;
+    assert_eq!(has(&leader, Consistency::Linearizable, "anna").await, Ok(true));
+    let problem = || leader.problems().into_iter().find(|problem| problem.kind == ProblemKind::ClockOff);
+    assert!(problem().is_some_and(|problem| problem.message.contains("is 3600 s")), "{:?}", problem());
+    cluster.restart(2).await;
+    let passed_ms = put(&leader, "ben").await.time_ms - before.time_ms;
+    assert!((OUTAGE_MS..2 * OUTAGE_MS).contains(&passed_ms), "{passed_ms}");
+    assert_eq!(problem(), None);
+}
