@@ -306,6 +306,9 @@ impl Replicator for Core {
     }
 
     async fn write(&self, payload: Payload) -> Attempt<Applied> {
+        if self.is_rolled_back() {
+            return Attempt::NotProposed;
+        }
         let Ok(_writing) = self.writing.try_read() else { return Attempt::NotProposed };
         self.logged_bytes.fetch_add(payload.0.len() as u64, Ordering::Relaxed);
         if at_work(Bug::PublishBeforeCommit) {

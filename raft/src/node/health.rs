@@ -49,6 +49,9 @@ impl Node {
         let hung: Vec<_> =
             health.problems.iter().filter(|it| it.kind == ProblemKind::DiskHangs).map(|it| it.node_id).collect();
         health.problems.retain(|it| it.kind != ProblemKind::ReplicationStalls || !hung.contains(&it.node_id));
+        // A rollback concerns the whole cluster, and its advice must be followed only once.
+        let first = health.problems.iter().filter(|it| it.kind == ProblemKind::RolledBack).map(|it| it.node_id).min();
+        health.problems.retain(|it| it.kind != ProblemKind::RolledBack || Some(it.node_id) == first);
         health
     }
 }

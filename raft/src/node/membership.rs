@@ -169,7 +169,7 @@ impl Core {
 
     /// Makes a change, if this node leads.
     pub async fn manage_here(&self, message: ManageMessage) -> ManageResponse {
-        if !self.leads() {
+        if !self.leads() || self.is_rolled_back() {
             return Err(Unavailable::NoLeader.into());
         }
         match message {

@@ -53,6 +53,7 @@ impl Backups {
             archiver.spawn(uploads.run(interval, async move { _ = stopped.await }));
             others.spawn(health.clone().watch_archive(archive.clone(), interval));
         }
+        others.spawn(guard.clone().check_with_first_quorum());
         others.spawn(job::run(
             node,
             schedule,

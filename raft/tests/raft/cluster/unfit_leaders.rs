@@ -31,3 +31,17 @@ async fn a_leader_writes_nothing_after_an_outage_until_a_majority_of_clocks_agre
     assert!((OUTAGE_MS..2 * OUTAGE_MS).contains(&passed_ms), "{passed_ms}");
     assert_eq!(problem(), None);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_rolled_back_leader_accepts_no_forwarded_write_and_the_advice_is_listed_once() {
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let unaware = cluster.follower().await;
+    for (_, node) in cluster.running().filter(|(at, _)| *at != unaware) {
+        node.report_problem(ProblemKind::RolledBack, Some("Restore one node.".into()));
+    }
+    assert_rejects_writes(&cluster).await;
+    let unaware = cluster.node(unaware);
+    assert_eq!(unaware.transfer_leader(unaware.status().node_id).await, Err(Unavailable::NoLeader.into()));
+    let kinds: Vec<_> = unaware.health().await.problems.iter().map(|problem| problem.kind).collect();
+    assert_eq!(kinds, [ProblemKind::RolledBack]);
+}
