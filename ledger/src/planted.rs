@@ -181,7 +181,7 @@ bugs! {
     CountAnyProcess = "count-any-process",
     /// A member counts at its new address as soon as its move is in the log, before the move is committed.
     CountUncommittedMove = "count-uncommitted-move",
-    /// Elections and heartbeats make no allowance for slow disks, so a vote that is stored late is lost.
+    /// Elections make no allowance for slow disks, so a vote that is stored late is lost.
     DropLateVotes = "drop-late-votes",
     /// A leader whose heartbeats pass keeps leading, although it commits nothing.
     KeepLeading = "keep-leading",

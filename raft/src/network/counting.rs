@@ -145,7 +145,7 @@ impl Links {
             }
             Promise::Follows { leader, stored } => (leader, stored),
         };
-        // Only on the log's lane does the response to an empty append wait for the disk.
+        // Builds up to 0.4.0 wait for the disk only on the log's lane.
         let lane = if stored.is_some() { Lane::Log } else { Lane::Control };
         let mut request = BytesMut::new();
         message::put_append(&mut request, &leader, stored, None, &[]);

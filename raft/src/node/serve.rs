@@ -2,14 +2,12 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::{BoxFuture, FutureExt};
 use holdfast_ledger::State;
-use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::Versions;
-use openraft::raft::{AppendEntriesRequest, TransferLeaderError, VoteRequest};
+use openraft::raft::{TransferLeaderError, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
@@ -27,7 +25,7 @@ use crate::network::pieces::Assembly;
 use crate::proposer::{GroupResult, batch};
 use crate::raise::RaiseMessage;
 use crate::response::ManageError;
-use crate::session::{Handler, Hello, Lane, PeerFailure, PeerResponse};
+use crate::session::{Handler, Hello, PeerFailure, PeerResponse};
 use crate::state::StateStore;
 use crate::types::{NodeId, TypeConfig};
 
@@ -37,7 +35,6 @@ pub struct Requests {
     /// The node that sends the requests.
     peer: NodeId,
     connection: ConnectionId,
-    lane: Lane,
     /// Whether its build lacks the problems and refusals of version 7.
     is_older: bool,
     /// The versions that its build knows.
@@ -55,7 +52,6 @@ impl Requests {
             connection: core.grants.next_connection(),
             core,
             peer,
-            lane: hello.lane,
             is_older,
             versions: hello.build.versions,
             pieces: Assembly::default(),
@@ -99,9 +95,9 @@ impl Handler for Requests {
             return async { Err(PeerFailure::Removed) }.boxed();
         }
         match method {
-            method::APPEND => append(core, self.peer, self.lane, body).boxed(),
+            method::APPEND => append(core, self.peer, body).boxed(),
             method::APPEND_PIECE => match self.pieces.add(body) {
-                Ok(Some(whole)) => append(core, self.peer, self.lane, whole).boxed(),
+                Ok(Some(whole)) => append(core, self.peer, whole).boxed(),
                 added => std::future::ready(added.map(|_| Bytes::new()).map_err(malformed)).boxed(),
             },
             method::VOTE => vote(core, self.peer, self.connection, body).boxed(),
@@ -131,7 +127,7 @@ impl Handler for Requests {
     }
 }
 
-async fn append(core: Arc<Core>, peer: NodeId, lane: Lane, body: Bytes) -> PeerResponse {
+async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
     core.stop_if_diverged(peer, validate::append(&core.context(peer), &request)).map_err(malformed)?;
@@ -140,31 +136,11 @@ async fn append(core: Arc<Core>, peer: NodeId, lane: Lane, body: Bytes) -> PeerR
     if !request.entries.is_empty() {
         core.logged_bytes.fetch_add(bytes, Ordering::Relaxed);
     }
-    let response = match lane == Lane::Control && request.entries.is_empty() && !at_work(Bug::DropLateVotes) {
-        true => heartbeat(&core, request).await?,
-        false => core.raft.append_entries(request).await.map_err(stopped)?.into(),
-    };
+    let response = core.raft.append_entries(request).await.map_err(stopped)?.into();
     if !matches!(response, AppendReply::HigherVote(_)) {
         core.heard_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     }
     Ok(message::encode_appended(&response))
-}
-
-/// Responds to a heartbeat. openraft waits until all earlier entries are synced, so that slow disks would cost the leader
-/// its lease. But a heartbeat acknowledges no entry. It only says that this node has not voted in a later term.
-async fn heartbeat(core: &Core, request: AppendEntriesRequest<TypeConfig>) -> Result<AppendReply, PeerFailure> {
-    let (vote, prev) = (request.vote, request.prev_log_id);
-    let still_follows = async {
-        TypeConfig::sleep(Duration::from_millis(core.settings.heartbeat_ms / 10)).await;
-        let follows =
-            core.raft.with_raft_state(move |state| *state.vote_ref() == vote && state.log_ids.last() >= prev.as_ref());
-        follows.await.unwrap_or(false) && core.watchdog.stall().is_none()
-    };
-    tokio::select! {
-        biased;
-        response = core.raft.append_entries(request) => response.map(AppendReply::from).map_err(stopped),
-        true = still_follows => Ok(AppendReply::Success),
-    }
 }
 
 async fn vote(core: Arc<Core>, peer: NodeId, connection: ConnectionId, body: Bytes) -> PeerResponse {
