@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::planted;
-use openraft::errors::{ChangeMembershipError, ClientWriteError, PreconditionFailed, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::type_config::TypeConfigExt;
 use openraft::{ChangeMembers, Precondition};
 use openraft_rt::WatchReceiver as _;
@@ -272,34 +272,22 @@ impl Core {
 
     /// Changes the membership, if it is still the one that was written at `at`.
     ///
-    /// A leader must first commit an entry of its own term. Otherwise two leaders could end one joint configuration in
-    /// different ways, one by `Resume` and one by `Undo`, and both would have a quorum. So the change is conditional on
-    /// the term of the last committed entry being the current one.
+    /// openraft rejects it until the leader has committed an entry of its own term. Otherwise two leaders could end one
+    /// joint configuration in different ways, one by `Resume` and one by `Undo`, and both would have a quorum.
     async fn write(&self, change: Members, retain: bool, at: Option<LogId>) -> Result<(), ManageError> {
         let try_until = TypeConfig::now() + self.settings.leader_wait();
+        let step = |at| {
+            let unchanged = Precondition::LastMembershipLogId { last_membership_log_id: at };
+            self.raft.change_membership_if(MembershipStep(change.clone()), retain, [unchanged])
+        };
         loop {
-            let changed = match self.metrics().local_committed {
-                Some(last) => {
-                    let own_term = Precondition::CommittedLeaderId { committed_leader_id: *last.committed_leader_id() };
-                    let step = |at| {
-                        let unchanged = Precondition::LastMembershipLogId { last_membership_log_id: at };
-                        self.raft.change_membership_if(
-                            MembershipStep(change.clone()),
-                            retain,
-                            [unchanged, own_term.clone()],
-                        )
-                    };
-                    let mut written = step(at).await;
-                    if let Ok(first) = &written
-                        && first.membership.as_ref().is_some_and(|it| it.get_joint_config().len() > 1)
-                    {
-                        written = step(Some(first.log_id)).await;
-                    }
-                    written.map_err(manage_error)
-                }
-                None => Err(ChangeRefusal::InProgress.into()),
-            };
-            match changed {
+            let mut written = step(at).await;
+            if let Ok(first) = &written
+                && first.membership.as_ref().is_some_and(|it| it.get_joint_config().len() > 1)
+            {
+                written = step(Some(first.log_id)).await;
+            }
+            match written.map_err(manage_error) {
                 // A new leader's first entry, or the previous change, may not be committed yet.
                 Err(ManageError::Refused(ChangeRefusal::InProgress)) if TypeConfig::now() < try_until => {
                     TypeConfig::sleep(RETRY_INTERVAL).await
@@ -451,9 +439,6 @@ fn manage_error(error: RaftError<TypeConfig, ClientWriteError<TypeConfig>>) -> M
         RaftError::APIError(ClientWriteError::ChangeMembershipError(Change::LearnerNotFound(missing))) => {
             ChangeRefusal::NotAMember { node_id: missing.node_id }.into()
         }
-        RaftError::APIError(ClientWriteError::PreconditionFailed(PreconditionFailed::CommittedLeaderIdMismatch {
-            ..
-        })) => ChangeRefusal::InProgress.into(),
         RaftError::APIError(ClientWriteError::PreconditionFailed(_)) => ChangeRefusal::Outdated.into(),
         error => {
             tracing::warn!(%error, "the members could not be changed");
