@@ -5,7 +5,8 @@
 //! for the next one. They share it, and it costs the same for any number of them. Followers ask the leader for the
 //! index and read their own state.
 //!
-//! The leader does not read under its lease, because a restarted voter forgets that it granted one.
+//! The leader does not read under its lease, because a voter drops that lease as soon as it suspects the leader
+//! (`node::failover`).
 
 use std::future::Future;
 use std::sync::Arc;

@@ -1,7 +1,8 @@
 //! One step of a change of the members.
 //!
 //! openraft would add or remove a single voter in one step. Here the voters always change through a joint
-//! configuration, as in older builds, so that an operator can undo a change whose leader has died.
+//! configuration, as in older builds, so that an operator can undo a change whose leader has died. Safety needs it
+//! too: with a copy of a voter, one step from three voters to two can elect two leaders (`network::counting`).
 
 use std::convert::Infallible;
 use std::fmt;
