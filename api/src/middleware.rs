@@ -1,7 +1,7 @@
 //! The outermost middleware: assigns a request id, authenticates the caller, applies rate limits, and renders errors.
 //! Before it, [`admit_arrival`] sheds load by rejecting new requests that an overloaded node cannot serve.
 
-use axum::body::HttpBody;
+use axum::body::{Body, HttpBody};
 use axum::extract::{MatchedPath, Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -10,14 +10,15 @@ use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use tokio::time::Instant;
 
-use crate::app::App;
 use crate::app::arrivals::Arrival;
 use crate::app::fair_share::{self, Work};
 use crate::app::limits::{Budget, Client, Peer};
 use crate::app::metering::Meter;
 use crate::app::route_rules::RouteRules;
+use crate::app::{App, proposed};
 use crate::cors;
 use crate::extract::csrf;
+use crate::extract::session::credential::Credential;
 use crate::extract::session::{self, Caller, Identity};
 use crate::routes::health;
 use crate::wire::cards;
@@ -200,7 +201,7 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
             let preflight = origin.as_ref().and_then(|_| cors::preflight(&parts));
             let response = match preflight {
                 Some(response) => response,
-                None => run(app, admitted.charged, Request::from_parts(parts, body), next).await,
+                None => run_and_recheck(app, admitted.charged, parts, body, next).await,
             };
             (response, admitted.budget, admitted.renewed)
         }
@@ -230,6 +231,32 @@ async fn admit_and_run(app: &App, request: Request, next: Next) -> Response {
         cors::keep_cookies(headers);
     }
     response
+}
+
+/// Runs the handler, and checks the credential again in a state that is as new as any that the handler has read. The
+/// first check may have come before this node applied a sign-out. The ledger itself checks the sender of a command.
+async fn run_and_recheck(app: &App, charged: Option<Client>, parts: Parts, body: Body, next: Next) -> Response {
+    let Some(credential) = Credential::of(app, &parts) else {
+        return run(app, charged, Request::from_parts(parts, body), next).await;
+    };
+    let repeatable = parts.method.is_safe().then(|| (parts.clone(), next.clone()));
+    let handler = std::pin::pin!(run(app, charged, Request::from_parts(parts, body), next));
+    let (response, has_proposed) = proposed::watch(handler).await;
+    if has_proposed {
+        return response;
+    }
+    match (credential.is_valid(app).await, repeatable) {
+        (Ok(true), _) => response,
+        // The route may be public.
+        (Ok(false), Some((mut parts, next))) => {
+            drop(response);
+            parts.extensions.remove::<Identity>();
+            Box::pin(run(app, charged, Request::from_parts(parts, Body::empty()), next)).await
+        }
+        _ if !response.status().is_success() => response,
+        (Ok(false), None) => ApiError::not_signed_in().into_response(),
+        (Err(error), _) => error.into_response(),
+    }
 }
 
 /// Runs the handler, and charges its processing time to the address that `charged` names.

@@ -16,6 +16,7 @@ pub mod monitor;
 pub mod once_a_minute;
 pub mod password;
 pub mod priority;
+pub(crate) mod proposed;
 pub mod request_metrics;
 pub mod rooms;
 pub mod route_rules;
@@ -374,7 +375,7 @@ impl App {
     }
 
     /// Waits until this node's state is as fresh as requested.
-    async fn catch_up(&self, consistency: Consistency) -> Result<(), ApiError> {
+    pub(crate) async fn catch_up(&self, consistency: Consistency) -> Result<(), ApiError> {
         if self.node.is_removed() {
             return Err(Unavailable::Removed.into());
         }
@@ -456,6 +457,7 @@ impl App {
 
     /// Proposes commands that share one log entry, and returns the result of the last.
     pub async fn propose_together(&self, commands: Vec<Submitted>) -> Result<Result<Done, RefusedCommand>, ApiError> {
+        proposed::note();
         let results = tokio::select! {
             biased;
             results = self.node.propose_many(commands) => results,

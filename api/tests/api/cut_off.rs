@@ -190,3 +190,27 @@ async fn a_lagging_node_knows_the_role_of_new_staff() {
     assert_eq!((gates.status, profile.id()), (403, organiser.id));
     cluster.stop().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lagging_node_reads_nothing_for_a_session_or_a_key_that_has_ended() {
+    let mut cluster = Cluster::start().await;
+    let mut user = Client::signed_up(&cluster.leader_url).await;
+    let program = user.key(&["read"]).await;
+    let key = user.get("/api/users/me/keys").await.is(200).body[0]["id"].as_str().unwrap().to_string();
+    let url = cluster.cut_off_third().await;
+    let session = user.at(&url);
+    user.delete(&format!("/api/users/me/keys/{key}")).await.is(204);
+    user.post("/api/users/signout", json!({})).await.is(200);
+    let stale = session.clone().get("/api/users/currentuser?consistency=stale").await.is(200);
+    assert!(stale.body["currentUser"].is_object(), "the node lacks the sign-out");
+    let get = |client: &Client, path| cluster.send_lagging(client.at(&url), "GET", path, None);
+    let (current, orders, by_key, public) = tokio::join!(
+        get(&session, "/api/users/currentuser"),
+        get(&session, "/api/orders"),
+        get(&program, "/api/orders"),
+        get(&session, "/api/tickets"),
+    );
+    assert_eq!([current.status, orders.status, by_key.status, public.status], [200, 401, 401, 200]);
+    assert_eq!(current.body, json!({"currentUser": null}));
+    cluster.stop().await;
+}

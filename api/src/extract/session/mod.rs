@@ -6,6 +6,7 @@
 
 pub mod api_key;
 pub mod client;
+pub(crate) mod credential;
 
 use std::convert::Infallible;
 use std::time::Duration;

@@ -223,15 +223,16 @@ impl<W: Watched> Running<W> {
             return Some(Bytes::from(format!("retry: {RETRY_MS}\n\n")));
         }
         loop {
-            if let Some(reason) = self.is_over().await {
-                return Some(self.end(reason));
-            }
             self.watched.prepare(&self.app).await;
             let (app, watched) = (&self.app, &mut self.watched);
             let poll = |state: &Ledger| Ok((watched.poll(app, state)?, state.meta().index));
             let Ok((frames, index)) = self.app.node.read(Consistency::Stale, poll).await else {
                 return Some(self.end("stopping"));
             };
+            // After the read, so that no frame is newer than the end of the credential.
+            if let Some(reason) = self.is_over().await {
+                return Some(self.end(reason));
+            }
             if !frames.is_empty() {
                 return Some(self.say(frame::encode(&frames)));
             }

@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 use super::account::{account_of, role_names};
 use crate::app::{App, Ledger, Reading};
 use crate::extract::session::{Caller, Identity};
+use crate::extract::{Fresh, ReadQuery};
 use crate::model::organisers::StandingView;
 use crate::routes::organisers::views::standing;
 use crate::wire::error::ApiError;
@@ -71,12 +72,19 @@ pub(super) struct Body {
 
 /// `GET /api/users/currentuser`: returns the signed-in user, or null.
 #[utoipa::path(
-    get, path = "/api/users/currentuser", tag = "users", security((), ("session" = [])),
+    get, path = "/api/users/currentuser", tag = "users", security((), ("session" = [])), params(ReadQuery),
     responses((status = 200, description = "The signed-in user, or null", body = Body))
 )]
-pub async fn current_user(State(app): State<App>, identity: Identity) -> Result<Response, ApiError> {
+pub async fn current_user(
+    State(app): State<App>,
+    identity: Identity,
+    Fresh(freshness): Fresh,
+) -> Result<Response, ApiError> {
     if let Identity::Unknown(error) = identity {
         return Err(error);
+    }
+    if identity.caller().is_some() {
+        app.catch_up(freshness).await?;
     }
     let seen = CurrentAccount::of(&app, identity.caller()).await?;
     Ok(json(StatusCode::OK, &Body { current_user: seen.value }, seen.index))
