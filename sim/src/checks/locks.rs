@@ -7,7 +7,6 @@ use super::lineages::index_of;
 use super::trading::Model;
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::Request;
-use crate::world::clocks::EPOCH_MS;
 
 /// The least duration of a lock in real time while clocks drift, as a percentage of its promised duration in ledger
 /// time. The clocks' largest error is subtracted from it.
@@ -86,7 +85,7 @@ fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
 
 /// Checks that two locks on a ticket never overlap in ledger time. It compares the expiry promised to one buyer with
 /// the start of the next buyer's lock. Ledger time must also keep pace with real time, as far as drifting clocks allow.
-/// A long lock must not end at once, unless its promised end has come.
+/// A long lock must not end at once, not even when ledger time catches up after an outage.
 pub fn leases(evidence: &Evidence) -> Vec<String> {
     let locks = Locks::of(evidence);
     let may_end_early = may_end_early(evidence);
@@ -104,9 +103,7 @@ pub fn leases(evidence: &Evidence) -> Vec<String> {
                 }
                 let lasted_ms = next.span_ns.1.saturating_sub(before.span_ns.0) / 1_000_000;
                 let promised_ms = until_ms.saturating_sub(before.created_ms);
-                // Ledger time may have fallen behind and catch up. A lock then ends at its promised end, by true time.
-                let is_before = EPOCH_MS + next.span_ns.1 / 1_000_000 + CLOCKS_APART_MS < until_ms;
-                let lost_time = is_before && lasted_ms + CLOCKS_APART_MS < promised_ms * PACE_PERCENT / 100;
+                let lost_time = lasted_ms + CLOCKS_APART_MS < promised_ms * PACE_PERCENT / 100;
                 if lost_time && !evidence.clocks_misled {
                     let order = before.order;
                     wrong.push(format!(

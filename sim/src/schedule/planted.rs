@@ -79,6 +79,7 @@ traps! {
     DropLateVotes in "leader-dies-while-syncs-are-slow" by "liveness",
     KeepLeading in "leader-loses-large-frames" by "liveness",
     FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",
+    StampWithoutAgreement in "wrong-clock-after-an-outage" by "leases",
 }
 
 /// Returns the scenario that reveals a bug, if it has one.

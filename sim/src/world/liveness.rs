@@ -35,6 +35,8 @@ struct Situation {
     faults: (u32, usize),
     /// The machines that are up, each with its node id and the voters that it knows.
     machines: Vec<(u32, NodeId, BTreeSet<NodeId>)>,
+    /// Whether the leader must reject writes, because wrong clocks keep it from learning the time.
+    lacks_time: bool,
 }
 
 fn voters(status: &Status) -> BTreeSet<NodeId> {
@@ -96,12 +98,16 @@ impl World {
 
     fn situation(&self) -> Situation {
         let machines = self.statuses().into_iter().map(|(number, status)| (number, status.node_id, voters(&status)));
+        let lacks_time = self.leader().is_some_and(|leader| self.lacks_time(leader));
         let faults = self.active_faults();
-        Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect() }
+        Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect(), lacks_time }
     }
 
     /// Returns how long writes may pause. `None` if the faults spare no majority of the `settled` voters.
     fn outage_max(&self, situation: &Situation, settled: &BTreeSet<NodeId>) -> Option<Duration> {
+        if situation.lacks_time {
+            return None;
+        }
         let faults = self.active_faults();
         let election = Duration::from_millis(self.env.settings.election_max_ms);
         let (mut sync, mut unnoticed) = (self.cluster.sync_max(), Duration::ZERO);

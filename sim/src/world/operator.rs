@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_raft::clock::Clock;
 use holdfast_raft::membership_plan::{Change, ChangeRefusal};
 use holdfast_raft::node::ManageError;
 use holdfast_raft::types::NodeId;
@@ -13,7 +14,7 @@ use madsim::net::Endpoint;
 use tokio::time::sleep;
 
 use super::World;
-use super::clocks::elapsed;
+use super::clocks::{EPOCH_MS, elapsed};
 use super::members::http_addr;
 use super::rpc::{Manage, RaiseVersion};
 
@@ -140,11 +141,25 @@ impl World {
     }
 
     /// Sets clocks that are behind ledger time. If most clocks have gone back, ledger time does not move until they
-    /// have caught up.
+    /// have caught up. If wrong clocks keep a node from learning the time, all clocks are synchronised.
     pub fn set_clocks(&self) {
         let ledger_ms = self.ledger_ms();
         self.env.observed().clocks_set = true;
         self.env.machines.values().for_each(|machine| machine.clock.catch_up(ledger_ms));
+        if self.env.machines.keys().any(|number| self.lacks_time(*number)) {
+            let now_ms = ledger_ms.max(EPOCH_MS + elapsed().as_millis() as u64);
+            for machine in self.env.machines.values() {
+                machine.clock.jump(now_ms as i64 - machine.clock.wall_ms() as i64);
+            }
+        }
+    }
+
+    /// Returns whether a running node has not learned the cluster's time, while some clock disagrees with its own.
+    pub(super) fn lacks_time(&self, number: u32) -> bool {
+        let wall_ms = |number| self.env.machines[&number].clock.wall_ms();
+        let disagrees = |other: &u32| wall_ms(*other).abs_diff(wall_ms(number)) > self.env.settings.clock_tolerance_ms;
+        self.env.live().get(&number).is_some_and(|node| node.agreed_time_ms() == 0)
+            && self.env.machines.keys().any(disagrees)
     }
 
     /// Sends a change to a machine once, and returns the response if there is one.

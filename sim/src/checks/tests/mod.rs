@@ -176,7 +176,7 @@ fn a_lock_that_ends_early_is_seen() {
 fn a_lock_that_loses_time_is_seen() {
     let until = |ms| move |run: &mut Evidence| one_after_the_other(run, EPOCH_MS + ms, EPOCH_MS + 3_600_000);
     assert_eq!(objections(until(8_000)), both("leases", "pace"));
-    assert_eq!(objections(until(2_000)), only("pace"));
+    assert_eq!(objections(until(2_000)), both("leases", "pace"), "its deadline was near when it was granted");
 }
 
 #[test]
