@@ -40,7 +40,6 @@ mod writer;
 pub type DurableEnd = Arc<AtomicU64>;
 
 /// Returns the last entry and the vote that a node would find in its log after a power loss now.
-#[cfg(madsim)]
 pub fn durable_log(disk: &crate::disk::SimDisk) -> Result<(Option<LogId>, Option<Vote>), StorageFault> {
     let log = open::read(&(Arc::new(disk.synced_copy()) as SharedDisk), 0, crate::version::readable())?;
     Ok((log.last, log.vote))

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::{Buf, Bytes};
+use openraft::raft::AppendEntriesRequest;
 use tokio::sync::Mutex;
 
 use super::core::Core;
@@ -117,6 +118,11 @@ impl Incoming {
         let last = meta.last_log_id;
         let checked = validate::snapshot(&core.context(self.peer), end.vote, last);
         core.stop_if_diverged(self.peer, checked).map_err(|error| self.failed(error))?;
+        // If the log conflicts with the snapshot, openraft first drops all entries that it does not know as committed. A
+        // power loss would then lose acknowledged ones, such as a move. An empty append drops only those in conflict.
+        let empty =
+            AppendEntriesRequest { vote: end.vote.into(), prev_log_id: last, entries: Vec::new(), leader_commit: None };
+        let _ = core.raft.append_entries(empty).await.map_err(|error| self.failed(error))?;
         let installed = core.raft.install_full_snapshot(end.vote.into(), Snapshot { meta, snapshot: files }).await;
         let installed = installed.map_err(|error| self.failed(error))?;
         // The leader takes the response as an acknowledgement of everything in the snapshot. But if the same entries
