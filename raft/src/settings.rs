@@ -154,7 +154,7 @@ impl Settings {
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
             max_in_snapshot_log_to_keep: self.log_entries_kept,
             purge_batch_size: self.purge_batch_entries,
-            // A restarted leader would continue with a state machine that lacks entries it had acknowledged.
+            // A restarted leader becomes a follower. `LogStore::save_victory` relies on its never resuming its term.
             enable_leader_restore: Some(false),
             // A node that was cut off comes back without raising everybody's term.
             enable_pre_vote: Some(true),
