@@ -1,11 +1,11 @@
-/* What does not wait for the disk: the canvass, the winner, and the response to a heartbeat.
+/* What does not wait for the disk: the winner of an election, and the response to a heartbeat.
  *
  * There are three voters without copies, TERMS terms, and one log index. Votes and entries reach the disk in order, at
  * any later time, and a power loss drops the rest. A request arrives in the step that sends it, or never. A response
  * that waits for the disk is a later step. Nobody has a lease.
  *
  * Each of these flags takes out one condition:
- *   CANVASS_COUNTS       A response to the canvass counts as a vote.
+ *   REQUESTS_EARLY       A candidate requests votes before its own vote is stored.
  *   ADOPTS_VICTORY       A process takes its own committed vote from a response.
  *   RESUMES_TERM         A process that restarts with its own committed vote leads that term again.
  *   HEARTBEAT_ACKS       The response to a heartbeat acknowledges entries.
@@ -81,22 +81,16 @@ inline campaign() {
     }
 }
 
-/* network/elections.rs::canvass. The request leaves before the candidate's own vote is stored. */
-inline canvass(peer) {
-    d_step {
-        may_vote(peer) && !is_vote_stored(self) ->
-        printf("%d canvasses %d\n", self, peer);
-        take_my_vote(peer);
-#ifdef CANVASS_COUNTS
-        me.has_grant = me.has_grant || is_vote_stored(peer)
+#ifdef REQUESTS_EARLY
+#define may_request true
+#else
+#define may_request is_vote_stored(self)
 #endif
-    }
-}
 
 /* network/mod.rs::request_vote and node/serve.rs::vote. The voter responds once it has stored the vote. */
 inline request_vote(peer) {
     d_step {
-        may_vote(peer) && is_vote_stored(self) ->
+        may_vote(peer) && may_request ->
         printf("%d requests the vote of %d\n", self, peer);
         take_my_vote(peer);
         me.has_grant = me.has_grant || is_vote_stored(peer)
@@ -209,7 +203,6 @@ inline lose_power() {
 
 inline step_with(peer) {
     if
-    :: canvass(peer)
     :: request_vote(peer)
     :: reject(peer, false)
     :: reject(peer, true)   /* openraft's handle_vote_resp and handle_pre_vote_resp */

@@ -195,7 +195,7 @@ impl Settings {
         self.election_max() / 20
     }
 
-    /// Returns the time from which storing a vote counts as slow. openraft waits six times as long for a vote.
+    /// Returns the time from which storing a vote counts as slow.
     pub(crate) fn slow_vote(&self) -> Duration {
         self.election_max() / 16
     }

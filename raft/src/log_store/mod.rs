@@ -199,7 +199,8 @@ impl LogStore {
     /// still votes for nobody else in that term, and it has no entries of the term, because those are written after it.
     ///
     /// openraft expects a saved vote to be on disk. This is safe only while an election is the one way to lead a term:
-    /// `enable_leader_restore` is off, and no response gives openraft a committed vote for this node (`rejecting_vote`).
+    /// a restarted node never resumes its term (`enable_leader_restore` is off), and no response gives openraft a
+    /// committed vote for this node (`rejecting_vote`).
     pub(crate) async fn save_victory(&mut self, vote: Vote) -> io::Result<()> {
         let is_stored = |stored: Vote| stored.leader_id == vote.leader_id;
         if !self.vote().is_some_and(is_stored) {

@@ -236,12 +236,6 @@ impl Links {
         opening.await.unwrap_or(Err(OpenError::Ended))
     }
 
-    /// Returns the session to a peer for `lane`, if one is open.
-    pub(super) fn open_session(&self, to: NodeId, lane: Lane) -> Option<Session> {
-        let slot = self.slots.lock().expect("no holder of the slots panics").get(&(to, lane))?.clone();
-        slot.try_lock().ok()?.clone().filter(|session| !session.is_closed())
-    }
-
     /// Ends the sessions to all nodes but `members`, so that this node does not connect to nodes that have left.
     pub fn keep_only(&self, members: &BTreeSet<NodeId>) {
         self.slots.lock().expect("no holder of the slots panics").retain(|(id, _), _| members.contains(id));

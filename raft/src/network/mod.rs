@@ -25,6 +25,7 @@ use std::time::Duration;
 use futures_util::Stream;
 use futures_util::future::BoxFuture;
 use futures_util::stream::{self, BoxStream, StreamExt};
+use holdfast_ledger::planted::{Bug, at_work};
 use openraft::RPCTypes;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
@@ -106,9 +107,10 @@ impl Peer {
         &self,
         method: u8,
         request: VoteRequest<TypeConfig>,
-        option: RPCOption,
+        timeout: Duration,
     ) -> Result<VoteReply, RPCError<TypeConfig>> {
-        let (links, timeout, body) = (&self.links, option.soft_ttl(), format::encode(&VoteMessage::from(&request)));
+        let links = &self.links;
+        let body = format::encode(&VoteMessage::from(&request));
         let failed = |error: LinkError| self.rpc_error(RPCTypes::Vote, error);
         let session = links.session_within(self.target, &self.record, Lane::Control, timeout).await;
         let session = session.map_err(|error| failed(error.into()))?;
@@ -162,9 +164,10 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let (vote, last_log_id) = (request.vote, request.last_log_id.map(LogIdRecord::from));
         let elections = &self.links.elections;
-        // openraft may stop waiting before this request ends.
+        // The next term may begin before this request ends.
         elections.note_response(self.target, "did not respond in time: check its disk and the network".into());
-        let response = self.request_vote(method::VOTE, request, option).await;
+        let timeout = if at_work(Bug::DropLateVotes) { option.soft_ttl() } else { self.links.vote_timeout() };
+        let response = self.request_vote(method::VOTE, request, timeout).await;
         match &response {
             Ok(reply) if reply.granted => elections.note_response(self.target, "granted its vote".into()),
             Ok(reply) if reply.last_log_id > last_log_id => {
@@ -195,7 +198,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         }
         // The peer stores nothing for this request. So the vote in its response, which may be hypothetical, is no
         // floor.
-        Ok(self.request_vote(method::PRE_VOTE, request, option).await?.into())
+        Ok(self.request_vote(method::PRE_VOTE, request, option.soft_ttl()).await?.into())
     }
 
     async fn full_snapshot(

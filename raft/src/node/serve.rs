@@ -131,7 +131,6 @@ async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     let bytes = body.len() as u64;
     let request = message::get_append(body).map_err(malformed)?;
     core.stop_if_diverged(peer, validate::append(&core.context(peer), &request)).map_err(malformed)?;
-    core.links.elections.note_rival(request.vote.leader_id.term);
     core.detector.note_append(Contact { vote: request.vote, at: TypeConfig::now() });
     if !request.entries.is_empty() {
         core.logged_bytes.fetch_add(bytes, Ordering::Relaxed);
@@ -146,7 +145,6 @@ async fn append(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
 async fn vote(core: Arc<Core>, peer: NodeId, connection: ConnectionId, body: Bytes) -> PeerResponse {
     let request: VoteMessage = format::decode(&body).map_err(malformed)?;
     validate::vote(&core.context(peer), request.vote, false).map_err(malformed)?;
-    core.links.elections.note_rival(request.vote.term);
     let mut converted = VoteRequest::from(request);
     if request.leadership_transfer {
         // The message does not name the leader that transfers, but a term has only one.
@@ -178,7 +176,6 @@ async fn attend_standby(core: Arc<Core>, body: Bytes) -> PeerResponse {
 
 async fn transfer_leader(core: Arc<Core>, body: Bytes) -> PeerResponse {
     let request: TransferMessage = format::decode(&body).map_err(malformed)?;
-    core.links.elections.note_transfer(request.from_leader.term);
     core.transfer_ms.store(core.guard.monotonic_ms().max(1), Ordering::Relaxed);
     let response = core.raft.handle_transfer_leader(request.into()).await.map_err(stopped)?;
     let refusal = response.err().map(|error| match error {

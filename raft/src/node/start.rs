@@ -218,8 +218,6 @@ pub(super) async fn stop(core: &Arc<Core>) {
         let _ = TypeConfig::timeout(DRAIN, drained).await;
     }
     core.stop.raise();
-    // The Raft task may wait for a canvass.
-    core.links.elections.note_rival(u64::MAX);
     if let Err(error) = core.raft.shutdown().await {
         tracing::warn!(%error, "replication did not end properly");
     }
