@@ -388,3 +388,22 @@ async fn a_ledger_has_lost_the_history_of_a_store_that_is_ahead_or_contradicts_i
     store.content().is_unavailable = true;
     assert!(lost(earlier.node(0)).await.is_err());
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_replay_that_stops_within_a_segment_of_another_history_fails() {
+    let (one, other) = (founded(without_ticks(), "one").await, founded(without_ticks(), "other").await);
+    let store = Store::default();
+    let archiving = Archiving::start(other.node(0), &store);
+    let backup = one.node(0).backup().await.unwrap();
+    assert_eq!(archiving.back_up().await.holding.index, backup.holding.index);
+    // These share one segment.
+    store.content().is_unavailable = true;
+    let target = put(other.node(0), "a").await.index;
+    put(other.node(0), "b").await;
+    store.content().is_unavailable = false;
+    archiving.write("c").await;
+
+    let (reached, why) = reason(replay(&backup, &store, Until::Index(target)).await);
+    assert!(reached == backup.holding.index && why.contains("has the hash"), "{why}");
+    assert_eq!(replayed(&backup, &store, Until::Index(reached)).await, (reached, backup.holding.state_hash));
+}
