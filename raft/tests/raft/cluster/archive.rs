@@ -17,7 +17,7 @@ use holdfast_raft::archive::{
 };
 use holdfast_raft::backup::Backup;
 use holdfast_raft::disk::SimDisk;
-use holdfast_raft::node::{Node, Start};
+use holdfast_raft::node::{Node, ProblemKind, Start};
 use holdfast_raft::settings::Settings;
 use tokio::task::JoinSet;
 
@@ -406,4 +406,12 @@ async fn a_replay_that_stops_within_a_segment_of_another_history_fails() {
     let (reached, why) = reason(replay(&backup, &store, Until::Index(target)).await);
     assert!(reached == backup.holding.index && why.contains("has the hash"), "{why}");
     assert_eq!(replayed(&backup, &store, Until::Index(reached)).await, (reached, backup.holding.state_hash));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_is_rolled_back_gives_no_backup() {
+    let cluster = founded(without_ticks(), "first").await;
+    cluster.node(0).report_problem(ProblemKind::RolledBack, Some("Nobody can buy.".into()));
+    let error = cluster.node(0).backup().await.map(|backup| backup.holding).unwrap_err();
+    assert!(error.to_string().contains("older than its backups"), "{error}");
 }
