@@ -1,8 +1,8 @@
 //! Applies archived entries to the state of a backup, before it becomes a node.
 //!
 //! A segment is checked before its first entry is applied: its checksum, its cluster, and its link to the last applied
-//! entry. If it fails, an overlapping one may take its place. The state's hash is compared after its last entry.
-//! Membership entries are skipped, because a restored cluster has its own members.
+//! entry. If it fails, an overlapping one may take its place. The state's hash is compared after its last entry,
+//! even if the target is before that. Membership entries are skipped, because a restored cluster has its own members.
 
 use std::time::Duration;
 
@@ -36,6 +36,8 @@ pub struct Replay {
     /// The last position at which the state's hash was compared, or that of the backup.
     verified: Position,
     segments: u64,
+    /// The segment with the first entry beyond the target.
+    unfinished: Option<(SegmentName, Segment)>,
 }
 
 /// The result of a replay.
@@ -77,7 +79,7 @@ impl Replay {
     pub async fn open(disk: SharedDisk, cluster_id: u128, known: Versions) -> Result<Replay, StorageFault> {
         let state = runtime::blocking(move || OfflineState::open(&disk, STATE_DIRECTORY, known)).await?;
         let verified = position(&state);
-        Ok(Replay { state, cluster_id, link: None, verified, segments: 0 })
+        Ok(Replay { state, cluster_id, link: None, verified, segments: 0, unfinished: None })
     }
 
     pub fn state(&self) -> StateSummary {
@@ -89,13 +91,28 @@ impl Replay {
         let (replay, result) = self.apply_all(store, until).await;
         let Replay { verified, segments, .. } = replay;
         let replayed = Replayed { state: replay.state(), verified_index: verified.index, segments };
-        let (mut state, is_kept) = (replay.state, result.is_ok());
-        let released = state.state().store().released();
-        let synced = runtime::blocking(move || if is_kept { state.sync() } else { Ok(()) }).await;
+        let is_kept = result.is_ok();
+        let released = replay.state.state().store().released();
+        let finished = runtime::blocking(move || if is_kept { replay.finish() } else { Ok(None) }).await;
         all_released([released], RELEASE_WAIT).await;
         result?;
-        synced?;
-        Ok(replayed)
+        match finished? {
+            Some(cause) => Err(ReplayError::Incomplete { reached: verified, cause }),
+            None => Ok(replayed),
+        }
+    }
+
+    /// Stores the state. Returns a break if the rest of the last segment shows that the state is wrong. Blocks.
+    fn finish(mut self) -> Result<Option<Break>, StorageFault> {
+        self.state.sync()?;
+        let index = position(&self.state).index;
+        let is_unverified = index > self.verified.index;
+        let Some((name, mut segment)) = self.unfinished.filter(|_| is_unverified) else { return Ok(None) };
+        let Some(recorded) = segment.header.state else { return Ok(None) };
+        segment.entries.retain(|entry| entry.log_id.index() > index);
+        // An entry that cannot be applied may be the reason for the target.
+        let Ok(found) = self.state.hash_after(&segment.entries) else { return Ok(None) };
+        Ok(check_hash(found, recorded.hash).err().map(|reason| Break::Corrupt { segment: name, reason }))
     }
 
     async fn apply_all<S: ArchiveStore>(
@@ -185,6 +202,7 @@ impl Replay {
         for entry in segment.entries.iter().filter(|entry| entry.log_id.index() > start) {
             let (before, index) = (position(&self.state), entry.log_id.index());
             if !until.includes(Position { index, time_ms: segment::time_after(before.time_ms, entry) }) {
+                self.unfinished = Some((name, segment));
                 return Err(Stop::Arrived);
             }
             self.segments += u64::from(before.index == start);
@@ -197,11 +215,8 @@ impl Replay {
         }
         self.link = Some(Link::to(segment.last()));
         let Some(recorded) = segment.header.state.filter(|_| is_checked) else { return Ok(()) };
-        let (found, recorded) = (self.state.state().state_hash(), recorded.hash);
-        if found != recorded {
-            let reason = format!("the state after it has the hash {found:032x}, and should have {recorded:032x}");
-            return Err(Stop::Diverged(self.verified, name, reason));
-        }
+        let found = self.state.state().state_hash();
+        check_hash(found, recorded.hash).map_err(|reason| Stop::Diverged(self.verified, name, reason))?;
         self.verified = position(&self.state);
         Ok(())
     }
@@ -220,6 +235,13 @@ impl Replay {
             false => Err(format!("it does not follow from log entry {}", last.index())),
         }
     }
+}
+
+fn check_hash(found: u128, recorded: u128) -> Result<(), String> {
+    if found != recorded {
+        return Err(format!("the state after it has the hash {found:032x}, and should have {recorded:032x}"));
+    }
+    Ok(())
 }
 
 fn position(state: &OfflineState) -> Position {

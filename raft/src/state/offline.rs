@@ -51,6 +51,17 @@ impl OfflineState {
 
     /// Applies the next entry. The membership stays as it is. Blocks.
     pub fn apply(&mut self, entry: &Entry) -> Result<(), StorageFault> {
+        self.apply_in_memory(entry)?;
+        if self.state.store().active_bytes() >= FLUSH_BYTES { self.flush() } else { Ok(()) }
+    }
+
+    /// Returns the hash that the state would have after the next entries, and writes nothing. Blocks.
+    pub fn hash_after(mut self, entries: &[Entry]) -> Result<u128, StorageFault> {
+        entries.iter().try_for_each(|entry| self.apply_in_memory(entry))?;
+        Ok(self.state.state_hash())
+    }
+
+    fn apply_in_memory(&mut self, entry: &Entry) -> Result<(), StorageFault> {
         if let EntryPayload::Normal(payload) = &entry.payload {
             let index = entry.log_id.index();
             let batch = decode_batch(self.known, index, &payload.0)?;
@@ -61,7 +72,7 @@ impl OfflineState {
             version::check("the cluster", self.state.meta().version, self.known)?;
         }
         self.mark.last_applied = Some(entry.log_id);
-        if self.state.store().active_bytes() >= FLUSH_BYTES { self.flush() } else { Ok(()) }
+        Ok(())
     }
 
     /// Writes the changed rows together with their position. Blocks.
