@@ -35,6 +35,8 @@ pub enum BackupError {
     Unavailable(#[from] Unavailable),
     #[error("nothing is applied here yet: there is nothing to back up")]
     Nothing,
+    #[error("this node's data directory is older than its backups: see `holdfast cluster status`")]
+    RolledBack,
     #[error("no snapshot was made in time")]
     TimedOut,
     #[error(transparent)]
@@ -107,6 +109,10 @@ impl Node {
 
 async fn take(core: &Core) -> Result<Backup, BackupError> {
     core.check_running()?;
+    // The store would prefer this backup to the history that the node has lost.
+    if core.is_rolled_back() {
+        return Err(BackupError::RolledBack);
+    }
     let applied = core.state()?.applied_log_id().ok_or(BackupError::Nothing)?;
     let mut metrics = core.raft.metrics();
     let made = async {

@@ -68,7 +68,7 @@ impl Core {
     }
 
     /// Returns whether the node's owner has found that it lacks committed writes.
-    pub(super) fn is_rolled_back(&self) -> bool {
+    pub(crate) fn is_rolled_back(&self) -> bool {
         self.reported.lock().expect("no holder of this panics").iter().any(|it| it.kind == ProblemKind::RolledBack)
     }
 
