@@ -75,7 +75,7 @@ fn api(app: &App) -> Router {
     openapi::describe_with(routes);
     let routes = routes();
     let bodiless = Bodiless::of(routes.endpoints());
-    for (method, route, rules) in routes.declarations() {
+    for (method, route, rules, _) in routes.declarations() {
         RequestMetrics::begin(middleware::known(&method), &route);
         app.routes.declare(method, &route, rules);
     }

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 use utoipa::ToSchema;
 
 use super::body::JsonBody;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Members, unknown_members};
+use crate::wire::fields::{Members, known_members, unknown_members};
 
 /// A JSON object whose members keep their text, so that no amount becomes a float.
 pub type RawObject = BTreeMap<String, Box<RawValue>>;
@@ -28,26 +28,27 @@ pub fn keep_omitted(change: &mut RawObject, saved: &RawValue) {
 
 impl JsonBody {
     /// Returns the body with all members of `Body`, taking those that it omits from the entity's view.
-    pub fn over<Body: Members, View: Serialize + ToSchema>(&self, saved: &View) -> JsonBody {
+    pub fn over<'a, Body: Deserialize<'a> + Members, View: Serialize + ToSchema>(&self, saved: &View) -> JsonBody {
         self.edited(|change| keep_omitted(change, &raw(saved))).without_read_only::<Body, View>()
     }
 
     /// Rejects a member that neither `Body` nor the view has, before the entity is read.
-    pub fn check_members<Body: Members, View: ToSchema>(&self) -> Result<(), ApiError> {
+    pub fn check_members<'a, Body: Deserialize<'a> + Members, View: ToSchema>(&self) -> Result<(), ApiError> {
         let unknown = unknown_members::<Body>(self.edited(|_| ()).without_read_only::<Body, View>().bytes());
         if unknown.is_empty() { Ok(()) } else { Err(unknown.into_error()) }
     }
 
     /// Returns the body without the members that only the entity's view has.
-    pub fn without_read_only<Body: Members, View: ToSchema>(self) -> JsonBody {
+    pub fn without_read_only<'a, Body: Deserialize<'a> + Members, View: ToSchema>(self) -> JsonBody {
         if unknown_members::<Body>(self.bytes()).is_empty() {
             return self;
         }
         let mut parts = Vec::new();
         View::schemas(&mut parts);
         let (view, parts) = (serde_json::json!(View::schema()), serde_json::json!(BTreeMap::from_iter(parts)));
+        let known = known_members::<Body>();
         self.edited(|change| {
-            change.retain(|name, _| Body::KNOWN.contains(&name.as_str()) || !has_member(&view, &parts, name))
+            change.retain(|name, _| known.contains(&name.as_str()) || !has_member(&view, &parts, name))
         })
     }
 

@@ -1,4 +1,4 @@
-//! Registers a handler together with its description, its scope and its class for load shedding.
+//! Registers a handler together with its description, its error codes, its scope and its class for load shedding.
 
 use axum::Router;
 use axum::routing::MethodRouter;
@@ -35,6 +35,15 @@ pub struct Endpoint {
     pub operation: fn() -> Operation,
     tags: fn() -> Vec<&'static str>,
     schemas: fn(&mut Vec<(String, RefOr<Schema>)>),
+    notes: RouteNotes,
+}
+
+/// What the OpenAPI document says about a route, beyond what its handler's types show.
+#[derive(Clone, Default)]
+pub struct RouteNotes {
+    pub errors: Vec<&'static str>,
+    pub takes_if_match: bool,
+    pub has_long_pages: bool,
 }
 
 impl Endpoint {
@@ -46,7 +55,8 @@ impl Endpoint {
     {
         let Ok([method]) = <[HttpMethod; 1]>::try_from(P::methods()) else { panic!("a handler has one method") };
         let router = axum::routing::on(method.to_method_filter(), handler);
-        Endpoint { path: P::path(), method, router, operation: P::operation, tags: P::tags, schemas: P::schemas }
+        let notes = RouteNotes::default();
+        Endpoint { path: P::path(), method, router, operation: P::operation, tags: P::tags, schemas: P::schemas, notes }
     }
 
     pub fn method(&self) -> Method {
@@ -63,8 +73,8 @@ impl Endpoint {
     }
 }
 
-/// The method, path and rules of each route.
-pub type Declarations = Vec<(Method, String, RouteRules)>;
+/// The method, path, rules and notes of each route.
+pub type Declarations = Vec<(Method, String, RouteRules, RouteNotes)>;
 
 /// Routes of the API.
 #[derive(Default)]
@@ -89,6 +99,25 @@ impl ApiRoutes {
         self
     }
 
+    /// Adds error codes to the last route. A string may hold several, separated by spaces. The general codes, and those
+    /// for a missing entity in the path, need no declaration.
+    pub fn errors(mut self, codes: &[&'static str]) -> ApiRoutes {
+        self.last_notes().errors.extend(codes);
+        self
+    }
+
+    /// States that the last route changes one entity that has an entity tag, so that `If-Match` can match.
+    pub fn takes_if_match(mut self) -> ApiRoutes {
+        self.last_notes().takes_if_match = true;
+        self
+    }
+
+    /// States that the handler of the last route takes a `LongListing`.
+    pub fn long_pages(mut self) -> ApiRoutes {
+        self.last_notes().has_long_pages = true;
+        self
+    }
+
     pub fn merge(mut self, other: ApiRoutes) -> ApiRoutes {
         self.0.extend(other.0);
         self
@@ -99,7 +128,7 @@ impl ApiRoutes {
     }
 
     pub fn declarations(&self) -> Declarations {
-        self.0.iter().map(|(endpoint, rules)| (endpoint.method(), endpoint.path.clone(), *rules)).collect()
+        self.0.iter().map(|(it, rules)| (it.method(), it.path.clone(), *rules, it.notes.clone())).collect()
     }
 
     pub fn into_router(self) -> Router<App> {
@@ -116,6 +145,10 @@ impl ApiRoutes {
             described.routes((schemas, paths, it.router))
         };
         self.0.into_iter().fold(OpenApiRouter::new(), add).into_openapi()
+    }
+
+    fn last_notes(&mut self) -> &mut RouteNotes {
+        &mut self.0.last_mut().expect("a route comes first").0.notes
     }
 
     fn last(&mut self) -> &mut RouteRules {

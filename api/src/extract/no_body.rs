@@ -31,9 +31,7 @@ struct Operation {
 #[derive(Deserialize)]
 struct Empty {}
 
-impl Members for Empty {
-    const KNOWN: &'static [&'static str] = &[];
-}
+impl Members for Empty {}
 
 impl Bodiless {
     pub fn of<'a>(endpoints: impl Iterator<Item = &'a Endpoint>) -> Bodiless {

@@ -22,7 +22,7 @@ use http::header;
 use serde_json::{Map, Value, json};
 
 use crate::app::App;
-use crate::extract::declared::{ApiRoutes, Declarations, Load, Need, routes};
+use crate::extract::declared::{ApiRoutes, Declarations, Load, Need, RouteNotes, routes};
 use crate::extract::session;
 use crate::wire::error::FieldError;
 use crate::wire::shapes::Problem;
@@ -129,18 +129,25 @@ fn complete(document: &mut Value, declared: &Declarations) {
         .collect::<Map<_, _>>()
         .into();
     let mut shared = Map::new();
-    for (method, path, rules) in declared {
+    for (method, path, rules, notes) in declared {
         let method = method.as_str().to_lowercase();
-        complete_operation(&method, path, rules.need, &mut document["paths"][path][&method], &mut shared);
+        complete_operation(&method, path, rules.need, notes, &mut document["paths"][path][&method], &mut shared);
     }
     document["components"]["responses"] = Value::Object(shared);
     requests::complete_schemas(document);
 }
 
 /// Completes one operation. Responses that many operations have go to `shared`, and the operation refers to them.
-fn complete_operation(method: &str, path: &str, need: Need, operation: &mut Value, shared: &mut Map<String, Value>) {
+fn complete_operation(
+    method: &str,
+    path: &str,
+    need: Need,
+    notes: &RouteNotes,
+    operation: &mut Value,
+    shared: &mut Map<String, Value>,
+) {
     operation["operationId"] = json!(operation_id(method, path));
-    operation["x-error-codes"] = json!(error_codes::of_operation(method, path));
+    operation["x-error-codes"] = json!(error_codes::of_operation(path, &notes.errors));
     describe(operation);
     name_parts(path, operation);
     let takes_key = takes_header(operation, "Idempotency-Key");
@@ -152,7 +159,7 @@ fn complete_operation(method: &str, path: &str, need: Need, operation: &mut Valu
     }
     let mut failures = common_failures(method, path, operation);
     // An `If-Match` that cannot match still gets its 412.
-    requests::complete_parameters(method, path, operation);
+    requests::complete_parameters(notes, operation);
     let responses = member(operation, "responses");
     failures.retain(|(status, _)| responses.get(*status).is_none());
     for (status, description) in &failures {

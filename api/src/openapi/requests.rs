@@ -6,49 +6,21 @@ use std::collections::BTreeSet;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use serde_json::{Value, json};
 
+use crate::extract::declared::RouteNotes;
 use crate::extract::paging::LONG_PAGE_ROWS_MAX;
 use crate::extract::{PARAMETER_CHARACTERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES};
 
 const SCHEMAS: &str = "#/components/schemas/";
-/// The lists whose pages may have [`LONG_PAGE_ROWS_MAX`] rows.
-const LONG_LISTS: &[&str] = &[
-    "/api/operator/orders",
-    "/api/operator/users",
-    "/api/shows/{id}/orders",
-    "/api/shows/{id}/gates",
-    "/api/orders",
-    "/api/shows/{id}/dates",
-    "/api/shows/{id}/tickets",
-    "/api/tickets",
-    "/api/shows/{id}/door-list",
-    "/api/shows/{id}/guests",
-];
 /// The request bodies whose times need an offset, because they are not times at a venue.
 const WITHOUT_VENUE: [&str; 2] = ["NewRoom", "OfflineScan"];
 
-/// Returns whether an operation changes one entity that has an entity tag, so that `If-Match` can match.
-pub fn can_match(method: &str, path: &str) -> bool {
-    let parts: Vec<&str> = path.split('/').skip(2).collect();
-    match (method, parts.as_slice()) {
-        ("get", _) | ("delete", ["tickets", "{id}", "admit"]) | (_, ["operator", "users", _, "organiser"]) => false,
-        (_, ["tickets" | "orders" | "refund-requests", "{id}", ..] | ["payments"]) => true,
-        (_, ["shows", "{id}"] | ["shows", "{id}", "cancel" | "messages" | "move" | "picture" | "publish"]) => true,
-        (_, ["operator", "orders" | "payments" | "suspended-shows" | "users", "{id}", ..]) => true,
-        (_, ["services", "payments", "{id}", _]) => true,
-        (_, ["users", "claim-operator" | "me" | "verify"] | ["users", "guest", "claim"]) => true,
-        (_, ["users", "me", "email" | "guest-orders" | "password" | "verification"]) => true,
-        (_, ["users", "reset", "confirm"]) => true,
-        _ => false,
-    }
-}
-
 /// States the bounds of an operation's query parameters, and offers `If-Match` only where a tag can match.
-pub fn complete_parameters(method: &str, path: &str, operation: &mut Value) {
+pub fn complete_parameters(notes: &RouteNotes, operation: &mut Value) {
     let Some(parameters) = operation.get_mut("parameters").and_then(Value::as_array_mut) else { return };
-    parameters.retain(|parameter| parameter["name"] != "If-Match" || can_match(method, path));
+    parameters.retain(|parameter| parameter["name"] != "If-Match" || notes.takes_if_match);
     for parameter in parameters.iter_mut().filter(|parameter| parameter["in"] == "query") {
         if parameter["name"] == "limit" {
-            let max = if LONG_LISTS.contains(&path) { LONG_PAGE_ROWS_MAX } else { PAGE_ROWS_MAX };
+            let max = if notes.has_long_pages { LONG_PAGE_ROWS_MAX } else { PAGE_ROWS_MAX };
             parameter["schema"] = json!({"type": "integer", "minimum": 1, "maximum": max});
         } else if parameter["schema"]["type"] == "string" && parameter["schema"].get("maxLength").is_none() {
             let is_search = SEARCHES.iter().any(|name| parameter["name"] == *name);

@@ -63,9 +63,7 @@ struct ChangeBody {
     relays_events: Option<bool>,
 }
 
-impl Members for ChangeBody {
-    const KNOWN: &'static [&'static str] = &["provider", "relaysEvents"];
-}
+impl Members for ChangeBody {}
 
 /// `PUT /api/operator/deployment`: switches back to a less real provider, or stops relaying to a broker. First stop the
 /// processes that have the old settings, or they record them again. Requires cluster version 6.

@@ -47,9 +47,7 @@ pub struct CeilingBody {
     passes_per_second: u32,
 }
 
-impl Members for CeilingBody {
-    const KNOWN: &'static [&'static str] = &["passesPerSecond"];
-}
+impl Members for CeilingBody {}
 
 fn ceiling_response(seen: Reading<RoomCeiling>) -> Response {
     let source = match seen.value.source {

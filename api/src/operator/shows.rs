@@ -64,9 +64,7 @@ pub struct PolicyView {
     sellers: Option<SellersName>,
 }
 
-impl Members for PolicyView {
-    const KNOWN: &'static [&'static str] = &["approvalRequired", "showsPerOrganiserMax", "sellers"];
-}
+impl Members for PolicyView {}
 
 fn policy_of(state: &Ledger) -> Result<(ShowPolicy, Sellers), StoreError> {
     Ok((state.meta().shows.policy, state.sellers()?))
@@ -128,9 +126,7 @@ pub struct OrganiserView {
     shows: u32,
 }
 
-impl Members for OrganiserView {
-    const KNOWN: &'static [&'static str] = &["approved", "showsMax", "shows"];
-}
+impl Members for OrganiserView {}
 
 fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<Organiser>, StoreError> {
     query::user(state, user)?.map(|_| query::organiser(state, user)).transpose()

@@ -168,9 +168,7 @@ struct RolesBody {
     roles: Vec<String>,
 }
 
-impl Members for RolesBody {
-    const KNOWN: &'static [&'static str] = &["roles"];
-}
+impl Members for RolesBody {}
 
 /// `PUT /api/operator/users/:id/roles`: sets the roles and ends the account's sessions.
 #[utoipa::path(
@@ -206,9 +204,7 @@ struct EmailBody<'a> {
     email: Raw<'a>,
 }
 
-impl Members for EmailBody<'_> {
-    const KNOWN: &'static [&'static str] = &["email"];
-}
+impl Members for EmailBody<'_> {}
 
 /// `PUT /api/operator/users/:id/email`: corrects an email address that its user has mistyped. Their tickets are sent
 /// to it, with new codes unless an account had verified the old address. An account can then have a link sent to it, to

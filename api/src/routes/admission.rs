@@ -23,6 +23,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency};
 use crate::routes::charge_back::is_charged_back;
+use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -31,8 +32,12 @@ use crate::wire::shapes::{EntityId, IdempotencyParam, Problem, Time};
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(admit), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["admission_not_found already_admitted order_not_found sent_by_seller show_cancelled"])
+        .errors(&["ticket_exchanged ticket_listed ticket_resold ticket_transferred", ENDED_ORDERS])
         .original()
         .route(routes!(undo), Need::Sell, Load::Exempt)
+        .errors(&["not_admitted too_many_undos"])
         .original()
 }
 
@@ -54,9 +59,7 @@ struct AdmitBody<'a> {
     issue: Raw<'a>,
 }
 
-impl Members for AdmitBody<'_> {
-    const KNOWN: &'static [&'static str] = &["orderId", "gate", "issue"];
-}
+impl Members for AdmitBody<'_> {}
 
 impl AdmitBody<'_> {
     fn read(&self) -> Result<(OrderId, u32, String), ApiError> {

@@ -26,11 +26,11 @@ use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(bookings), Need::Read, Load::Exempt).route(
-        routes!(booking_totals),
-        Need::Read,
-        Load::Exempt,
-    )
+    ApiRoutes::default()
+        .route(routes!(bookings), Need::Read, Load::Exempt)
+        .errors(&["sales_not_recorded"])
+        .route(routes!(booking_totals), Need::Read, Load::Exempt)
+        .errors(&["sales_not_recorded"])
 }
 
 #[derive(Deserialize, IntoParams)]

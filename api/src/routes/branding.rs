@@ -32,6 +32,7 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(show), Need::SignIn, Load::Exempt)
         .route(routes!(logo), Need::SignIn, Load::Exempt)
+        .errors(&["file_not_found"])
         .route(routes!(set), Need::SignIn, Load::Exempt)
         .route(routes!(set_logo), Need::SignIn, Load::Exempt)
         .route(routes!(remove_logo), Need::SignIn, Load::Exempt)
@@ -162,9 +163,7 @@ struct BrandingBody<'a> {
     languages: Raw<'a>,
 }
 
-impl Members for BrandingBody<'_> {
-    const KNOWN: &'static [&'static str] = &["name", "colour", "languages"];
-}
+impl Members for BrandingBody<'_> {}
 
 /// `PUT /api/operator/branding`: sets the shop's name, colour and languages.
 #[utoipa::path(

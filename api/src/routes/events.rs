@@ -30,7 +30,7 @@ use crate::wire::headers::json as json_response;
 use crate::wire::shapes::Problem;
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(feed), Need::SignIn, Load::Exempt)
+    ApiRoutes::default().route(routes!(feed), Need::SignIn, Load::Exempt).errors(&["events_trimmed"])
 }
 
 /// A caller who may read all events: an operator, or a service.

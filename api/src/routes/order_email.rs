@@ -35,6 +35,8 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(show), Need::Read, Load::Exempt)
         .route(routes!(correct), Need::SignIn, Load::Exempt)
+        .takes_if_match()
+        .errors(&["not_a_guest order_cancelled order_expired payment_in_progress too_many_requests"])
         .route(routes!(withhold), Need::SignIn, Load::Exempt)
 }
 
@@ -76,7 +78,7 @@ struct OrderEmailChange<'a> {
 }
 
 impl Members for OrderEmailChange<'_> {
-    const KNOWN: &'static [&'static str] = &["email", "withheld"];
+    const READ_ONLY: &'static [&'static str] = &["withheld"];
 }
 
 /// `PUT /api/orders/:id/email`: corrects the address of one of a guest's orders. Its tickets are sent there with new

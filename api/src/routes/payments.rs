@@ -39,6 +39,7 @@ use crate::model::payments::{NextAction, PaymentView};
 use crate::routes::orders::{self};
 use crate::routes::users;
 use crate::wire::cards;
+use crate::wire::error::code_groups::ENDED_ORDERS;
 use crate::wire::error::{ApiError, payment_refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
@@ -65,9 +66,7 @@ struct PayBody<'a> {
     order_id: Raw<'a>,
 }
 
-impl Members for PayBody<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "orderId", "email"];
-}
+impl Members for PayBody<'_> {}
 
 impl<'a> PaymentView<'a> {
     pub(super) fn for_payer(id: PaymentId, payment: &'a Payment, order: &Order, attempts_left: u32) -> PaymentView<'a> {
@@ -170,6 +169,9 @@ fn decision(payment: &Payment, order: &Order) -> Decision {
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(pay), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["attempts_used_up email_required order_not_found payment_declined sale_suspended seller_banned"])
+        .errors(&["show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
         .original()
         .route(routes!(show), Need::Read, Load::Exempt)
         .original()

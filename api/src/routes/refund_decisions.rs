@@ -32,7 +32,11 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list), Need::SellOrRead, Load::Exempt)
         .route(routes!(grant), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["not_refundable order_not_found refund_failed refund_not_asked ticket_transferred"])
         .route(routes!(refuse), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["operator_decides order_not_found refund_not_asked"])
 }
 
 struct Requested {

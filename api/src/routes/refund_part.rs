@@ -24,9 +24,7 @@ pub struct RefundBody<'a> {
     amount: Raw<'a>,
 }
 
-impl Members for RefundBody<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketIds", "amount"];
-}
+impl Members for RefundBody<'_> {}
 
 impl RefundBody<'_> {
     /// A member that is `null` or empty is rejected, because leaving it out refunds everything.

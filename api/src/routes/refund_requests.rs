@@ -29,7 +29,12 @@ use crate::wire::headers::marked;
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(ask), Need::Buy, Load::Exempt).original()
+    ApiRoutes::default()
+        .route(routes!(ask), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["already_refunded not_refundable order_refunded refund_asked refund_deadline_passed refund_failed"])
+        .errors(&["refund_refused ticket_not_found ticket_resold ticket_transferred too_many_requests"])
+        .original()
 }
 
 /// The reason for a request, or for its refusal.
@@ -42,9 +47,7 @@ pub struct ReasonBody<'a> {
     reason: Raw<'a>,
 }
 
-impl Members for ReasonBody<'_> {
-    const KNOWN: &'static [&'static str] = &["reason"];
-}
+impl Members for ReasonBody<'_> {}
 
 impl ReasonBody<'_> {
     /// Returns the reason; empty if there is none.
@@ -87,9 +90,7 @@ struct RequestBody<'a> {
     ticket_ids: Raw<'a>,
 }
 
-impl Members for RequestBody<'_> {
-    const KNOWN: &'static [&'static str] = &["reason", "ticketIds"];
-}
+impl Members for RequestBody<'_> {}
 
 /// Reads the member `ticketIds`, if it is there.
 pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {

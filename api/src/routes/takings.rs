@@ -39,12 +39,18 @@ const SINCE_DAYS_MAX: u64 = 32;
 pub fn routes() -> ApiRoutes {
     let of_sellers = ApiRoutes::default()
         .route(routes!(totals), Need::Read, Load::Exempt)
+        .errors(&["sales_not_recorded"])
         .route(routes!(by_show), Need::Read, Load::Exempt)
-        .route(routes!(by_day), Need::Read, Load::Exempt);
+        .errors(&["sales_not_recorded"])
+        .route(routes!(by_day), Need::Read, Load::Exempt)
+        .errors(&["sales_not_recorded"]);
     of_sellers
         .route(routes!(of_show), Need::SellOrRead, Load::Exempt)
+        .errors(&["sales_not_recorded"])
         .route(routes!(by_hour), Need::SellOrRead, Load::Exempt)
+        .errors(&["sales_not_recorded"])
         .route(routes!(of_shop), Need::SignIn, Load::Exempt)
+        .errors(&["sales_not_recorded"])
 }
 
 impl TakingsView {

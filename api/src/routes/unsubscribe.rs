@@ -73,9 +73,7 @@ struct Unsubscription {
     token: String,
 }
 
-impl Members for Unsubscription {
-    const KNOWN: &'static [&'static str] = &["token"];
-}
+impl Members for Unsubscription {}
 
 /// `POST /api/watches/unsubscribe`: ends the watch that the link of an email about a price names. It needs no session,
 /// and a repeated request changes nothing. Requires cluster version 7.

@@ -32,7 +32,13 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(show), Need::Read, Load::Exempt)
         .route(routes!(join), Need::Buy, Load::Begin)
+        .takes_if_match()
+        .errors(&["cooling_down line_closed line_full managed_by_show outbox_full own_ticket sale_ended"])
+        .errors(&["seller_banned show_cancelled ticket_available ticket_reserved_by_you ticket_sold"])
+        .errors(&["ticket_withdrawn too_many_locks_from_address too_many_places"])
         .route(routes!(leave), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["place_not_found"])
         .route(routes!(list), Need::Read, Load::Exempt)
 }
 

@@ -23,7 +23,10 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(show), Need::Read, Load::Exempt)
         .route(routes!(watch), Need::Buy, Load::Begin)
+        .takes_if_match()
+        .errors(&["managed_by_show own_ticket ticket_sold ticket_withdrawn too_many_watchers too_many_watches"])
         .route(routes!(unwatch), Need::Buy, Load::Exempt)
+        .takes_if_match()
         .route(routes!(list), Need::Read, Load::Exempt)
 }
 

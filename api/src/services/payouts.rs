@@ -145,9 +145,7 @@ struct ReportBody {
     report: Box<PayoutReport>,
 }
 
-impl Members for ReportBody {
-    const KNOWN: &'static [&'static str] = &["provider", "report"];
-}
+impl Members for ReportBody {}
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = PayoutReported)]

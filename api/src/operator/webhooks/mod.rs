@@ -80,9 +80,7 @@ struct WebhookBody<'a> {
     new_secret: bool,
 }
 
-impl Members for WebhookBody<'_> {
-    const KNOWN: &'static [&'static str] = &["url", "eventTypes", "newSecret"];
-}
+impl Members for WebhookBody<'_> {}
 
 impl WebhookBody<'_> {
     /// Returns the URL and the event types.

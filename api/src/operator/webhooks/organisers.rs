@@ -29,7 +29,9 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list_own), Need::SignIn, Load::Exempt)
         .route(routes!(create_own), Need::SignIn, Load::Exempt)
+        .errors(&["seller_not_approved too_many_webhooks"])
         .route(routes!(change_own), Need::SignIn, Load::Exempt)
+        .errors(&["seller_not_approved"])
         .route(routes!(remove_own), Need::SignIn, Load::Exempt)
 }
 

@@ -125,9 +125,7 @@ pub struct RelistBody<'a> {
     ticket_ids: Raw<'a>,
 }
 
-impl Members for RelistBody<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketIds"];
-}
+impl Members for RelistBody<'_> {}
 
 /// `POST /api/shows/:id/orders/:orderId/relist`: puts refunded seats on sale again. A seat whose refund is in
 /// progress follows when the money has arrived. For the organiser and managers. Requires cluster version 7.
@@ -163,9 +161,7 @@ pub struct BuyerEmailBody<'a> {
     email: Raw<'a>,
 }
 
-impl Members for BuyerEmailBody<'_> {
-    const KNOWN: &'static [&'static str] = &["email"];
-}
+impl Members for BuyerEmailBody<'_> {}
 
 /// `PUT /api/shows/:id/orders/:orderId/email`: sets or corrects the address of an order that was bought as a guest, also
 /// after an account has received it, and sends its tickets there. A correction replaces the codes, and the old address

@@ -31,9 +31,7 @@ pub struct NameBody<'a> {
     name: Raw<'a>,
 }
 
-impl Members for NameBody<'_> {
-    const KNOWN: &'static [&'static str] = &["name"];
-}
+impl Members for NameBody<'_> {}
 
 /// Reads the member `name`, which may be empty.
 pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {

@@ -34,9 +34,7 @@ pub struct ExchangeBody<'a> {
     to: Raw<'a>,
 }
 
-impl Members for ExchangeBody<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketIds", "to"];
-}
+impl Members for ExchangeBody<'_> {}
 
 /// The new tickets: either `ticketIds` or `categoryId`.
 #[derive(Deserialize, ToSchema)]
@@ -57,9 +55,7 @@ struct TargetBody<'a> {
     category_id: Raw<'a>,
 }
 
-impl Members for TargetBody<'_> {
-    const KNOWN: &'static [&'static str] = &["showId", "ticketIds", "categoryId"];
-}
+impl Members for TargetBody<'_> {}
 
 impl TargetBody<'_> {
     fn read(&self, quantity: usize, errors: &mut FieldErrors) -> Option<(ShowId, ExchangeStock)> {

@@ -67,10 +67,7 @@ pub struct IssueBody<'a> {
     email: Raw<'a>,
 }
 
-impl Members for IssueBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["quantity", "categoryId", "ticketIds", "priceName", "price", "parts", "method", "name", "email"];
-}
+impl Members for IssueBody<'_> {}
 
 /// Issued tickets at one price. The members are those of the order itself.
 #[derive(Deserialize, ToSchema)]
@@ -94,9 +91,7 @@ struct PartBody<'a> {
     price: Raw<'a>,
 }
 
-impl Members for PartBody<'_> {
-    const KNOWN: &'static [&'static str] = &["quantity", "categoryId", "ticketIds", "priceName", "price"];
-}
+impl Members for PartBody<'_> {}
 
 fn read_part(part: PartBody, errors: &mut FieldErrors) -> Option<Vec<IssueItem>> {
     let price_name = errors.optional(part.price_name, fields::text, "priceName", "Must be a string").map(String::from);

@@ -10,21 +10,41 @@ mod totals;
 mod view;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
+use crate::wire::error::code_groups::{OUT_OF_STOCK, REFUNDS};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(issue::issue_tickets), Need::Sell, Load::Exempt)
+        .errors(&["all_held category_not_found counter_price_changed line_closed managed_by_show no_adjacent_seats"])
+        .errors(&["outbox_full price_not_available sale_suspended seller_banned show_cancelled show_not_published"])
+        .errors(&["sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold"])
         .route(routes!(totals::box_office_totals), Need::Sell, Load::Exempt)
         .route(routes!(orders::show_orders), Need::Sell, Load::Exempt)
+        .long_pages()
         .route(routes!(orders::show_order), Need::Sell, Load::Exempt)
         .route(routes!(orders::issued_tickets), Need::Sell, Load::Exempt)
+        .errors(&["order_not_issued"])
         .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
+        .errors(&[REFUNDS])
         .route(routes!(exchange::exchange_tickets), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["all_held category_not_found charge_disputed charge_not_captured line_closed managed_by_show"])
+        .errors(&["no_adjacent_seats other_production outbox_full refunded_in_order resale_not_ready sale_ended"])
+        .errors(&["sale_suspended seller_banned show_cancelled show_not_published sold_out ticket_admitted"])
+        .errors(&["ticket_exchanged ticket_listed ticket_not_found ticket_offered ticket_refunded ticket_reserved"])
+        .errors(&["ticket_sold ticket_transferred too_many_exchanges", OUT_OF_STOCK])
         .route(routes!(actions::record_repaid), Need::Sell, Load::Exempt)
         .route(routes!(actions::record_unpaid), Need::Sell, Load::Exempt)
+        .errors(&["not_on_invoice"])
         .route(routes!(actions::withdraw_repayments), Need::Sell, Load::Exempt)
+        .takes_if_match()
         .route(routes!(actions::relist_refunded), Need::Sell, Load::Exempt)
+        .errors(&["seller_not_approved show_cancelled ticket_not_found ticket_not_withdrawn"])
         .route(routes!(actions::correct_buyer_email), Need::Sell, Load::Exempt)
+        .errors(&["address_not_correctable user_not_found"])
         .route(routes!(actions::resend_order), Need::Sell, Load::Exempt)
+        .errors(&["email_required user_not_found"])
         .route(routes!(buyer_name::set_buyer_name), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["order_cancelled order_expired show_not_found"])
 }

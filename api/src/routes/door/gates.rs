@@ -35,9 +35,7 @@ pub struct GateBody<'a> {
     name: Raw<'a>,
 }
 
-impl Members for GateBody<'_> {
-    const KNOWN: &'static [&'static str] = &["name"];
-}
+impl Members for GateBody<'_> {}
 
 /// A gate of a show.
 #[derive(Serialize, ToSchema)]

@@ -14,17 +14,30 @@ mod view;
 pub use lists::named_order;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
+use crate::wire::error::code_groups::GATES;
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(gates::list), Need::Sell, Load::Exempt)
+        .long_pages()
         .route(routes!(gates::create), Need::Sell, Load::Exempt)
+        .errors(&["gate_not_found too_many_gates"])
         .route(routes!(gates::revoke), Need::Sell, Load::Exempt)
+        .errors(&["gate_not_found"])
         .route(routes!(lists::door), Need::SellOrRead, Load::Exempt)
+        .errors(&[GATES])
         .route(routes!(lists::door_list), Need::Sell, Load::Exempt)
+        .long_pages()
+        .errors(&[GATES])
         .route(routes!(lists::guests), Need::Sell, Load::Exempt)
+        .long_pages()
+        .errors(&[GATES])
         .route(routes!(scans::scan), Need::Sell, Load::Exempt)
+        .errors(&[GATES])
         .route(routes!(scans::undo), Need::Sell, Load::Exempt)
+        .errors(&["not_admitted other_show ticket_not_found too_many_undos", GATES])
         .route(routes!(offline::upload), Need::Sell, Load::Exempt)
+        .errors(&[GATES])
         .route(routes!(offline::conflicts), Need::Sell, Load::Exempt)
+        .errors(&[GATES])
 }

@@ -37,9 +37,7 @@ pub struct UploadBody<'a> {
     scans: Raw<'a>,
 }
 
-impl Members for UploadBody<'_> {
-    const KNOWN: &'static [&'static str] = &["scans"];
-}
+impl Members for UploadBody<'_> {}
 
 /// A scan of a code that was on the door's list.
 #[derive(Deserialize, ToSchema)]
@@ -64,9 +62,7 @@ struct OfflineScanBody<'a> {
     scanned_at: Raw<'a>,
 }
 
-impl Members for OfflineScanBody<'_> {
-    const KNOWN: &'static [&'static str] = &["scanId", "ticketId", "orderId", "issue", "scannedAt"];
-}
+impl Members for OfflineScanBody<'_> {}
 
 fn read_scan(sent: OfflineScanBody, errors: &mut FieldErrors) -> Option<OfflineScan> {
     let id = scan_id(errors, sent.scan_id);

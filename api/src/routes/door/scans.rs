@@ -74,9 +74,7 @@ pub struct ScanBody<'a> {
     any_day: Raw<'a>,
 }
 
-impl Members for ScanBody<'_> {
-    const KNOWN: &'static [&'static str] = &["scanId", "code", "ticketId", "orderId", "issue", "anyDay"];
-}
+impl Members for ScanBody<'_> {}
 
 enum Shown {
     Text(String),
@@ -222,9 +220,7 @@ pub struct UndoBody<'a> {
     scan_id: Raw<'a>,
 }
 
-impl Members for UndoBody<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketId", "scanId"];
-}
+impl Members for UndoBody<'_> {}
 
 impl UndoBody<'_> {
     fn read(&self) -> Result<(TicketId, Option<u64>), ApiError> {

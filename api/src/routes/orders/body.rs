@@ -47,10 +47,7 @@ pub struct PlaceBody<'a> {
     code: Raw<'a>,
 }
 
-impl Members for PlaceBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["ticketId", "price", "max_price", "maxPrice", "version", "priceName", "tickets", "code"];
-}
+impl Members for PlaceBody<'_> {}
 
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewOrderLine)]
@@ -73,9 +70,7 @@ struct PlaceLine<'a> {
     price_name: Raw<'a>,
 }
 
-impl Members for PlaceLine<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketId", "price", "max_price", "maxPrice", "version", "priceName"];
-}
+impl Members for PlaceLine<'_> {}
 
 impl PlaceLine<'_> {
     /// Parses one element of `tickets`.

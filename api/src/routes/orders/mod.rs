@@ -29,6 +29,7 @@ use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::price_codes;
 use crate::wire::error::ApiError;
+use crate::wire::error::code_groups::{ENDED_ORDERS, LOCKS, PASSES};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
@@ -36,12 +37,20 @@ use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Prob
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list), Need::Read, Load::Exempt)
+        .long_pages()
         .route(routes!(place), Need::Buy, Load::Begin)
+        .errors(&["all_held currencies_differ managed_by_show price_changed price_not_available resale_forbidden"])
+        .errors(&["show_not_found ticket_not_found ticket_reserved ticket_reserved_by_you ticket_sold"])
+        .errors(&["ticket_withdrawn", LOCKS, PASSES])
         .route(routes!(show), Need::Read, Load::Exempt)
         .original()
         .route(routes!(cancel), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["order_complete order_refunded payment_in_progress"])
         .original()
         .route(routes!(extend), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["extensions_used_up", ENDED_ORDERS])
         .original()
 }
 

@@ -28,9 +28,7 @@ pub(super) struct TokenBody {
     token: String,
 }
 
-impl Members for TokenBody {
-    const KNOWN: &'static [&'static str] = &["token"];
-}
+impl Members for TokenBody {}
 
 impl Claims {
     pub fn token(self, app: &App, purpose: Purpose) -> String {

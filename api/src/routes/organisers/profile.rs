@@ -66,10 +66,7 @@ struct ProfileBody<'a> {
     privacy_url: Raw<'a>,
 }
 
-impl Members for ProfileBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["name", "legalName", "address", "taxNumber", "taxNote", "language", "contactEmail", "termsUrl", "privacyUrl"];
-}
+impl Members for ProfileBody<'_> {}
 
 /// Returns a link as people type it, with its scheme: `example.org/terms` is `https://example.org/terms`.
 fn with_scheme(link: &str) -> String {

@@ -39,9 +39,7 @@ struct InvitationBody<'a> {
     role: Raw<'a>,
 }
 
-impl Members for InvitationBody<'_> {
-    const KNOWN: &'static [&'static str] = &["email", "role"];
-}
+impl Members for InvitationBody<'_> {}
 
 impl InvitationBody<'_> {
     fn read(&self) -> Result<(String, RoleName), ApiError> {

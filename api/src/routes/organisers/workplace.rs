@@ -30,9 +30,7 @@ struct WorkplaceBody<'a> {
     organiser_id: Raw<'a>,
 }
 
-impl Members for WorkplaceBody<'_> {
-    const KNOWN: &'static [&'static str] = &["organiserId"];
-}
+impl Members for WorkplaceBody<'_> {}
 
 /// `PUT /api/users/me/workplace`: chooses the organiser for whom the caller works when a request and its key name none.
 /// New shows and tickets are that organiser's, and so are the lists of `seller=me` and of sales. Requests that name a show

@@ -88,9 +88,7 @@ struct AccountBody<'a> {
     country: Raw<'a>,
 }
 
-impl Members for AccountBody<'_> {
-    const KNOWN: &'static [&'static str] = &["country"];
-}
+impl Members for AccountBody<'_> {}
 
 /// `POST /api/sales/payout-account`: creates the seller's account at the provider if they have none, and returns a link
 /// to the page for their details. Neither staff nor an API key can do this.

@@ -158,9 +158,7 @@ struct PayoutBody<'a> {
     channel: Raw<'a>,
 }
 
-impl Members for PayoutBody<'_> {
-    const KNOWN: &'static [&'static str] = &["sellerId", "currency", "amount", "reference", "channel"];
-}
+impl Members for PayoutBody<'_> {}
 
 /// `POST /api/operator/payouts`: records a payout before the operator makes the bank transfer, or has the provider
 /// transfer what is due.
@@ -231,9 +229,7 @@ struct AdjustmentBody<'a> {
     reason: Raw<'a>,
 }
 
-impl Members for AdjustmentBody<'_> {
-    const KNOWN: &'static [&'static str] = &["sellerId", "currency", "amount", "reason"];
-}
+impl Members for AdjustmentBody<'_> {}
 
 /// `POST /api/operator/adjustments`: changes what is due to a seller, for example for a debt that is repaid or written
 /// off.

@@ -70,9 +70,7 @@ struct PolicyBody<'a> {
     paused: Raw<'a>,
 }
 
-impl Members for PolicyBody<'_> {
-    const KNOWN: &'static [&'static str] = &["enabled", "feePercent", "delayDays", "ownSellers", "paused"];
-}
+impl Members for PolicyBody<'_> {}
 
 impl PolicyBody<'_> {
     fn change(&self) -> Result<PayoutPolicyChange, ApiError> {

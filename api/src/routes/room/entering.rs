@@ -50,9 +50,7 @@ pub(super) struct PassBody<'a> {
     with_token: bool,
 }
 
-impl Members for PassBody<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "withToken"];
-}
+impl Members for PassBody<'_> {}
 
 /// The right to order tickets of a show that has a waiting room.
 #[derive(Serialize, ToSchema)]

@@ -35,9 +35,7 @@ pub(super) struct RoomBody<'a> {
     accounts_created_before: Raw<'a>,
 }
 
-impl Members for RoomBody<'_> {
-    const KNOWN: &'static [&'static str] = &["mode", "accountsCreatedBefore"];
-}
+impl Members for RoomBody<'_> {}
 
 impl RoomBody<'_> {
     fn mode(&self, saved: Option<RoomMode>) -> Result<RoomMode, ApiError> {

@@ -123,34 +123,7 @@ pub struct ShowBody<'a> {
     requires_verified_account: Raw<'a>,
 }
 
-impl Members for ShowBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "name",
-        "venue",
-        "city",
-        "address",
-        "productionId",
-        "endsAt",
-        "asksName",
-        "isOtherEvent",
-        "isCorrection",
-        "taxRate",
-        "organiserName",
-        "timeZone",
-        "startsAt",
-        "currency",
-        "doorsAt",
-        "saleStartsAt",
-        "saleEndsAt",
-        "description",
-        "refundRule",
-        "refundsEndAt",
-        "transfersEndAt",
-        "resaleAllowed",
-        "ticketsPerBuyerMax",
-        "requiresVerifiedAccount",
-    ];
-}
+impl Members for ShowBody<'_> {}
 
 impl ShowBody<'_> {
     /// Returns the details and the currency of a new show.

@@ -71,10 +71,7 @@ pub struct CategoryBody<'a> {
     code_only: Raw<'a>,
 }
 
-impl Members for CategoryBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["name", "price", "capacity", "prices", "byNameOnly", "taxRate", "codeOnly"];
-}
+impl Members for CategoryBody<'_> {}
 
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewNamedPrice)]
@@ -119,20 +116,7 @@ struct NamedPriceBody<'a> {
 }
 
 impl Members for NamedPriceBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "name",
-        "price",
-        "from",
-        "until",
-        "followsStart",
-        "byNameOnly",
-        "limit",
-        "code",
-        "previousName",
-        "left",
-        "needsCode",
-        "closed",
-    ];
+    const READ_ONLY: &'static [&'static str] = &["left", "needsCode", "closed"];
 }
 
 impl NamedPriceBody<'_> {

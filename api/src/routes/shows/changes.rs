@@ -57,9 +57,7 @@ pub struct CancelBody<'a> {
     dry_run: Raw<'a>,
 }
 
-impl Members for CancelBody<'_> {
-    const KNOWN: &'static [&'static str] = &["message", "dryRun"];
-}
+impl Members for CancelBody<'_> {}
 
 /// The move of a show. It needs a different start, venue, city or address. Omitted members are unchanged.
 #[derive(Deserialize, ToSchema)]
@@ -105,10 +103,7 @@ pub struct MoveBody<'a> {
     dry_run: Raw<'a>,
 }
 
-impl Members for MoveBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["startsAt", "doorsAt", "endsAt", "venue", "city", "address", "timeZone", "refundsUntil", "message", "dryRun"];
-}
+impl Members for MoveBody<'_> {}
 
 /// A message to all payers and holders of a show.
 #[derive(Deserialize, ToSchema)]
@@ -120,9 +115,7 @@ pub struct MessageBody<'a> {
     message: Raw<'a>,
 }
 
-impl Members for MessageBody<'_> {
-    const KNOWN: &'static [&'static str] = &["message"];
-}
+impl Members for MessageBody<'_> {}
 
 /// Reads an optional message of several lines.
 fn message(raw: Raw<'_>, errors: &mut FieldErrors) -> String {

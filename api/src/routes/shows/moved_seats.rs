@@ -47,9 +47,7 @@ pub struct SeatMoveBody<'a> {
     rows: Raw<'a>,
 }
 
-impl Members for SeatMoveBody<'_> {
-    const KNOWN: &'static [&'static str] = &["categoryId", "section", "rows"];
-}
+impl Members for SeatMoveBody<'_> {}
 
 impl SeatMoveBody<'_> {
     /// Returns the category, and the section and rows in the form in which they are compared.

@@ -64,10 +64,7 @@ pub struct PartyBody<'a> {
     parties: Raw<'a>,
 }
 
-impl Members for PartyBody<'_> {
-    const KNOWN: &'static [&'static str] =
-        &["quantity", "categoryId", "categoryIds", "prefer", "maxPrice", "priceName", "priceNames", "code", "parties"];
-}
+impl Members for PartyBody<'_> {}
 
 impl PartyBody<'_> {
     fn command(&self, show: ShowId) -> Result<Command, ApiError> {

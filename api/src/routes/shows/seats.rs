@@ -43,9 +43,7 @@ pub struct SeatsBody<'a> {
     segments: Raw<'a>,
 }
 
-impl Members for SeatsBody<'_> {
-    const KNOWN: &'static [&'static str] = &["segments"];
-}
+impl Members for SeatsBody<'_> {}
 
 /// Physically adjacent seats of one row. An aisle or a gap ends a segment.
 #[derive(Deserialize, ToSchema)]
@@ -76,9 +74,7 @@ struct SegmentBody<'a> {
     best: Raw<'a>,
 }
 
-impl Members for SegmentBody<'_> {
-    const KNOWN: &'static [&'static str] = &["categoryId", "section", "row", "seats", "rank", "best"];
-}
+impl Members for SegmentBody<'_> {}
 
 impl SegmentBody<'_> {
     /// `seated`: the categories that a segment may name.

@@ -28,6 +28,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, body, precondition};
 use crate::model::seat_maps::{MapView, VenuePictureView};
+use crate::wire::error::code_groups::ALL_DATES;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, no_content};
@@ -40,10 +41,13 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(show), Need::SellOrRead, Load::Exempt)
         .route(routes!(picture), Need::SellOrRead, Load::Exempt)
+        .errors(&["file_not_found"])
         .route(routes!(put_picture), Need::Sell, Load::Exempt)
         .route(routes!(remove_picture), Need::Sell, Load::Exempt)
         .route(routes!(remove_positions), Need::Sell, Load::Exempt)
+        .errors(&["show_cancelled"])
         .route(routes!(apply), Need::Sell, Load::Exempt)
+        .errors(&["show_cancelled", ALL_DATES])
 }
 
 /// Returns the value that identifies a picture in its path.

@@ -40,9 +40,7 @@ pub struct WaitBody<'a> {
     category_id: Raw<'a>,
 }
 
-impl Members for WaitBody<'_> {
-    const KNOWN: &'static [&'static str] = &["quantity", "categoryId"];
-}
+impl Members for WaitBody<'_> {}
 
 fn parties_of(state: &Ledger, user: UserId) -> Result<Vec<PartyView>, StoreError> {
     let mut views = Vec::new();

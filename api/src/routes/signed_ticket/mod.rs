@@ -51,11 +51,13 @@ const QR_PIXELS_MIN: usize = 320;
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(held::of_order), Need::DoorCodes, Load::Exempt)
+        .errors(&["order_not_complete order_refunded"])
         .original()
         .route(routes!(held::held), Need::DoorCodes, Load::Exempt)
         .route(routes!(held::held_ticket), Need::DoorCodes, Load::Exempt)
         .route(routes!(emailed::emailed), Need::SignIn, Load::Exempt)
         .route(routes!(file), Need::DoorCodes, Load::Exempt)
+        .errors(&["order_not_complete order_refunded qr_too_long sent_by_seller ticket_listed ticket_not_found"])
         .original()
         .route(routes!(check::verify), Need::Read, Load::Exempt)
         .route(routes!(check::verify_sent), Need::Read, Load::Exempt)

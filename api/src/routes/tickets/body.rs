@@ -80,22 +80,7 @@ pub struct NewListing {
 }
 
 impl Members for TicketBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "title",
-        "price",
-        "currency",
-        "externalId",
-        "eventName",
-        "venue",
-        "section",
-        "row",
-        "seat",
-        "startsAt",
-        "saleEndsAt",
-        "timeZone",
-        "sellsAfterStart",
-        "delivery",
-        // Read-only members of a ticket that was read, changed and sent back.
+    const READ_ONLY: &'static [&'static str] = &[
         "id",
         "userId",
         "version",
@@ -242,7 +227,8 @@ mod tests {
     fn every_described_member_is_known() {
         let described = [members::<TicketBody>(), members::<TicketView>()].concat();
         assert!(described.iter().any(|name| name == "timeZone"), "{described:?}");
-        let unknown: Vec<_> = described.iter().filter(|name| !TicketBody::KNOWN.contains(&name.as_str())).collect();
+        let known = crate::wire::fields::known_members::<TicketBody>();
+        let unknown: Vec<_> = described.iter().filter(|name| !known.contains(&name.as_str())).collect();
         assert!(unknown.is_empty(), "{unknown:?}");
     }
 }

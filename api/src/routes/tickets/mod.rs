@@ -47,6 +47,7 @@ use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
 use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
+use crate::wire::error::code_groups::{OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{FieldErrors, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
@@ -55,23 +56,43 @@ use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Next
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(list::list), Need::Read, Load::Look)
+        .long_pages()
         .original()
         .route(routes!(create), Need::Sell, Load::Begin)
+        .errors(&["delivery_after_start seat_taken show_cancelled show_is_organised too_many_listings", PRICES])
         .original()
         .route(routes!(bulk::create_many), Need::Sell, Load::Begin)
+        .errors(&["currency_differs delivery_after_start sale_ends_after_start seat_taken show_cancelled"])
+        .errors(&["show_is_organised ticket_not_editable ticket_resold ticket_withdrawn too_many_listings"])
+        .errors(&["too_many_tickets", PRICES])
         .original()
         .route(routes!(show), Need::SellOrRead, Load::Look)
         .route(routes!(edit), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["delivery_after_start managed_by_show sale_ends_after_start seat_taken show_cancelled"])
+        .errors(&["show_is_organised ticket_not_editable ticket_withdrawn", OUT_OF_STOCK, PRICES])
         .original()
         .route(routes!(withdraw), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["managed_by_show ticket_sold", OUT_OF_STOCK])
         .original()
         .route(routes!(schedule_price), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["managed_by_show show_cancelled ticket_not_editable ticket_withdrawn", OUT_OF_STOCK, PRICES])
         .original()
         .route(routes!(resale::list_resale), Need::Buy, Load::Begin)
+        .takes_if_match()
+        .errors(&["charge_disputed charge_not_captured charge_too_old nothing_paid resale_forbidden"])
+        .errors(&["resale_not_ready resale_price_too_high seller_banned", PRICES, UNTRANSFERABLE])
         .original()
         .route(routes!(resale::withdraw_resale), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["resale_not_found ticket_resold"])
         .original()
         .route(routes!(relist), Need::Sell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["line_closed managed_by_show seat_taken show_cancelled show_is_organised ticket_not_withdrawn"])
+        .errors(&[OUT_OF_STOCK, PRICES])
         .original()
 }
 

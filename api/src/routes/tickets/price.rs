@@ -123,9 +123,7 @@ pub struct RelistBody<'a> {
     price: Raw<'a>,
 }
 
-impl Members for RelistBody<'_> {
-    const KNOWN: &'static [&'static str] = &["price"];
-}
+impl Members for RelistBody<'_> {}
 
 impl RelistBody<'_> {
     /// Returns the price, if there is one. `currency` is that of the ticket.

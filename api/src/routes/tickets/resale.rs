@@ -30,9 +30,7 @@ pub(super) struct NewResale<'a> {
     price: Raw<'a>,
 }
 
-impl Members for NewResale<'_> {
-    const KNOWN: &'static [&'static str] = &["price"];
-}
+impl Members for NewResale<'_> {}
 
 /// `POST /api/tickets/:id/resale`: lists a ticket that the caller has paid for and holds. Its code is suspended while
 /// the listing exists. When a buyer's payment is captured, the caller is refunded the price on their own charge.

@@ -27,6 +27,7 @@ use crate::extract::{Fresh, Limited, PathText, ReadQuery, address_quota, holder,
 use crate::model::transfers::TransferView;
 use crate::routes::users;
 use crate::wire::error::ApiError;
+use crate::wire::error::code_groups::UNTRANSFERABLE;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, located, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
@@ -34,10 +35,16 @@ use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(offer), Need::DoorCodes, Load::Begin)
+        .errors(&["ticket_not_found", UNTRANSFERABLE])
         .route(routes!(show), Need::DoorCodes, Load::Exempt)
+        .errors(&["transfer_not_found"])
         .route(routes!(cancel), Need::DoorCodes, Load::Exempt)
+        .errors(&["transfer_not_found transfer_used"])
         .route(routes!(preview), Need::DoorCodes, Load::Exempt)
+        .errors(&["transfer_not_found"])
         .route(routes!(accept), Need::DoorCodes, Load::Exempt)
+        .errors(&["email_required own_transfer show_cancelled ticket_admitted ticket_refunded too_many_requests"])
+        .errors(&["transfer_cancelled transfer_closed transfer_expired transfer_not_found transfer_used"])
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -52,9 +59,7 @@ struct NewTransfer<'a> {
     email: Raw<'a>,
 }
 
-impl Members for NewTransfer<'_> {
-    const KNOWN: &'static [&'static str] = &["ticketIds", "email"];
-}
+impl Members for NewTransfer<'_> {}
 
 impl NewTransfer<'_> {
     fn command(&self) -> Result<Command, ApiError> {
@@ -153,9 +158,7 @@ struct OpenedTransferLink<'a> {
     token: Raw<'a>,
 }
 
-impl Members for OpenedTransferLink<'_> {
-    const KNOWN: &'static [&'static str] = &["token"];
-}
+impl Members for OpenedTransferLink<'_> {}
 
 fn token(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
     errors.require(fields::text(raw), "token", "Send the token of the transfer's link").map(String::from)
@@ -200,9 +203,7 @@ struct TransferAcceptance<'a> {
     email: Raw<'a>,
 }
 
-impl Members for TransferAcceptance<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "email"];
-}
+impl Members for TransferAcceptance<'_> {}
 
 /// `POST /api/transfers/accept`: makes the caller the holder of a transfer's tickets. They get new codes, and the
 /// sender's are void. The user who has accepted may repeat the request.

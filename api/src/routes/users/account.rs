@@ -101,9 +101,7 @@ pub(super) struct EmailChange<'a> {
     password: Raw<'a>,
 }
 
-impl Members for EmailChange<'_> {
-    const KNOWN: &'static [&'static str] = &["email", "password"];
-}
+impl Members for EmailChange<'_> {}
 
 /// `PUT /api/users/me/email`: changes the email address. The new one must be verified. A guest's tickets are sent
 /// to it with new codes, and the old address loses its access. A guest with tickets may do this five times a day.
@@ -155,9 +153,7 @@ pub(super) struct PasswordChange<'a> {
     new_password: Raw<'a>,
 }
 
-impl Members for PasswordChange<'_> {
-    const KNOWN: &'static [&'static str] = &["password", "newPassword"];
-}
+impl Members for PasswordChange<'_> {}
 
 /// `PUT /api/users/me/password`: changes the password. All other sessions end, and this one continues under a fresh
 /// token. If the response is lost, retry with the same `Idempotency-Key` and the old token.
@@ -236,9 +232,7 @@ pub(super) struct Erasure<'a> {
     password: Raw<'a>,
 }
 
-impl Members for Erasure<'_> {
-    const KNOWN: &'static [&'static str] = &["password"];
-}
+impl Members for Erasure<'_> {}
 
 /// `DELETE /api/users/me`: erases the account. Its email address and password are deleted, and its live orders are
 /// cancelled. Purchases and sales remain, under an anonymous id.

@@ -46,9 +46,7 @@ pub(super) struct Claim<'a> {
     token: Raw<'a>,
 }
 
-impl Members for Claim<'_> {
-    const KNOWN: &'static [&'static str] = &["token"];
-}
+impl Members for Claim<'_> {}
 
 /// `POST /api/users/claim-operator`: makes the caller the first operator. This works once for each cluster.
 #[utoipa::path(

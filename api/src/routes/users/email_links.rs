@@ -73,9 +73,7 @@ pub(super) struct LostPassword<'a> {
     email: Raw<'a>,
 }
 
-impl Members for LostPassword<'_> {
-    const KNOWN: &'static [&'static str] = &["email"];
-}
+impl Members for LostPassword<'_> {}
 
 /// `POST /api/users/reset`: sends an email with a link to choose a new password. An address that has guest orders and
 /// no account gets its tickets instead. The response does not reveal whether the address has either.
@@ -115,9 +113,7 @@ pub(super) struct NewPassword<'a> {
     password: Raw<'a>,
 }
 
-impl Members for NewPassword<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "password"];
-}
+impl Members for NewPassword<'_> {}
 
 /// `POST /api/users/reset/confirm`: sets a new password with the token of the email. All sessions end.
 #[utoipa::path(
@@ -168,9 +164,7 @@ pub(super) struct Verification<'a> {
     protect_orders: bool,
 }
 
-impl Members for Verification<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "protectOrders"];
-}
+impl Members for Verification<'_> {}
 
 /// `POST /api/users/verify`: confirms the address with the token of the email. The account receives the guest orders
 /// of that address.

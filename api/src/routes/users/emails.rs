@@ -16,9 +16,7 @@ use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::IdempotencyParam;
 
-impl Members for ChoicesView {
-    const KNOWN: &'static [&'static str] = &["dailySalesSummary"];
-}
+impl Members for ChoicesView {}
 
 /// `GET /api/users/me/emails`: returns the caller's email preferences.
 #[utoipa::path(

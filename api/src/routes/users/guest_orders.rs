@@ -49,9 +49,7 @@ pub(super) struct LostTickets<'a> {
     email: Raw<'a>,
 }
 
-impl Members for LostTickets<'_> {
-    const KNOWN: &'static [&'static str] = &["email"];
-}
+impl Members for LostTickets<'_> {}
 
 /// `POST /api/users/find-tickets`: emails an address its tickets, with a link to all that guests have ordered with it.
 /// The response does not reveal whether there are any. A user gets at most five such emails a day.

@@ -94,9 +94,7 @@ pub(super) struct NewGuest {
     with_token: bool,
 }
 
-impl Members for NewGuest {
-    const KNOWN: &'static [&'static str] = &["withToken"];
-}
+impl Members for NewGuest {}
 
 /// `POST /api/users/guest`: starts a guest session, which needs no account. A guest has one live order at a time, and
 /// sends `email` with their first payment.
@@ -125,9 +123,7 @@ pub(super) struct OpenedGuestLink<'a> {
     with_token: bool,
 }
 
-impl Members for OpenedGuestLink<'_> {
-    const KNOWN: &'static [&'static str] = &["token", "withToken"];
-}
+impl Members for OpenedGuestLink<'_> {}
 
 /// `POST /api/users/guest/link`: starts a guest session from the token in the guest's emailed link. This verifies the
 /// email address, and gives the session the purchases of the other guests with that address. Sessions that have not
@@ -163,9 +159,7 @@ pub(super) struct GuestClaim<'a> {
     password: Raw<'a>,
 }
 
-impl Members for GuestClaim<'_> {
-    const KNOWN: &'static [&'static str] = &["password"];
-}
+impl Members for GuestClaim<'_> {}
 
 /// `POST /api/users/guest/claim`: turns the guest into an account, or moves their purchases to an existing one. Only a
 /// session that was started from the emailed link may do this.

@@ -64,9 +64,7 @@ pub(super) struct NewKey<'a> {
     password: Raw<'a>,
 }
 
-impl Members for NewKey<'_> {
-    const KNOWN: &'static [&'static str] = &["name", "scopes", "password"];
-}
+impl Members for NewKey<'_> {}
 
 impl NewKey<'_> {
     /// Returns the name and scopes, and the password if there is one.

@@ -12,7 +12,7 @@ use std::str::FromStr;
 
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_ledger::money::{Decimal, MoneyError};
-use serde::de::{IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::de::{self, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
@@ -135,8 +135,42 @@ pub fn time_ms(raw: Raw<'_>) -> Option<u64> {
 
 /// A body that must not have unknown members, because a misspelt name would silently take a default.
 pub trait Members {
-    /// The names of all members, including read-only ones that a client may copy from a response.
-    const KNOWN: &'static [&'static str];
+    /// The members beyond the struct's fields that a client may copy from a response. They are ignored.
+    const READ_ONLY: &'static [&'static str] = &[];
+}
+
+/// Returns the names of all members that a body may have. `T` must be a struct without a flattened field, because serde
+/// lists the names of no other type.
+pub fn known_members<'a, T: Deserialize<'a> + Members>() -> Vec<&'static str> {
+    let mut fields: &[&str] = &[];
+    let _ = T::deserialize(FieldNames(&mut fields));
+    [fields, T::READ_ONLY].concat()
+}
+
+/// Notes the names and aliases of a struct's fields, and then fails with an error that allocates nothing.
+struct FieldNames<'a>(&'a mut &'static [&'static str]);
+
+impl<'de> Deserializer<'de> for FieldNames<'_> {
+    type Error = de::value::Error;
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _name: &'static str,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        *self.0 = fields;
+        self.deserialize_any(visitor)
+    }
+
+    fn deserialize_any<V: Visitor<'de>>(self, _visitor: V) -> Result<V::Value, Self::Error> {
+        Err(de::Error::custom(""))
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct
+        newtype_struct seq tuple tuple_struct map enum identifier ignored_any
+    }
 }
 
 /// The maximum number of unknown members that one response reports, and the maximum length of an echoed name, in bytes.
@@ -144,12 +178,13 @@ const UNKNOWN_MAX: usize = 10;
 const NAME_BYTES_MAX: usize = 64;
 
 /// Reports each member of a JSON object that `T` does not have.
-pub fn unknown_members<T: Members>(object: &[u8]) -> FieldErrors {
+pub fn unknown_members<'a, T: Deserialize<'a> + Members>(object: &[u8]) -> FieldErrors {
+    let known = known_members::<T>();
     let mut json = serde_json::Deserializer::from_slice(object);
     // Malformed JSON has no members.
-    let unknown = json.deserialize_map(UnknownNames(T::KNOWN)).and_then(|unknown| json.end().map(|()| unknown));
+    let unknown = json.deserialize_map(UnknownNames(&known)).and_then(|unknown| json.end().map(|()| unknown));
     let error = |name: String| {
-        let meant = T::KNOWN.iter().find(|known| known.eq_ignore_ascii_case(&name.replace(['_', '-'], "")));
+        let meant = known.iter().find(|known| known.eq_ignore_ascii_case(&name.replace(['_', '-'], "")));
         let message = match meant {
             Some(meant) => format!("There is no such field; {meant} may be meant"),
             None => "There is no such field".to_string(),
@@ -162,13 +197,13 @@ pub fn unknown_members<T: Members>(object: &[u8]) -> FieldErrors {
 }
 
 /// Collects the first [`UNKNOWN_MAX`] names of an object that are not among the known ones.
-struct UnknownNames(&'static [&'static str]);
+struct UnknownNames<'a>(&'a [&'a str]);
 
 /// The name of a member. It is copied only if it has escapes.
 #[derive(Deserialize)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
 
-impl<'de> Visitor<'de> for UnknownNames {
+impl<'de> Visitor<'de> for UnknownNames<'_> {
     type Value = BTreeSet<String>;
 
     fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
@@ -213,9 +248,10 @@ mod tests {
 
     #[test]
     fn unknown_members_are_named_with_the_nearest_known_one() {
-        struct Body;
+        #[derive(Deserialize)]
+        struct Body {}
         impl Members for Body {
-            const KNOWN: &'static [&'static str] = &["currency", "maxPrice"];
+            const READ_ONLY: &'static [&'static str] = &["currency", "maxPrice"];
         }
         let named = |json: &str| {
             let field_errors = unknown_members::<Body>(json.as_bytes()).into_vec();

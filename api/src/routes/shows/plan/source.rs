@@ -71,21 +71,7 @@ pub struct PlanBody<'a> {
     columns: Raw<'a>,
 }
 
-impl Members for PlanBody<'_> {
-    const KNOWN: &'static [&'static str] = &[
-        "text",
-        "base64",
-        "fromShowId",
-        "isOtherEvent",
-        "numbering",
-        "front",
-        "seatCounts",
-        "confirmNumbering",
-        "createCategories",
-        "encoding",
-        "columns",
-    ];
-}
+impl Members for PlanBody<'_> {}
 
 pub struct PlanRequest {
     pub source: Source,
