@@ -163,6 +163,12 @@ impl Order {
         self.tagged.deliveries.as_deref().unwrap_or_default()
     }
 
+    /// Returns the deliveries of a seller. An operator who has none acts for all sellers.
+    pub fn deliveries_for(&self, seller: Option<UserId>, is_operator: bool) -> impl Iterator<Item = &Delivery> {
+        let is_for_all = is_operator && self.deliveries().iter().all(|it| Some(it.seller) != seller);
+        self.deliveries().iter().filter(move |it| is_for_all || Some(it.seller) == seller)
+    }
+
     /// Returns the deliveries for which the buyer still waits.
     pub fn awaited_deliveries(&self) -> impl Iterator<Item = &Delivery> {
         let is_kept = |ticket| !self.has_returned(ticket) && !self.refunds.refunding.contains(&ticket);

@@ -7,6 +7,7 @@ use super::show::Show;
 use super::ticket::{Holding, Ticket};
 use crate::id::{CategoryId, ProductionId};
 use crate::identity;
+use crate::show_times::lasts_several_days;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
@@ -32,7 +33,7 @@ impl Show {
     /// 24 hours has one day.
     pub fn day_at(&self, at_ms: u64) -> u64 {
         let starts_ms = self.details.starts_ms;
-        let Some(ends_ms) = self.extras.ends_ms.filter(|ends_ms| *ends_ms > starts_ms + DAY_MS) else { return 0 };
+        let Some(ends_ms) = self.extras.ends_ms.filter(|ms| lasts_several_days(starts_ms, *ms)) else { return 0 };
         (at_ms.clamp(starts_ms, ends_ms - 1) + DAY_MS - self.extras.day_break_ms % DAY_MS) / DAY_MS
     }
 

@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use holdfast_language::Locale;
 use holdfast_language::t;
+use holdfast_ledger::show_times::lasts_several_days;
 
 /// Formats digits such as `1250.00` with their currency: `$1,250.00`, `5,000 JPY`.
 pub fn money(digits: &str, currency: &str) -> String {
@@ -102,7 +103,7 @@ impl ShowNotes {
     /// Adds the length of the show. One of more than 24 hours admits once a day.
     pub fn lasting(self, starts_ms: Option<u64>, ends_ms: Option<u64>) -> ShowNotes {
         ShowNotes {
-            is_daily: starts_ms.zip(ends_ms).is_some_and(|(starts, ends)| ends > starts + 24 * 3_600_000),
+            is_daily: starts_ms.zip(ends_ms).is_some_and(|(starts, ends)| lasts_several_days(starts, ends)),
             ..self
         }
     }

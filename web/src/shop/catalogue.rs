@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use holdfast_intake::moment::Zone;
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::show_times::lasts_several_days;
 
 use crate::client::api::Api;
 use crate::client::error::PageError;
@@ -48,8 +49,8 @@ impl Entry {
 }
 
 fn last_day(show: &Show) -> Option<String> {
-    let day_later_ms = show.starts_at.ms()? + 24 * 3_600_000;
-    let ends_ms = show.ends_at?.ms().filter(|ends_ms| *ends_ms > day_later_ms)?;
+    let starts_ms = show.starts_at.ms()?;
+    let ends_ms = show.ends_at?.ms().filter(|ends_ms| lasts_several_days(starts_ms, *ends_ms))?;
     Zone::read(show.time_zone.as_deref()?).ok()?.field(ends_ms - 1)?.split('T').next().map(String::from)
 }
 

@@ -4,6 +4,7 @@
 use askama::Template;
 use axum::response::Response;
 use holdfast_events::wire::types::OrderStatus;
+use holdfast_ledger::show_times::RUNNING_MS;
 use http::Uri;
 
 use crate::client::api::{cursor_of, query, read_or_stale};
@@ -15,8 +16,6 @@ use crate::ui::when::MomentExt;
 
 /// Orders of one page.
 const ORDERS: &str = "100";
-/// Time after which an event that has begun is over, in milliseconds.
-const EVENT_MS: u64 = 12 * 3_600_000;
 
 #[derive(Template)]
 #[template(path = "orders.html")]
@@ -70,7 +69,7 @@ fn has_passed(order: &Order) -> bool {
     let last_ms = starts_ms.and_then(|starts_ms| starts_ms.into_iter().max());
     let now_ms = order.server_time.ms().unwrap_or_default();
     let is_running = order.tickets.iter().any(|line| Some(now_ms) < line.seat.lasts_until_ms());
-    !is_running && last_ms.is_some_and(|last_ms| last_ms.saturating_add(EVENT_MS) < now_ms)
+    !is_running && last_ms.is_some_and(|last_ms| last_ms.saturating_add(RUNNING_MS) < now_ms)
 }
 
 /// Returns the start of an order's first event, for the order of the list. Tickets without a date come last.

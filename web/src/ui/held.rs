@@ -5,6 +5,7 @@ use holdfast_api::model::shows::PicturePaths;
 use holdfast_intake::display;
 use holdfast_language::t;
 use holdfast_ledger::id::Id;
+use holdfast_ledger::show_times::RUNNING_MS;
 use holdfast_printing::{Code, CodeTooLong};
 use serde::Deserialize;
 
@@ -16,8 +17,6 @@ use crate::client::error::PageError;
 const HOUR_MS: u64 = 3_600_000;
 /// The day of a show begins at the venue's midnight, but at least this long before its start.
 const BEFORE_MS: u64 = 6 * HOUR_MS;
-/// Time after which a show that has begun is over.
-const AFTER_MS: u64 = 12 * HOUR_MS;
 /// Reading ends after this many requests, or once it has this many tickets.
 const REQUESTS_MAX: usize = 50;
 const TICKETS_MAX: usize = 1_000;
@@ -133,7 +132,7 @@ impl Group {
         let local = seat.zone().field(starts_ms)?;
         let (hours, minutes) = local.split_once('T')?.1.split_once(':')?;
         let since_midnight_ms = hours.parse::<u64>().ok()? * HOUR_MS + minutes.get(..2)?.parse::<u64>().ok()? * 60_000;
-        let until_ms = starts_ms.saturating_add(AFTER_MS).max(seat.lasts_until_ms().unwrap_or(0));
+        let until_ms = starts_ms.saturating_add(RUNNING_MS).max(seat.lasts_until_ms().unwrap_or(0));
         Some((starts_ms.saturating_sub(since_midnight_ms.max(BEFORE_MS)), until_ms))
     }
 
@@ -181,7 +180,7 @@ mod tests {
             });
             let group = Group { tickets: vec![sample::response(ticket)] };
             let starts_ms = group.first().seat.starts_ms().unwrap();
-            assert_eq!(group.day_ms(), Some((starts_ms - hours_before * HOUR_MS, starts_ms + AFTER_MS)));
+            assert_eq!(group.day_ms(), Some((starts_ms - hours_before * HOUR_MS, starts_ms + RUNNING_MS)));
         }
     }
 }

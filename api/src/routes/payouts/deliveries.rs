@@ -75,10 +75,7 @@ pub async fn mark_sent(
     let read = |state: &Ledger| {
         let seller = query::workplace(state, caller.principal())?;
         let is_operator = query::user(state, caller.signed_in.user)?.is_some_and(|user| user.roles.operator_admin);
-        Ok(query::order(state, id)?.map(|order| {
-            let is_for_all = is_operator && order.deliveries().iter().all(|it| it.seller != seller);
-            view(id, &order, order.deliveries().iter().filter(|it| is_for_all || it.seller == seller))
-        }))
+        Ok(query::order(state, id)?.map(|order| view(id, &order, order.deliveries_for(Some(seller), is_operator))))
     };
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(json(StatusCode::OK, &seen.value, seen.index), done.replayed))

@@ -12,6 +12,7 @@ use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::{self, HeldTicket};
+use holdfast_ledger::show_times::CURRENT_MS;
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
@@ -41,14 +42,11 @@ pub struct TicketsQuery {
     pub others: Option<bool>,
 }
 
-/// The time after its start for which an event counts as upcoming, in milliseconds.
-const RUNNING_MS: u64 = 24 * 60 * 60 * 1_000;
-
 fn upcoming_tickets(state: &Ledger, user: UserId) -> Result<Vec<TicketId>, StoreError> {
     let now_ms = state.meta().now_ms;
     let orders = query::tickets_held(state, user, now_ms, None, GUEST_ORDERS_MAX as usize)?.rows;
     let is_upcoming = |HeldTicket { ticket, .. }: &&HeldTicket| {
-        ticket.details.starts_ms.is_none_or(|at_ms| now_ms < at_ms + RUNNING_MS) || Some(now_ms) < ticket.lasts_until_ms
+        ticket.details.starts_ms.is_none_or(|at_ms| now_ms < at_ms + CURRENT_MS) || Some(now_ms) < ticket.lasts_until_ms
     };
     let upcoming = orders.iter().flat_map(|order| &order.tickets).filter(is_upcoming);
     Ok(upcoming.map(|held| held.code.ticket).take(ORDER_TICKETS_MAX).collect())

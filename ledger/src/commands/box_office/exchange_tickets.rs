@@ -18,10 +18,8 @@ use crate::id::{OrderId, ShowId, TicketId};
 use crate::limits::EXCHANGES_PER_ORDER_MAX;
 use crate::outcome::{Bound, Closed, Field, Obstacle, Refusal, Reply, TransferRefusal};
 use crate::query;
+use crate::show_times::USUAL_LENGTH_MS;
 use crate::storage::store::Write;
-
-/// A show without an end counts as over this long after its start.
-const USUAL_LENGTH_MS: u64 = 6 * 3_600_000;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,

@@ -14,10 +14,7 @@ use crate::storage::store::Write;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
     let seller = settle(entry.workplace(caller, Permission::Shows))?;
     let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
-    let mut own: Vec<_> = order.deliveries().iter().filter(|it| seller == Ok(it.seller)).collect();
-    if own.is_empty() && caller.operator().is_ok() {
-        own.extend(order.deliveries());
-    }
+    let own: Vec<_> = order.deliveries_for(seller.as_ref().ok().copied(), caller.operator().is_ok()).collect();
     if own.is_empty() {
         return Err(seller.err().unwrap_or(Refusal::NotOwner).into());
     }

@@ -11,9 +11,7 @@ use crate::command::{DateDetails, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};
 use crate::identity::normalised;
 use crate::limits::TICKETS_PER_BUYER_DEFAULT;
-
-/// A deadline before the year 2000 means "never". It was 0, unless a move has shifted it.
-const NEVER_BEFORE_MS: u64 = 946_684_800_000;
+use crate::show_times::NEVER_BEFORE_MS;
 
 /// A date that receives the change of `source`.
 pub(super) struct OtherDate<'a> {

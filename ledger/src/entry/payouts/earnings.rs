@@ -11,6 +11,7 @@ use crate::entry::Entry;
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::money::Currency;
 use crate::planted::{Bug, at_work};
+use crate::show_times::PAYOUT_LENGTH_MS;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -106,7 +107,7 @@ impl<S: Write> Entry<'_, S> {
             Some(show) => self.show_required(show)?.extras.ends_ms,
             None => None,
         };
-        Ok(ends_ms.or(ticket.details.starts_ms.map(|starts_ms| starts_ms + DAY_MS)).unwrap_or(0))
+        Ok(ends_ms.or(ticket.details.starts_ms.map(|starts_ms| starts_ms + PAYOUT_LENGTH_MS)).unwrap_or(0))
     }
 
     /// Notes that a sold order has changed.

@@ -1,6 +1,6 @@
 //! Histories of one order, with their exact amounts.
 
-use holdfast_ledger::command::{Command, RefundResult};
+use holdfast_ledger::command::{Command, ListedDispute, RefundResult};
 use holdfast_ledger::entities::Dispute::{Lost, Opened, Won};
 use holdfast_ledger::entities::{OrderStatus, RefundHold, RefundStatus, WON_AFTER_ALL};
 use holdfast_ledger::outcome::Refusal;
@@ -202,4 +202,38 @@ fn a_journal_rejects_a_result_without_an_amount() {
         charge.ledger.system(Command::RecordRefundResult { payment, refund, attempt: 0, result }),
         Err(Refusal::PaymentConflict)
     );
+}
+
+/// Version 7 has booked chargebacks of 300 and 500, without the ids of their disputes.
+#[test]
+fn a_journal_adopts_the_chargebacks_of_several_disputes() {
+    let cases: [(&[u64], &[i64]); 5] = [
+        (&[500, 300], &[-500, -300]),
+        // One dispute takes both bookings.
+        (&[800], &[-800]),
+        // A booking that no dispute takes is reversed.
+        (&[300], &[-300, -500, 500]),
+        // The first dispute without a match reverses all that is left, even the match of a later one.
+        (&[300, 600], &[-300, -500, 500, -600]),
+        (&[400, 500], &[-800, 800, -400, -500]),
+    ];
+    for (lost, expected) in cases {
+        let mut charge = Charge::at_version_7(&[50]);
+        let payment = charge.bought.payment;
+        for disputed_minor in [Some(300), Some(800)] {
+            let version = charge.payment().version;
+            let command = Command::RecordProviderRefunds { payment, version, refunds: Vec::new(), disputed_minor };
+            charge.ledger.system(command).unwrap();
+        }
+        let dispute = |minor: &u64| ListedDispute { id: format!("du_{minor}"), amount_minor: *minor, status: Lost };
+        let mut report = charge.upgrade().listed();
+        report.disputes = Some(lost.iter().map(dispute).collect());
+        let version = charge.payment().version;
+        charge.ledger.system(Command::RecordMovements { payment, version, report }).unwrap();
+
+        let journal = charge.payment().tagged.journal.unwrap();
+        let moved: Vec<_> = journal.movements[1..].iter().map(|it| it.kind.sign() * it.amount_minor as i64).collect();
+        assert_eq!(moved, expected, "{lost:?}");
+        assert_eq!(charge.booked_minor(), 5_000 - lost.iter().sum::<u64>() as i64, "{lost:?}");
+    }
 }

@@ -1,13 +1,13 @@
 //! Deadlines that an organiser chooses by their distance to the start, so that one choice serves all dates.
 
+use holdfast_ledger::show_times::NEVER_BEFORE_MS;
+
 use crate::client::error::PageError;
 use crate::ui::form::{Form, FormState};
 
 const MINUTE_MS: u64 = 60_000;
 /// The choice of a deadline that has always passed. It is stored as the Unix epoch.
 const NEVER: &str = "never";
-/// A deadline before the year 2000 is one of [`NEVER`], which a move of the show has shifted.
-const NEVER_BEFORE_MS: u64 = 946_684_800_000;
 
 /// A list in a form.
 pub struct Deadline {

@@ -2,6 +2,7 @@
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::show_times::lasts_several_days;
 use serde_json::{Value, json};
 
 use super::deadline::{self, Deadline};
@@ -17,7 +18,6 @@ const FOLLOWING: [&str; 3] = ["doorsAt", "endsAt", "saleEndsAt"];
 const TIMES: [&str; 5] = [STARTS, SALE_STARTS, FOLLOWING[0], FOLLOWING[1], FOLLOWING[2]];
 pub const TAX_RATE: &str = "taxRate";
 pub const CORRECTION: &str = "isCorrection";
-const DAY_MS: u64 = 24 * 3_600_000;
 const ASKS_NAME: &str = "asksName";
 /// The hidden field with the zone of a city that is not known.
 pub const USUAL_ZONE: &str = "usualZone";
@@ -83,7 +83,7 @@ impl Details {
             new.0[name] = copied.0[name].clone();
         }
         // An event of several days is sold and passed on until its end, unless the form says otherwise.
-        if new.ms("endsAt") > new.ms(STARTS).map(|ms| ms + DAY_MS) {
+        if new.ms("endsAt").is_some_and(|ends| new.ms(STARTS).is_none_or(|starts| lasts_several_days(starts, ends))) {
             for name in ["saleEndsAt", deadline::TRANSFERS.member] {
                 new.0[name] = new.0[if new.0[name].is_null() { "endsAt" } else { name }].clone();
             }

@@ -6,6 +6,7 @@ use axum::extract::Query;
 use futures_util::future::try_join_all;
 use holdfast_intake::moment;
 use holdfast_ledger::identity::normalised;
+use holdfast_ledger::show_times::CURRENT_MS;
 use http::Uri;
 use serde::Deserialize;
 
@@ -18,10 +19,8 @@ use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 const EVENTS_PER_PAGE: usize = 50;
-/// A show is current until this long after its end.
-const CURRENT_MS: u64 = 24 * 3_600_000;
 /// How far back the start of a current show is looked for.
-const LONGEST_MS: u64 = 400 * CURRENT_MS;
+const LONGEST_MS: u64 = 400 * 24 * 3_600_000;
 /// Pages of 100 shows or tickets.
 const PAGES_MAX: usize = 20;
 
