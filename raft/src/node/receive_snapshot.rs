@@ -6,17 +6,18 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::{Buf, Bytes};
+use openraft::errors::RaftError;
 use openraft::raft::AppendEntriesRequest;
 use tokio::sync::Mutex;
 
 use super::core::Core;
 use super::validate;
-use crate::format;
+use crate::format::{self, LogIdRecord};
 use crate::network::message::{BeginMessage, VoteOnly};
 use crate::network::snapshot::Snapshot;
 use crate::session::{PeerFailure, PeerResponse};
 use crate::snapshot::{SnapshotReceiver, megabytes};
-use crate::types::NodeId;
+use crate::types::{LogId, NodeId, TypeConfig, Vote};
 
 /// The snapshot that a node is receiving. The lock is fair, so chunks are written in the order of their arrival.
 #[derive(Clone, Default)]
@@ -118,11 +119,9 @@ impl Incoming {
         let last = meta.last_log_id;
         let checked = validate::snapshot(&core.context(self.peer), end.vote, last);
         core.stop_if_diverged(self.peer, checked).map_err(|error| self.failed(error))?;
-        // If the log conflicts with the snapshot, openraft first drops all entries that it does not know as committed. A
-        // power loss would then lose acknowledged ones, such as a move. An empty append drops only those in conflict.
-        let empty =
-            AppendEntriesRequest { vote: end.vote.into(), prev_log_id: last, entries: Vec::new(), leader_commit: None };
-        let _ = core.raft.append_entries(empty).await.map_err(|error| self.failed(error))?;
+        if let Some(last) = last {
+            truncate_conflict(&core, end.vote.into(), last).await.map_err(|error| self.failed(error))?;
+        }
         let installed = core.raft.install_full_snapshot(end.vote.into(), Snapshot { meta, snapshot: files }).await;
         let installed = installed.map_err(|error| self.failed(error))?;
         // The leader takes the response as an acknowledgement of everything in the snapshot. But if the same entries
@@ -135,4 +134,20 @@ impl Incoming {
         self.is_sending.store(false, Ordering::Relaxed);
         Ok(format::encode(&VoteOnly { vote: installed.vote.into() }))
     }
+}
+
+/// Truncates the log where it certainly conflicts with a snapshot that ends at `last`, by an empty append of its sender.
+///
+/// With another entry at that index, openraft would drop all entries that it does not know as committed. A power loss
+/// would then lose acknowledged ones, such as a move. With entries of a later term before that index, it would drop none,
+/// and take the log for newer than the snapshot.
+async fn truncate_conflict(core: &Core, vote: Vote, last: LogId) -> Result<(), RaftError<TypeConfig>> {
+    let LogIdRecord { term, index } = last.into();
+    let first_later = core.raft.with_raft_state(move |state| {
+        let uncommitted = state.local_committed().map_or(0, |committed| committed.index() + 1)..index;
+        uncommitted.map_while(|index| state.log_ids.get(index)).find(|own| *own > last)
+    });
+    let prev_log_id = Some(first_later.await?.map_or(last, |own| LogId::new_term_index(term, own.index())));
+    let empty = AppendEntriesRequest { vote, prev_log_id, entries: Vec::new(), leader_commit: None };
+    core.raft.append_entries(empty).await.map(drop)
 }

@@ -2,17 +2,15 @@
 
 use std::time::Duration;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures_util::FutureExt;
 use holdfast_measure::wait::until;
 use holdfast_raft::format;
-use holdfast_raft::log_store::durable_log;
 use holdfast_raft::message::{self, AppendReply, VoteMessage, VoteOnly, VoteReply};
 use holdfast_raft::node::Status;
 use holdfast_raft::session::{DurableExtent, Hello, Lane, Session};
 use holdfast_raft::settings::Settings;
-use holdfast_raft::types::{Entry, LogId, Vote};
-use openraft::EntryPayload;
+use holdfast_raft::types::{LogId, Vote};
 use openraft::raft::VoteRequest;
 use tokio::time::sleep;
 
@@ -68,7 +66,7 @@ fn candidacy(candidate: &Status, terms_later: u64) -> (Vote, LogId) {
 }
 
 /// Opens a session to the node number `voter`, as one of the candidate's processes.
-async fn connect(cluster: &Cluster, candidate: &Status, voter: usize) -> Session {
+pub async fn connect(cluster: &Cluster, candidate: &Status, voter: usize) -> Session {
     let voter = cluster.node(voter);
     let instance = |id| candidate.members.iter().find(|member| member.0 == id).unwrap().1.instance;
     let (vote, last) = candidacy(candidate, 10);
@@ -109,62 +107,4 @@ async fn a_vote_is_repeated_only_on_its_connection_and_never_after_a_restart() {
     let copy = connect(&cluster, &candidate, 2).await;
     assert!(!is_granted(&copy, 10).await, "the restart has freed the vote");
     assert!(is_granted(&copy, 11).await);
-}
-
-/// Lets a follower with a conflicting log lose its power at the given change of its disk, counted from the request to
-/// install a snapshot. Asserts that it keeps its acknowledged entry, and returns whether its log was truncated by then.
-async fn is_truncated_before_power_loss(change: u64) -> bool {
-    let network = FilteredNetwork::default();
-    let settings = Settings { snapshot_entries: 20, log_entries_kept: 0, purge_batch_entries: 1, ..quick() };
-    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), settings).await;
-    let first = cluster.leader().await;
-    let behind = (first + 1) % 3;
-    let [leader, follower, successor] = [0, 1, 2].map(|offset| cluster.node((first + offset) % 3));
-    sleep(LEASE_OVER).await;
-
-    // The follower gets a long tail. Only its first entry is committed, and the follower does not learn that.
-    let status = leader.status();
-    let acknowledged = status.last_log_index + 1;
-    let id = |index| LogId::new_term_index(status.term, index);
-    let blank = |index| Entry { log_id: id(index), payload: EntryPayload::Blank };
-    let tail: Vec<_> = (acknowledged..acknowledged + 100).map(blank).collect();
-    let vote = Vote::new_committed(status.term, status.node_id);
-    let mut append = BytesMut::new();
-    message::put_append(&mut append, &vote, Some(id(acknowledged - 1)), None, &tail);
-    connect(&cluster, &status, behind).await.call(APPEND, &append).await.unwrap();
-    let cut_off = follower.status().node_id;
-    network.filter(move |request| if request.to == cut_off { Fate::Breaks } else { Fate::Arrives });
-    assert_eq!(put(leader, "anna").await.index, acknowledged);
-    leader.transfer_leader(successor.status().node_id).await.unwrap();
-    for number in 0..10 {
-        put(successor, &format!("user-{number}")).await;
-    }
-    until("the log is purged", async || successor.stats().purged_index > acknowledged + 1).await;
-
-    let mut disk = Some(cluster.disk(behind).clone());
-    network.filter(move |request| {
-        if let Some(disk) = disk.take_if(|_| request.method == SNAPSHOT_END) {
-            disk.fail_power_at(change);
-        }
-        Fate::Arrives
-    });
-    sleep(LEASE_OVER).await;
-    let (last, _) = durable_log(&cluster.disk(behind).power_lost()).unwrap();
-    assert!(last >= Some(id(acknowledged)), "a power loss at change {change} leaves only {last:?}");
-    for (_, node) in cluster.running() {
-        node.shutdown().await;
-    }
-    last != tail.last().map(|entry| entry.log_id)
-}
-
-/// Such an entry may be a committed move. A voter that lost it would count the old process again.
-#[tokio::test(start_paused = true)]
-async fn an_acknowledged_entry_survives_a_power_loss_while_a_snapshot_replaces_a_conflicting_log() {
-    assert!(!is_truncated_before_power_loss(0).await, "only the snapshot truncates the log");
-    for change in 1..50 {
-        if is_truncated_before_power_loss(change).await {
-            return;
-        }
-    }
-    panic!("the log was never truncated");
 }

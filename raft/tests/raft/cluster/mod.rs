@@ -2,6 +2,7 @@
 //! memory.
 
 mod archive;
+mod conflicting_logs;
 mod copies;
 mod counting;
 mod faulty_peers;
