@@ -181,7 +181,14 @@ fn a_lock_that_loses_time_is_seen() {
 
 #[test]
 fn a_lock_may_end_at_its_promised_time() {
-    assert_eq!(objections(|run| one_after_the_other(run, 8_000, 8_000)), BTreeSet::new());
+    let after_real_ms = |ms: u64| {
+        objections(|run| {
+            one_after_the_other(run, 8_000, 8_000);
+            run.calls.last_mut().unwrap().returned_ns = Some(ms * 1_000_000);
+        })
+    };
+    assert_eq!(after_real_ms(8_000), BTreeSet::new());
+    assert_eq!(after_real_ms(500), only("leases"), "only ledger time has passed");
 }
 
 #[test]
