@@ -1,5 +1,5 @@
 # `make run` shows Holdfast at work, `make test` gives the verdict on a commit, and `make test-long` runs the long suites.
-# These build with the profile `quick`; `make package` and `cargo install` build the program for users, with `release`.
+# These build with the profile `dev`; `make package` and `cargo install` build the program for users, with `release`.
 
 # The variable of the home directory may be unset, as in a container, and the path may contain a space.
 HOME_DIR := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
@@ -25,7 +25,7 @@ ROCKSDB ?= $(if $(GIVEN_ROCKSDB),compiled,$(shell dev/scripts/rocksdb-prebuilt.s
 QUICK_ROCKSDB = $(if $(filter prebuilt,$(ROCKSDB)),$(PREBUILT_ROCKSDB),$(COMPILED_ROCKSDB))
 endif
 
-PROGRAM := $(CARGO_TARGET_DIR)/quick/holdfast
+PROGRAM := $(CARGO_TARGET_DIR)/debug/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
 WRAPPED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/dev/scripts/compile.sh"
 QUICK_ENV = env $(QUICK_ROCKSDB) $(WRAPPED)
@@ -41,7 +41,7 @@ MUTATION := --quiet --locked --manifest-path dev/mutation/Cargo.toml
 MUTATE := cargo run $(MUTATION) --
 MUTANTS := $(CARGO_TARGET_DIR)/mutants
 IN_MUTANTS = cd "$(MUTANTS)/source" && CARGO_TARGET_DIR="$(MUTANTS)/target"
-MUTANT_TESTS = $(IN_MUTANTS) cargo test >"$(MUTANTS)/built.json" --no-run --lib --tests --profile quick --locked \
+MUTANT_TESTS = $(IN_MUTANTS) cargo test >"$(MUTANTS)/built.json" --no-run --lib --tests --locked \
 	--message-format json-render-diagnostics
 MUTANT_PROGRAMS = sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built.json" | sort
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
@@ -51,7 +51,7 @@ STAGE := dev/scripts/stage.sh
 SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 # Its first argument is a profile in .config/nextest.toml, which selects the tests.
 RUN_TESTS := dev/scripts/run-tests.sh
-WORKSPACE_TESTS := --cargo-profile quick $(CARGO_FLAGS)
+WORKSPACE_TESTS := $(CARGO_FLAGS)
 IGNORED_TESTS = $(QUICK_ENV) $(RUN_TESTS) ignored $(WORKSPACE_TESTS) --run-ignored only --no-capture
 SUITES := cluster payments browser manuals seeds
 
@@ -70,7 +70,7 @@ run: tools-run build
 	"$(PROGRAM)" demo
 
 build: setup
-	$(QUICK_ENV) cargo build --profile quick --locked -p holdfast -p holdfast-features
+	$(QUICK_ENV) cargo build --locked -p holdfast -p holdfast-features
 
 # Prints the variables for cargo and rust-analyzer, with which they do not compile RocksDB again: eval "$(make env)"
 # `cargo test` runs one test at a time, because those in one process would share its limits on uploads and PDFs.
@@ -86,7 +86,7 @@ check: tools-check
 
 # The same for one crate: CRATE=web, and TESTS=seat_map for the tests with that in their name.
 test-crate: tools-check
-	@$(STAGE) tests $(EDITING_ENV) $(RUN_TESTS) quick --cargo-profile quick --locked -p holdfast-features \
+	@$(STAGE) tests $(EDITING_ENV) $(RUN_TESTS) quick --locked -p holdfast-features \
 		-p $(patsubst holdfast-cli,holdfast,holdfast-$(CRATE)) $(TESTS)
 
 # Everything that gives the same result for the same commit. It also compiles and lints the long tests.
@@ -125,14 +125,14 @@ models:
 	raft/models/check.sh
 
 test-build: setup
-	$(QUICK_ENV) cargo test --no-run --profile quick $(CARGO_FLAGS)
+	$(QUICK_ENV) cargo test --no-run $(CARGO_FLAGS)
 
 sim-build: setup
-	$(SIM_ENV) cargo test --no-run --profile quick $(SIM_TESTS)
+	$(SIM_ENV) cargo test --no-run $(SIM_TESTS)
 
 sim: tools-check
 	@$(WRAPPED) cargo test $(MUTATION)
-	@$(SIM_ENV) $(RUN_TESTS) simulator --cargo-profile quick $(SIM_TESTS) $(TESTS)
+	@$(SIM_ENV) $(RUN_TESTS) simulator $(SIM_TESTS) $(TESTS)
 
 # Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.
 package: setup-release
@@ -146,7 +146,7 @@ fmt: setup
 
 # The lints alone, without the tests.
 clippy: setup
-	$(QUICK_ROCKSDB) cargo clippy --profile quick $(CARGO_FLAGS) -- -D warnings
+	$(QUICK_ROCKSDB) cargo clippy $(CARGO_FLAGS) -- -D warnings
 
 scripts: tools-test
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/biome" lint
@@ -163,7 +163,7 @@ drill: tools-payments
 
 # Mutates the inputs of our parsers, under limits on memory and time. SECONDS=N changes the CPU time for each target.
 fuzz: setup
-	$(QUICK_ENV) cargo run --profile quick --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
+	$(QUICK_ENV) cargo run --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
 
 # Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
 upgrade-test: tools-check
@@ -174,7 +174,7 @@ mutants: mutants-build
 	$(MUTATE) score "$(MUTANTS)" --simulator "$(MUTANTS)/target/sim/sim" $(OPTIONS)
 
 # The same for the ledger's own tests. A survivor runs all of them, which repays the time that it takes to optimise them.
-mutants-ledger: export CARGO_PROFILE_QUICK_OPT_LEVEL := 1
+mutants-ledger: export CARGO_PROFILE_DEV_OPT_LEVEL := 1
 mutants-ledger: MUTANTS := $(MUTANTS)-ledger
 mutants-ledger: setup
 	$(MUTATE) copy "$(MUTANTS)" --ledger
@@ -193,7 +193,7 @@ mutants-build: setup
 
 # Takes pictures of every page. Some are in docs/screens, and all of them in screens/ of the target directory.
 screens: tools-browser
-	$(QUICK_ENV) cargo test --profile quick --locked --workspace --test cli --test system -- --ignored take_pictures
+	$(QUICK_ENV) cargo test --locked --workspace --test cli --test system -- --ignored take_pictures
 
 # Measures the build that people install, and rewrites the tables of docs/results/BENCHMARKS.md. QUICK=1 has fewer rounds and
 # shorter loads. OF=FILE measures another build, and only prints its tables.
@@ -241,7 +241,7 @@ bench-cost: bench-build
 
 # Builds the documentation of the code; a warning is an error.
 doc: setup
-	$(QUICK_ROCKSDB) RUSTDOCFLAGS="-D warnings" cargo doc --profile quick --locked --workspace --no-deps
+	$(QUICK_ROCKSDB) RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps
 
 # Checks the licences and sources of all dependencies, and that none is banned. CHECKS=advisories needs the network.
 audit:
