@@ -10,10 +10,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex, OnceLock};
 
 use fontdb::{Database, FaceInfo, Source};
-use rustybuzz::ttf_parser::{self, GlyphId, Permissions};
-use rustybuzz::{Direction, Face, ShapePlan, script};
+use skrifa::charmap::Charmap;
+use skrifa::instance::{LocationRef, Size};
+use skrifa::metrics::{GlyphMetrics, Metrics};
+use skrifa::raw::TableProvider;
+use skrifa::raw::tables::os2::Os2;
+use skrifa::{FontRef, GlyphId, MetadataProvider};
 
-use crate::shaping::Words;
+use crate::shaping::Shaper;
 use crate::subset::Subsets;
 use crate::text::Paragraphs;
 
@@ -29,21 +33,32 @@ pub(crate) struct Typeface {
     pub file: &'static [u8],
     /// The position in a collection of fonts.
     pub index: u32,
-    pub face: Face<'static>,
+    pub font: FontRef<'static>,
+    /// In the font's units.
+    pub metrics: Metrics,
+    glyph_metrics: GlyphMetrics<'static>,
+    charmap: Charmap<'static>,
     /// Which characters of ASCII it has.
     ascii: [bool; 128],
-    /// Planning costs more than shaping a line, and most lines are Latin.
-    pub latin: ShapePlan,
+    pub shaper: Shaper,
     pub subsets: Subsets,
-    pub words: Words,
 }
 
 impl Typeface {
     fn new(file: &'static [u8], index: u32) -> Option<Typeface> {
-        let face = Face::from_slice(file, index)?;
-        let latin = ShapePlan::new(&face, Direction::LeftToRight, Some(script::LATIN), None, &[]);
-        let ascii = std::array::from_fn(|code| face.glyph_index(char::from(code as u8)).is_some());
-        Some(Typeface { file, index, subsets: Subsets::new(&face), words: Words::default(), ascii, face, latin })
+        let font = parse(file, index)?;
+        let charmap = font.charmap();
+        Some(Typeface {
+            file,
+            index,
+            metrics: font.metrics(Size::unscaled(), LocationRef::default()),
+            glyph_metrics: font.glyph_metrics(Size::unscaled(), LocationRef::default()),
+            ascii: std::array::from_fn(|code| charmap.map(code as u8).is_some()),
+            shaper: Shaper::new(&font),
+            subsets: Subsets::new(&charmap),
+            charmap,
+            font,
+        })
     }
 
     pub fn built_in(file: &'static [u8]) -> Typeface {
@@ -51,7 +66,12 @@ impl Typeface {
     }
 
     pub fn has(&self, character: char) -> bool {
-        self.ascii.get(character as usize).copied().unwrap_or_else(|| self.face.glyph_index(character).is_some())
+        self.ascii.get(character as usize).copied().unwrap_or_else(|| self.charmap.map(character).is_some())
+    }
+
+    /// Returns a glyph's advance without kerning, in the font's units.
+    pub fn advance(&self, id: u16) -> f32 {
+        self.glyph_metrics.advance_width(id.into()).unwrap_or(0.0)
     }
 
     /// Returns the built-in font of this weight.
@@ -119,21 +139,36 @@ impl Candidate {
     }
 }
 
+/// Returns `None` for a font that cannot be measured.
+fn parse(file: &[u8], index: u32) -> Option<FontRef<'_>> {
+    let font = FontRef::from_index(file, index).ok()?;
+    (font.head().ok()?.units_per_em() > 0 && font.hmtx().is_ok()).then_some(font)
+}
+
+/// Returns whether a font's licence allows a subset in a document (OpenType, `fsType` in the table OS/2).
+fn allows_subset(table: &Os2<'_>) -> bool {
+    const RESTRICTED: u16 = 0x2;
+    const PRINTABLE_OR_EDITABLE: u16 = 0x4 | 0x8;
+    /// It exists from version 2 of the table.
+    const NO_SUBSETTING: u16 = 0x100;
+    let has = |flags: u16| table.fs_type() & flags != 0;
+    (!has(RESTRICTED) || has(PRINTABLE_OR_EDITABLE)) && (table.version() < 2 || !has(NO_SUBSETTING))
+}
+
 /// Returns the characters of a font with outlines, whose licence allows a subset in a document.
 fn characters(file: &[u8], index: u32) -> Option<Vec<RangeInclusive<u32>>> {
-    let face = ttf_parser::Face::parse(file, index).ok()?;
-    let tables = face.tables();
-    let has_outlines = tables.glyf.is_some() || tables.cff.is_some() || tables.cff2.is_some();
-    if !has_outlines || face.permissions() == Some(Permissions::Restricted) || !face.is_subsetting_allowed() {
+    let font = parse(file, index)?;
+    let charmap = font.charmap();
+    let has_outlines = font.glyf().is_ok() || font.cff().is_ok() || font.cff2().is_ok();
+    if !has_outlines || !charmap.has_map() || charmap.is_symbol() || !allows_subset(&font.os2().ok()?) {
         return None;
     }
     // Colours are not drawn, and a coloured glyph may have no outline of its own.
-    let is_drawn =
-        |glyph: &GlyphId| glyph.0 != 0 && (!face.is_color_glyph(*glyph) || face.glyph_bounding_box(*glyph).is_some());
-    let mut codes = Vec::new();
-    for table in tables.cmap?.subtables.into_iter().filter(ttf_parser::cmap::Subtable::is_unicode) {
-        table.codepoints(|code| codes.extend(table.glyph_index(code).filter(is_drawn).map(|_| code)));
-    }
+    let coloured = font.color_glyphs();
+    let metrics = font.glyph_metrics(Size::unscaled(), LocationRef::default());
+    let has_outline = |glyph: GlyphId| metrics.bounds(glyph).is_some_and(|bounds| bounds.x_min < bounds.x_max);
+    let drawn = charmap.mappings().filter(|(_, glyph)| coloured.get(*glyph).is_none() || has_outline(*glyph));
+    let mut codes: Vec<u32> = drawn.map(|(code, _)| code).collect();
     codes.sort();
     Some(codes.chunk_by(|a, b| b - a <= 1).map(|run| run[0]..=run[run.len() - 1]).collect())
 }
@@ -258,6 +293,21 @@ mod tests {
         assert!(std::ptr::eq(found, fonts.with_all(&[rare], PLAIN).expect("it is in memory")));
         assert!(std::ptr::eq(&*REGULAR, fonts.with_all(&['a'], PLAIN).unwrap()));
         assert!(fonts.system.get().is_none(), "the system's directories were not needed");
+    }
+
+    #[test]
+    fn a_font_is_used_only_if_its_licence_allows_a_subset() {
+        let original = dejavu::serif::regular();
+        let tables = parse(original, 0).unwrap().table_directory.table_records();
+        let start = tables.iter().find(|table| table.tag() == skrifa::Tag::new(b"OS/2")).unwrap().offset() as usize;
+        for (version, fs_type, is_allowed) in
+            [(1, 0, true), (1, 0x2, false), (1, 0x6, true), (1, 0x100, true), (2, 0x100, false), (2, 0x8, true)]
+        {
+            let mut file = original.to_vec();
+            file[start..][..2].copy_from_slice(&u16::to_be_bytes(version));
+            file[start + 8..][..2].copy_from_slice(&u16::to_be_bytes(fs_type));
+            assert_eq!(characters(&file, 0).is_some(), is_allowed, "version {version}, fsType {fs_type:#x}");
+        }
     }
 
     #[test]

@@ -3,13 +3,13 @@
 //! Latin text is shaped word by word, and the words are cached. The lines that differ between two tickets, such as those
 //! with a seat or an order's number, then cost only their new words.
 
+use std::collections::HashMap;
 use std::num::NonZero;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
+use harfrust::{Direction, FontRef, GlyphBuffer, Script, ShapeOptions, ShapePlan, ShaperData, UnicodeBuffer, script};
 use lru::LruCache;
-use rustybuzz::ttf_parser::GlyphId;
-use rustybuzz::{Direction, GlyphBuffer, UnicodeBuffer, script};
 
 use crate::fonts::Typeface;
 use crate::subset::Addition;
@@ -46,12 +46,33 @@ pub(crate) struct Drawing {
     pub additions: Vec<Addition>,
 }
 
-/// The Latin words of one font that were used last, each with the space after it.
-pub(crate) struct Words(Mutex<LruCache<String, Arc<[Glyph]>>>);
+/// Shapes the texts of one font, and keeps what they share.
+pub(crate) struct Shaper {
+    engine: harfrust::Shaper<'static>,
+    /// Planning costs more than shaping a line.
+    plans: Mutex<HashMap<(Script, Direction), Arc<ShapePlan>>>,
+    /// The Latin words that were used last, each with the space after it.
+    words: Mutex<LruCache<String, Arc<[Glyph]>>>,
+}
 
-impl Default for Words {
-    fn default() -> Words {
-        Words(Mutex::new(LruCache::new(CACHED_MAX)))
+impl Shaper {
+    /// Its tables stay in memory, like the font's file.
+    pub fn new(font: &FontRef<'static>) -> Shaper {
+        let tables: &'static ShaperData = Box::leak(Box::new(ShaperData::new(font)));
+        let engine = tables.shaper(font).build();
+        Shaper { engine, plans: Mutex::default(), words: Mutex::new(LruCache::new(CACHED_MAX)) }
+    }
+
+    fn plan(&self, script: Script, direction: Direction) -> Arc<ShapePlan> {
+        let known_script = (script != script::UNKNOWN).then_some(script);
+        let new_plan = || Arc::new(ShapePlan::new(&self.engine, direction, known_script, None, &[]));
+        let mut plans = self.plans.lock().expect("nothing panics while it holds the plans");
+        plans.entry((script, direction)).or_insert_with(new_plan).clone()
+    }
+
+    fn shape(&self, buffer: UnicodeBuffer) -> GlyphBuffer {
+        let plan = self.plan(buffer.script(), buffer.direction());
+        self.engine.shape(buffer, ShapeOptions::new().plan(Some(&plan)))
     }
 }
 
@@ -60,7 +81,7 @@ impl Shaped {
         let mut buffer =
             buffer(&text[run.clone()], if is_rtl { Direction::RightToLeft } else { Direction::LeftToRight });
         buffer.guess_segment_properties();
-        let glyphs = glyphs(typeface, &rustybuzz::shape(&typeface.face, &[], buffer), run);
+        let glyphs = glyphs(typeface, &typeface.shaper.shape(buffer), run);
         Shaped { typeface, glyphs, drawing: OnceLock::new() }
     }
 
@@ -81,13 +102,13 @@ impl Shaped {
 }
 
 fn of_latin_word(typeface: &Typeface, word: &str) -> Arc<[Glyph]> {
-    let cached = || typeface.words.0.lock().expect("nothing panics while it holds the words");
+    let cached = || typeface.shaper.words.lock().expect("nothing panics while it holds the words");
     if let Some(glyphs) = cached().get(word) {
         return glyphs.clone();
     }
     let mut buffer = buffer(word, Direction::LeftToRight);
     buffer.set_script(script::LATIN);
-    let shaped = rustybuzz::shape_with_plan(&typeface.face, &typeface.latin, buffer);
+    let shaped = typeface.shaper.shape(buffer);
     let glyphs: Arc<[Glyph]> = glyphs(typeface, &shaped, 0..word.len()).into();
     if word.len() <= CACHED_BYTES_MAX {
         cached().put(word.into(), glyphs.clone());
@@ -106,13 +127,13 @@ fn buffer(text: &str, direction: Direction) -> UnicodeBuffer {
 fn glyphs(typeface: &Typeface, shaped: &GlyphBuffer, run: Range<usize>) -> Vec<Glyph> {
     let mut starts: Vec<usize> = shaped.glyph_infos().iter().map(|info| info.cluster as usize).collect();
     starts.sort_unstable();
-    let ems = |units: i32| units as f32 / typeface.face.units_per_em() as f32;
+    let ems = |units: f32| units / f32::from(typeface.metrics.units_per_em);
     let glyphs = shaped.glyph_infos().iter().zip(shaped.glyph_positions()).map(|(info, at)| {
         let start = info.cluster as usize;
         let end = starts.get(starts.partition_point(|other| *other <= start)).copied().unwrap_or(run.len());
         let id = info.glyph_id as u16;
-        let width = typeface.face.glyph_hor_advance(GlyphId(id)).unwrap_or(0).into();
-        let [width, x_advance, x_offset, y_offset] = [width, at.x_advance, at.x_offset, at.y_offset].map(ems);
+        let width = ems(typeface.advance(id));
+        let [x_advance, x_offset, y_offset] = [at.x_advance, at.x_offset, at.y_offset].map(|units| ems(units as f32));
         Glyph { id, width, x_advance, x_offset, y_offset, text: run.start + start..run.start + end }
     });
     glyphs.collect()

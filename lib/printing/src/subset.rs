@@ -12,7 +12,9 @@ use flate2::write::ZlibEncoder;
 use lru::LruCache;
 use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
 use pdf_writer::{Chunk, Filter, Finish, Name, Rect, Ref, Str};
-use rustybuzz::ttf_parser::{Face, GlyphId, RawFace, Tag, name_id};
+use skrifa::charmap::Charmap;
+use skrifa::string::StringId;
+use skrifa::{FontRef, MetadataProvider, Tag};
 use subsetter::GlyphRemapper;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -39,8 +41,8 @@ pub(crate) struct Subsets {
 }
 
 impl Subsets {
-    pub fn new(face: &Face<'_>) -> Subsets {
-        let ascii = (' '..='~').filter_map(|letter| Some((face.glyph_index(letter)?.0, letter.to_string())));
+    pub fn new(charmap: &Charmap<'_>) -> Subsets {
+        let ascii = (' '..='~').filter_map(|letter| Some((charmap.map(letter)?.to_u32() as u16, letter.to_string())));
         let mut common: Glyphs = ascii.chain([(0, String::new())]).collect();
         common.sort();
         common.dedup_by_key(|(id, _)| *id);
@@ -117,10 +119,11 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     let kept = GlyphRemapper::new_from_glyphs(&ids);
     let file = subsetter::subset_with_variations(typeface.file, typeface.index, &[], &kept);
     let file = file.map_err(|error| PdfError(error.to_string()))?;
-    let compact = RawFace::parse(&file, 0).ok().and_then(|file| file.table(Tag::from_bytes(b"CFF ")));
-    let (face, name) = (&typeface.face, subset_name(&typeface.face, &file));
+    let compact = FontRef::new(&file).ok().and_then(|font| Some(font.table_data(Tag::new(b"CFF "))?.as_bytes()));
+    let metrics = &typeface.metrics;
+    let name = subset_name(&typeface.font, &file);
     let (name, mut chunk) = (Name(name.as_bytes()), Chunk::new());
-    let thousandths = |units: f32| units * 1_000.0 / face.units_per_em() as f32;
+    let thousandths = |units: f32| units * 1_000.0 / f32::from(metrics.units_per_em);
 
     let mut font = chunk.type0_font(first);
     font.base_font(name).encoding_predefined(Name(b"Identity-H")).descendant_font(descendant).to_unicode(meanings);
@@ -128,7 +131,7 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
 
     let mut font = chunk.cid_font(descendant);
     font.base_font(name).system_info(IDENTITY).font_descriptor(descriptor);
-    let width = |id: &u16| thousandths(face.glyph_hor_advance(GlyphId(*id)).unwrap_or(0).into());
+    let width = |id: &u16| thousandths(typeface.advance(*id));
     font.widths().consecutive(0, ids.iter().map(width));
     match compact {
         Some(_) => font.subtype(CidFontType::Type0),
@@ -136,10 +139,9 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
     };
     font.finish();
 
-    let bounds = face.global_bounding_box();
+    let bounds = metrics.bounds.unwrap_or_default();
     let [left, bottom, right, top, ascent, descent] =
-        [bounds.x_min, bounds.y_min, bounds.x_max, bounds.y_max, face.ascender(), face.descender()]
-            .map(|units| thousandths(units.into()));
+        [bounds.x_min, bounds.y_min, bounds.x_max, bounds.y_max, metrics.ascent, metrics.descent].map(thousandths);
     let mut font = chunk.font_descriptor(descriptor);
     font.name(name)
         .flags(FontFlags::SYMBOLIC)
@@ -147,7 +149,7 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
         .ascent(ascent)
         .descent(descent);
     // Readers need these only to imitate a font that is not embedded.
-    font.italic_angle(face.italic_angle()).cap_height(ascent).stem_v(0.0);
+    font.italic_angle(metrics.italic_angle).cap_height(ascent).stem_v(0.0);
     match compact {
         Some(_) => font.font_file3(program),
         None => font.font_file2(program),
@@ -171,10 +173,10 @@ fn objects(typeface: &Typeface, glyphs: &[&(u16, String)], first: Ref) -> Result
 }
 
 /// Returns the font's name after six capitals that tell its subsets apart (section 9.6.4).
-fn subset_name(face: &Face<'_>, file: &[u8]) -> String {
+fn subset_name(font: &FontRef<'_>, file: &[u8]) -> String {
     let tag: String = xxh3_64(file).to_le_bytes()[..6].iter().map(|byte| char::from(b'A' + byte % 26)).collect();
-    let mut names = face.names().into_iter().filter(|name| name.name_id == name_id::POST_SCRIPT_NAME);
-    format!("{tag}+{}", names.find_map(|name| name.to_string()).unwrap_or_else(|| "Font".into()))
+    let name = font.localized_strings(StringId::POSTSCRIPT_NAME).english_or_first();
+    format!("{tag}+{}", name.map_or_else(|| "Font".into(), |name| name.to_string()))
 }
 
 pub(crate) fn deflated(bytes: &[u8]) -> Vec<u8> {
@@ -192,7 +194,8 @@ mod tests {
         let embedded = |text: &str| {
             let mut subset = Subset::new(typeface);
             for letter in text.chars() {
-                assert!(subset.add(typeface.face.glyph_index(letter).unwrap().0, &letter.to_string()).1);
+                let id = typeface.font.charmap().map(letter).unwrap().to_u32() as u16;
+                assert!(subset.add(id, &letter.to_string()).1);
             }
             subset.embedded(Ref::new(1)).unwrap()
         };
