@@ -1,28 +1,49 @@
 //! Every way in which the services depend on the cluster's version.
 
+use holdfast_events::wire::payments::deployment::Deployment;
+use holdfast_events::wire::payments::row::PaymentRow;
 use holdfast_ledger::version::{Feature, Version};
 
-/// Without them, the ledger takes no reports of pending or failed refunds, disputes and faults.
-pub fn has_order_refunds(version: Version) -> bool {
-    Feature::OrderRefunds.enabled(version)
+/// A response that states the cluster's version.
+pub trait Versioned {
+    /// Returns 0 if the node that responded is too old to report it.
+    fn cluster_version(&self) -> Version;
+
+    /// Returns whether the ledger accepts reports of pending and failed refunds, disputes, faults, and repeated
+    /// captures.
+    fn takes_reports(&self) -> bool {
+        Feature::OrderRefunds.enabled(self.cluster_version())
+    }
+
+    /// Returns whether the ledger refunds parts of orders.
+    fn takes_line_refunds(&self) -> bool {
+        Feature::LineRefunds.enabled(self.cluster_version())
+    }
+
+    /// Returns whether the ledger stores the provider, reconciliations and lost charges.
+    fn stores_deployment(&self) -> bool {
+        Feature::Deployment.enabled(self.cluster_version())
+    }
+
+    /// Returns whether the ledger records each refund of the provider, and not only their sum.
+    fn has_refund_records(&self) -> bool {
+        Feature::RefundRecords.enabled(self.cluster_version())
+    }
+
+    /// Returns whether the ledger keeps journals, with the amounts of our own refunds and the ids of disputes.
+    fn takes_movements(&self) -> bool {
+        Feature::Journal.enabled(self.cluster_version())
+    }
 }
 
-/// Without them, only whole orders are refunded.
-pub fn has_line_refunds(version: Version) -> bool {
-    Feature::LineRefunds.enabled(version)
+impl Versioned for PaymentRow {
+    fn cluster_version(&self) -> Version {
+        self.cluster_version
+    }
 }
 
-/// Without it, the ledger stores no provider, reconciliation or lost charge.
-pub fn has_deployment(version: Version) -> bool {
-    Feature::Deployment.enabled(version)
-}
-
-/// Without them, the ledger has only the sum of the refunds that were made at the provider.
-pub fn has_refund_records(version: Version) -> bool {
-    Feature::RefundRecords.enabled(version)
-}
-
-/// Without it, the ledger takes no amounts of our own refunds, and no ids of disputes.
-pub fn has_journal(version: Version) -> bool {
-    Feature::Journal.enabled(version)
+impl Versioned for Deployment {
+    fn cluster_version(&self) -> Version {
+        self.cluster_version
+    }
 }

@@ -1,4 +1,4 @@
-//! Payments as buyers and operators see them, and charges without an order.
+//! Payments as buyers and operators see them.
 
 use std::borrow::Cow;
 
@@ -6,7 +6,7 @@ use holdfast_events::wire::journal::Journal;
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep, RefundStatus};
 use holdfast_events::wire::{Price, types};
-use holdfast_ledger::id::{OrderId, PaymentId, RefundId, UserId};
+use holdfast_ledger::id::{OrderId, PaymentId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -131,73 +131,4 @@ pub struct OpenPaymentView<'a> {
     pub open_for_seconds: u64,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
-}
-
-/// Where the money of a captured charge is, in minor units. What was captured equals what is kept, plus what was
-/// returned, plus what is owed.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct ChargeBalance {
-    pub captured_minor: u64,
-    pub kept_minor: u64,
-    pub returned_minor: u64,
-    pub owed_minor: u64,
-    /// The part of `returnedMinor` that was paid in another way, and that the provider still holds.
-    pub manual_minor: u64,
-    /// The money that the payer has got beyond the charge. It is no part of the amounts above.
-    #[serde(default)]
-    pub overpaid_minor: u64,
-}
-
-/// The status of a lost charge. It is `open` until an operator decides.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[schema(as = LostChargeStatus)]
-#[serde(rename_all = "snake_case")]
-pub enum StatusName {
-    Open,
-    Refunding,
-    Refunded,
-    Kept,
-}
-
-/// Money that was captured after a backup, and that no order of the restored ledger accounts for.
-#[derive(Serialize, Deserialize, ToSchema)]
-#[schema(as = LostCharge)]
-#[serde(rename_all = "camelCase")]
-pub struct LostChargeView<'a> {
-    /// The provider's id of the charge.
-    pub intent_id: Cow<'a, str>,
-    /// The order id on the charge. The ledger may not have this order.
-    #[schema(value_type = EntityId)]
-    pub order_id: OrderId,
-    #[schema(value_type = Amount)]
-    pub amount: Price,
-    #[schema(value_type = CurrencyCode)]
-    pub currency: Currency,
-    pub status: StatusName,
-    /// The part of `amount` that has not gone back, and is not on its way.
-    #[schema(value_type = Amount)]
-    pub left: Price,
-    pub balance: ChargeBalance,
-    /// `opened`, `won` or `lost`, from the seller's point of view. Requires cluster version 7, like the fields below.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
-    pub dispute: Option<DisputeStatus>,
-    /// The provider's error code, if one of its refunds has failed.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub refund_failure: Option<String>,
-    /// The refund that waits for the payments service. Part of the provider's idempotency key.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<EntityId>)]
-    pub refund_id: Option<RefundId>,
-    /// Present and true if it is being refunded, and the provider has all its refunds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub awaits_provider: Option<bool>,
-    #[schema(value_type = Time)]
-    pub found_at: Rfc3339,
-    /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
-    /// Present from the first refund or dispute on. Requires cluster version 8.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Object>)]
-    pub journal: Option<Journal>,
 }

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_events::wire::payments::deployment::ProviderKind;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Deployment;
 use holdfast_raft::node::Consistency;
@@ -13,7 +14,6 @@ use crate::app::{App, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::idempotency;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::services::deployment::ProviderName;
 use crate::wire::error::ApiError;
 use crate::wire::fields::Members;
 use crate::wire::headers::{json, marked};
@@ -25,7 +25,7 @@ use crate::wire::shapes::IdempotencyParam;
 #[serde(rename_all = "camelCase")]
 struct DeploymentView {
     /// Nodes and services with a less real provider take no payments.
-    provider: ProviderName,
+    provider: ProviderKind,
     /// A node has stated that a service takes the payments, so the sandbox within a node takes none. Setting the
     /// provider `sandbox` ends that.
     payments_elsewhere: bool,
@@ -59,7 +59,7 @@ pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response,
 #[schema(as = DeploymentChange)]
 #[serde(rename_all = "camelCase")]
 struct ChangeBody {
-    provider: Option<ProviderName>,
+    provider: Option<ProviderKind>,
     relays_events: Option<bool>,
 }
 

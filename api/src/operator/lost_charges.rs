@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_events::wire::payments::lost_charges::LostChargeView;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::LostChargeStatus;
 use holdfast_ledger::query;
@@ -11,7 +12,6 @@ use crate::app::App;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
-use crate::model::payments::LostChargeView;
 use crate::services::lost_charges::{LostChargeQuery, page};
 use crate::wire::error::ApiError;
 use crate::wire::headers::{json, marked};

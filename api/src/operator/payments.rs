@@ -21,7 +21,7 @@ use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::payments::OpenPaymentView;
-use crate::routes::payments::{dispute_status, refund_status};
+use crate::routes::payments::refund_status;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, marked};
@@ -67,7 +67,7 @@ impl<'a> OpenPaymentView<'a> {
             disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
             held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
             journal: payment.journal().map(Into::into),
-            dispute: payment.dispute.map(dispute_status),
+            dispute: payment.dispute.map(convert::dispute_status),
             fault: payment.fault.as_deref().map(Cow::from),
             open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
             created_at: rfc3339(payment.created_ms),

@@ -12,7 +12,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert, types};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{
-    CancelReason, Dispute, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
+    CancelReason, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
@@ -92,7 +92,7 @@ impl<'a> PaymentView<'a> {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
                 _ => refund_status(payment.refund.as_ref()).0,
             },
-            dispute: payment.dispute.map(dispute_status),
+            dispute: payment.dispute.map(convert::dispute_status),
             attempts_left: None,
             created_at: rfc3339(payment.created_ms),
         }
@@ -123,14 +123,6 @@ pub fn refund_status(refund: Option<&Refund>) -> (Option<types::RefundStatus>, O
         None => (None, None),
         Some(Refund::Pending) => (Some(types::RefundStatus::Pending), None),
         Some(Refund::Failed { reason }) => (Some(types::RefundStatus::Failed), Some(reason.as_str())),
-    }
-}
-
-pub fn dispute_status(dispute: Dispute) -> types::DisputeStatus {
-    match dispute {
-        Dispute::Opened => types::DisputeStatus::Opened,
-        Dispute::Won => types::DisputeStatus::Won,
-        Dispute::Lost => types::DisputeStatus::Lost,
     }
 }
 

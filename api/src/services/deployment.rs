@@ -3,14 +3,12 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_events::wire::payments::deployment::{Deployment, DeploymentRecord};
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::entities::Provider;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
-use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
@@ -25,94 +23,39 @@ const RECENT_PAYMENTS: usize = 100;
 /// If the ledger cannot record a reconciliation, the service reconciles charges up to this age at every start.
 const UNRECORDED_WINDOW_MS: u64 = 30 * 86_400_000;
 
-/// The payment provider of a cluster.
-#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum ProviderName {
-    Sandbox,
-    StripeTest,
-    StripeLive,
-}
-
-impl From<Provider> for ProviderName {
-    fn from(provider: Provider) -> ProviderName {
-        match provider {
-            Provider::Sandbox => ProviderName::Sandbox,
-            Provider::StripeTest => ProviderName::StripeTest,
-            Provider::StripeLive => ProviderName::StripeLive,
-        }
-    }
-}
-
-impl From<ProviderName> for Provider {
-    fn from(name: ProviderName) -> Provider {
-        match name {
-            ProviderName::Sandbox => Provider::Sandbox,
-            ProviderName::StripeTest => Provider::StripeTest,
-            ProviderName::StripeLive => Provider::StripeLive,
-        }
-    }
-}
-
-/// The cluster state that the payments service needs.
-#[derive(Serialize, ToSchema)]
-#[schema(as = ServiceDeployment)]
-#[serde(rename_all = "camelCase")]
-struct DeploymentView {
-    provider: ProviderName,
-    /// What the provider's rate limit allows; 0: no limit.
-    payments_per_second: u32,
-    /// A node has stated that a service takes the payments, so the sandbox within a node takes none.
-    payments_elsewhere: bool,
-    lineage: u16,
-    cluster_version: u8,
-    /// The ids of all keys that the ledger has registered for payments, oldest first.
-    payment_keys: Vec<String>,
-    /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    unreconciled_since: Option<u64>,
-    /// Below cluster version 6, which stores no provider: the provider's id of the last charge.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    last_intent_id: Option<String>,
-    /// Whether `GET /api/services/payouts` has anything to do.
-    has_payout_work: bool,
-}
-
-impl DeploymentView {
-    fn read(state: &Ledger) -> Result<DeploymentView, StoreError> {
-        let (meta, deployment) = (state.meta(), state.deployment()?);
-        let registered = query::service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
-        let mut keys = deployment.revoked_payment_keys;
-        keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
-        keys.sort_by_key(|(_, registered_ms)| *registered_ms);
-        let (restored_from, earliest_ms, last_intent_id) = if versions::has_deployment(meta.version) {
-            (deployment.unreconciled_from, 0, None)
-        } else {
-            let recent = query::last_payments_upto(state, meta.lineage, RECENT_PAYMENTS)?;
-            let last_intent_id = recent.into_iter().find_map(|(_, payment)| payment.intent_id);
-            (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS), last_intent_id)
-        };
-        // The backup is at least as new as its last payment.
-        let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
-        let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
-        Ok(DeploymentView {
-            provider: deployment.provider.into(),
-            payments_per_second: query::provider_rate(state)?,
-            payments_elsewhere: deployment.payments_elsewhere,
-            lineage: meta.lineage,
-            cluster_version: meta.version,
-            payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
-            unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
-            last_intent_id,
-            has_payout_work: query::has_payout_work(state)?,
-        })
-    }
+fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
+    let (meta, deployment) = (state.meta(), state.deployment()?);
+    let registered = query::service_keys(state)?.into_iter().filter(|(_, key)| key.service == Service::Payments);
+    let mut keys = deployment.revoked_payment_keys;
+    keys.extend(registered.map(|(id, key)| (id, key.registered_ms)));
+    keys.sort_by_key(|(_, registered_ms)| *registered_ms);
+    let (restored_from, earliest_ms, last_intent_id) = if versions::has_deployment(meta.version) {
+        (deployment.unreconciled_from, 0, None)
+    } else {
+        let recent = query::last_payments_upto(state, meta.lineage, RECENT_PAYMENTS)?;
+        let last_intent_id = recent.into_iter().find_map(|(_, payment)| payment.intent_id);
+        (meta.lineage.checked_sub(1), meta.now_ms.saturating_sub(UNRECORDED_WINDOW_MS), last_intent_id)
+    };
+    // The backup is at least as new as its last payment.
+    let last = restored_from.map(|lineage| query::last_payments_upto(state, lineage, 1)).transpose()?;
+    let since_ms = last.map(|last| last.first().map_or(0, |(_, payment)| payment.created_ms).max(earliest_ms));
+    Ok(Deployment {
+        provider: deployment.provider.into(),
+        payments_per_second: query::provider_rate(state)?,
+        payments_elsewhere: deployment.payments_elsewhere,
+        lineage: meta.lineage,
+        cluster_version: meta.version,
+        payment_keys: keys.into_iter().map(|(id, _)| id).collect(),
+        unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
+        last_intent_id,
+        has_payout_work: query::has_payout_work(state)?,
+    })
 }
 
 /// `GET /api/services/deployment`: returns the cluster's payment provider, and whether a restore has to be reconciled.
 #[utoipa::path(
     get, path = "/api/services/deployment", tag = "services", security(("service" = [])), params(ReadQuery),
-    responses((status = 200, description = "The deployment", body = DeploymentView))
+    responses((status = 200, description = "The deployment", body = Deployment))
 )]
 pub async fn show(
     State(app): State<App>,
@@ -120,27 +63,14 @@ pub async fn show(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
-    let seen = app.read(freshness, DeploymentView::read).await?;
+    let seen = app.read(freshness, read_deployment).await?;
     Ok(json(StatusCode::OK, &seen.value, seen.index))
-}
-
-/// What the payments service records.
-#[derive(Deserialize, ToSchema)]
-#[schema(as = DeploymentRecord)]
-#[serde(rename_all = "camelCase")]
-struct RecordBody {
-    /// The service's provider. It can replace only a less real one: the sandbox, or Stripe in test mode.
-    provider: Option<ProviderName>,
-    /// The lineage whose ledger was reconciled with the provider's charges.
-    reconciled: Option<u16>,
-    /// What the provider's rate limit allows the service; 0: no limit. Waiting rooms let no more people in.
-    payments_per_second: Option<u32>,
 }
 
 /// `POST /api/services/deployment`: records the provider, its rate limit, or a reconciliation. Requires cluster version 6.
 #[utoipa::path(
-    post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = RecordBody,
-    responses((status = 200, description = "Recorded, or already recorded", body = DeploymentView))
+    post, path = "/api/services/deployment", tag = "services", security(("service" = [])), request_body = DeploymentRecord,
+    responses((status = 200, description = "Recorded, or already recorded", body = Deployment))
 )]
 pub async fn record(
     State(app): State<App>,
@@ -150,13 +80,13 @@ pub async fn record(
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     precondition::check_untagged(&headers)?;
-    let RecordBody { provider, reconciled, payments_per_second } = body.parse()?;
+    let DeploymentRecord { provider, reconciled, payments_per_second } = body.parse()?;
     let provider = provider.map(|name| Command::SetDeployment { provider: Some(name.into()), relays_events: None });
     let reconciled = reconciled.map(|lineage| Command::RecordReconciled { lineage });
     let rate = payments_per_second.map(|payments_per_s| Command::RecordProviderRate { payments_per_s });
     for command in [provider, reconciled, rate].into_iter().flatten() {
         app.propose(Actor::Service(caller.0), None, command).await??;
     }
-    let seen = app.read(Consistency::Linearizable, DeploymentView::read).await?;
+    let seen = app.read(Consistency::Linearizable, read_deployment).await?;
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }

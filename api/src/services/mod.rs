@@ -4,15 +4,15 @@
 //! services' results into commands. Each handler checks which service may call it.
 
 mod confirmation;
-pub mod deployment;
+mod deployment;
 mod directory;
 mod instances;
 pub mod lost_charges;
 mod notices;
 mod organisers;
+mod payment_steps;
 mod payments;
 mod payments_due;
-mod payments_refunds;
 mod payouts;
 mod problems;
 mod progress;

@@ -2,10 +2,9 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Actor, Command, PayoutReport, Service};
-use holdfast_ledger::entities::{ConnectedAccount, PayoutAccount, PayoutRequest};
-use holdfast_ledger::id::{PayoutId, RequestId, UserId};
-use holdfast_ledger::money::Currency;
+use holdfast_events::wire::payments::payouts::{AccountTask, OpenRequest, PayoutRecord, Work};
+use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_ledger::entities::{PayoutAccount, PayoutRequest};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
 use holdfast_ledger::query::{BalanceFilter, Cursor, SellerBalance};
@@ -15,7 +14,6 @@ use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use super::deployment::ProviderName;
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::roles::ServiceCaller;
@@ -24,83 +22,23 @@ use crate::model::payouts::PayoutTermsView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::json;
-use crate::wire::shapes::{CurrencyCode, EntityId};
 
 /// The service works on a page at once. Pages are short, so that it soon notices a pause.
 const WORK_ROWS_MAX: usize = 4;
 
-#[derive(Serialize, ToSchema)]
-#[schema(as = PayoutWork)]
-#[serde(rename_all = "camelCase")]
-pub struct WorkView {
-    pub provider: ProviderName,
-    pub lineage: u16,
-    pub paused: bool,
-    pub may_transfer: bool,
-    /// After a restore: the time from which transfers may be missing, in seconds since the Unix epoch.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub compare_since: Option<u64>,
-    /// The page to which sellers come back from the provider.
-    pub return_url: String,
-    pub accounts: Vec<AccountTaskView>,
-    pub transfers: Vec<TransferRequestView>,
-    /// The cursor of the next transfers.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub next: Option<String>,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = PayoutAccountTask)]
-#[serde(rename_all = "camelCase")]
-pub struct AccountTaskView {
-    #[schema(value_type = EntityId)]
-    pub seller: UserId,
-    #[schema(value_type = EntityId)]
-    pub task: RequestId,
-    pub email: String,
-    /// Present if the seller wants a link.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub country: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Object>)]
-    pub account: Option<ConnectedAccount>,
-}
-
-#[derive(Serialize, ToSchema)]
-#[schema(as = PayoutRequest)]
-#[serde(rename_all = "camelCase")]
-pub struct TransferRequestView {
-    #[schema(value_type = EntityId)]
-    pub payout: PayoutId,
-    #[schema(value_type = EntityId)]
-    pub seller: UserId,
-    #[schema(value_type = CurrencyCode)]
-    pub currency: Currency,
-    pub amount_minor: u64,
-    pub account: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
-}
-
-fn work(app: &App, state: &Ledger, after: Option<&Cursor>) -> Result<WorkView, StoreError> {
+fn work(app: &App, state: &Ledger, after: Option<&Cursor>) -> Result<Work, StoreError> {
     let (control, mut accounts) = (state.payout_control()?, Vec::new());
     for (seller, PayoutAccount { task, connected: account, .. }) in query::payout_account_tasks(state, WORK_ROWS_MAX)? {
         let email = query::personal(state, seller)?.map(|personal| personal.email).unwrap_or_default();
-        accounts.extend(task.map(|task| AccountTaskView {
-            seller,
-            task: task.id,
-            email,
-            country: task.country,
-            account,
-        }));
+        accounts.extend(task.map(|task| AccountTask { seller, task: task.id, email, country: task.country, account }));
     }
     let request = |SellerBalance { key, balance, .. }| {
         let PayoutRequest { id: payout, amount_minor, account, .. } = balance.request?;
         let (seller, currency, failure) = (key.seller, key.currency, balance.failure);
-        Some(TransferRequestView { payout, seller, currency, amount_minor, account, failure })
+        Some(OpenRequest { payout, seller, currency, amount_minor, account, failure })
     };
     let requested = query::balances(state, BalanceFilter::Requested, after, WORK_ROWS_MAX)?;
-    Ok(WorkView {
+    Ok(Work {
         provider: state.deployment()?.provider.into(),
         lineage: state.meta().lineage,
         paused: control.policy.paused,
@@ -124,7 +62,7 @@ pub struct WorkQuery {
 #[utoipa::path(
     get, path = "/api/services/payouts", tag = "services", security(("service" = [])),
     params(WorkQuery),
-    responses((status = 200, description = "The work", body = WorkView))
+    responses((status = 200, description = "The work", body = Work))
 )]
 pub async fn payout_work(
     State(app): State<App>,
@@ -137,15 +75,7 @@ pub async fn payout_work(
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }
 
-#[derive(Deserialize, ToSchema)]
-#[schema(as = PayoutReport)]
-struct ReportBody {
-    provider: ProviderName,
-    #[schema(value_type = Object)]
-    report: Box<PayoutReport>,
-}
-
-impl Members for ReportBody {}
+impl Members for PayoutRecord {}
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = PayoutReported)]
@@ -157,7 +87,7 @@ pub struct ReportedView {
 /// `POST /api/services/payouts`: records what the provider has said. A repeated report changes nothing.
 #[utoipa::path(
     post, path = "/api/services/payouts", tag = "services", security(("service" = [])),
-    request_body = ReportBody,
+    request_body = PayoutRecord,
     responses((status = 200, description = "It is recorded", body = ReportedView))
 )]
 pub async fn record_payout_report(
@@ -166,7 +96,7 @@ pub async fn record_payout_report(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
-    let ReportBody { provider, report } = body.parse_known()?;
+    let PayoutRecord { provider, report } = body.parse_known()?;
     let command = Command::RecordPayoutReport { provider: provider.into(), report, tagged: Default::default() };
     let done = app.propose(Actor::Service(Service::Payments), None, command).await??;
     Ok(json(StatusCode::OK, &ReportedView { changed: done.reply != Reply::Unchanged }, done.index))

@@ -138,11 +138,16 @@ impl From<ListedRefund> for command::ListedRefund {
 
 impl From<ListedDispute> for command::ListedDispute {
     fn from(ListedDispute { id, amount_minor, status }: ListedDispute) -> command::ListedDispute {
-        let status = match status {
+        command::ListedDispute { id, amount_minor, status: status.into() }
+    }
+}
+
+impl From<DisputeStatus> for Dispute {
+    fn from(status: DisputeStatus) -> Dispute {
+        match status {
             DisputeStatus::Opened => Dispute::Opened,
             DisputeStatus::Won => Dispute::Won,
             DisputeStatus::Lost => Dispute::Lost,
-        };
-        command::ListedDispute { id, amount_minor, status }
+        }
     }
 }

@@ -15,8 +15,10 @@ pub mod journal;
 mod message;
 pub mod news;
 mod notices;
+pub mod payments;
 pub mod refunds;
 pub mod schema_files;
+pub mod shapes;
 mod shows;
 pub mod time;
 pub mod trace;
@@ -35,7 +37,7 @@ use time::rfc3339;
 
 pub use message::rewritten;
 pub use message::{Body, Envelope, Malformed, Message};
-pub use values::{Price, Time, name};
+pub use values::{Price, Time, name, named};
 
 /// The prefix of every subject.
 pub const SUBJECT_PREFIX: &str = "ledger.v1";

@@ -19,6 +19,11 @@ pub fn name(value: impl Serialize) -> String {
     value.and_then(|value| value.as_str().map(str::to_string)).expect("a name is written as a text")
 }
 
+/// Returns the value with this [`name`]; `None` if there is none.
+pub fn named<T: de::DeserializeOwned>(name: &str) -> Option<T> {
+    T::deserialize(de::value::StrDeserializer::<de::value::Error>::new(name)).ok()
+}
+
 /// An amount of money in the notation of the original application: a JSON number with no more decimals than necessary.
 /// It is never a float here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,6 +42,12 @@ impl Price {
     /// Returns the amount in minor units, or `None` if it has more decimals than `currency`, or is too large.
     pub fn minor(&self, currency: Currency) -> Option<u64> {
         self.0.to_minor(currency).ok()
+    }
+}
+
+impl Default for Price {
+    fn default() -> Price {
+        Price::new(0, Currency::USD)
     }
 }
 

@@ -9,24 +9,24 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus, PaymentStep};
 use holdfast_ledger::id::OrderId;
-use serde::Serialize;
-use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
-use super::deployment::Deployment;
+use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::refunds::{self, Refunds};
-use super::row::{PaymentRow, payments_of};
+use super::row::{PaymentRow, lacks_failed_amount, payments_of, read_payment, report_step};
 use super::saga::Saga;
 use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
+use crate::versions::Versioned;
 
 /// Types of events after which a charge is checked.
 pub const MONEY_BACK_EVENTS: &[&str] = &[
@@ -169,7 +169,7 @@ impl AccountWatch {
         let path = "/api/services/payments?state=troubled";
         let Ok(rows) = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await else { return };
         let is_open = |row: &PaymentRow| !read.disputes && row.dispute == Some(DisputeStatus::Opened);
-        let wanted = rows.iter().filter(|row| is_open(row) || row.lacks_failed_amount());
+        let wanted = rows.iter().filter(|row| is_open(row) || lacks_failed_amount(row));
         waiting.extend(wanted.filter_map(|row| row.intent_id.clone()));
         *read = TroubledRead { disputes: true, failed_refunds: rows.iter().any(PaymentRow::has_refund_records) };
     }
@@ -202,7 +202,7 @@ impl AccountWatch {
             Err(_) => return true,
         };
         let Some(payment) = intent.payment else { return true };
-        match self.api.get::<PaymentRow>(&format!("/api/services/payments/{payment}")).await {
+        match read_payment(&self.api, payment).await {
             Ok(row) if row.intent_id.as_deref() == Some(intent_id) => self.settle(row, &intent).await,
             Ok(_) | Err(RequestError::Refused { status: 404, .. }) => self.settle_restored(&intent).await,
             Err(_) => false,
@@ -219,7 +219,7 @@ impl AccountWatch {
         };
         match rows.into_iter().find(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             Some(row) => self.settle(row, intent).await,
-            None => match Deployment::read(&self.api).await {
+            None => match read_deployment(&self.api).await {
                 Ok(deployment) if deployment.has_refund_records() => {
                     deployment.lineage == 0 || self.report_lost(intent, None).await
                 }
@@ -326,7 +326,7 @@ impl AccountWatch {
     /// retried.
     async fn end_authorization(&self, row: &PaymentRow) -> bool {
         let (payment, order) = (row.id, row.order_id);
-        match self.post(row, "authorization-cancelled", json!({})).await {
+        match report_step(&self.api, payment, &StepReport::AuthorizationCancelled {}).await {
             Ok(_) => {
                 warn!(%payment, %order, "the authorisation ended before the capture: the order is cancelled");
                 true
@@ -344,22 +344,18 @@ impl AccountWatch {
         let recorded_minor = if is_refunded { row.amount_minor } else { row.refunded_minor };
         if let Some(failure) = back.refund_failure.filter(|_| back.refunded_minor < recorded_minor) {
             warn!(%payment, %order, %failure, "a refund came back: an operator has to look");
-            row = self.post(&row, "refund-failed", json!({ "failure": failure })).await?;
+            row = report_step(&self.api, payment, &StepReport::RefundFailed { failure }).await?;
         }
         if back.refunded_minor > row.refunded_minor && row.status == PaymentStatus::Captured {
             let refunded_minor = back.refunded_minor;
             info!(%payment, %order, refunded_minor, "money was given back at the provider");
-            row = self.post(&row, "refunded-outside", json!({ "refundedMinor": refunded_minor })).await?;
+            row = report_step(&self.api, payment, &StepReport::RefundedOutside { refunded_minor }).await?;
         }
         if let Some(dispute) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
             warn!(%payment, %order, ?dispute, "the buyer disputes the payment with the issuer");
-            self.post(&row, "dispute", json!({ "status": dispute })).await?;
+            report_step(&self.api, payment, &StepReport::Dispute { status: dispute }).await?;
         }
         Ok(())
-    }
-
-    async fn post(&self, row: &PaymentRow, step: &str, body: impl Serialize) -> Result<PaymentRow, RequestError> {
-        self.api.post(&format!("/api/services/payments/{}/{step}", row.id), &body).await
     }
 }
 
@@ -380,6 +376,7 @@ fn differs(row: &PaymentRow, intent: &Intent) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payments::row;
 
     fn intent(refunded_minor: u64, disputed: bool) -> Intent {
         Intent {
@@ -401,7 +398,7 @@ mod tests {
 
     #[test]
     fn a_dispute_waits_for_the_end_of_a_refund() {
-        let row = PaymentRow { status: PaymentStatus::Captured, ..PaymentRow::requested(1) };
+        let row = PaymentRow { status: PaymentStatus::Captured, ..row::requested(1) };
         assert!(is_early(&row, PaymentStep::Capture, &intent(0, false)));
         assert!(!is_early(&row, PaymentStep::Refund, &intent(1999, false)));
         assert!(is_early(&row, PaymentStep::Refund, &intent(1999, true)));
@@ -412,7 +409,7 @@ mod tests {
     /// A cluster at version 1 has no other record of a refund that comes back.
     #[test]
     fn only_refunds_unknown_to_the_ledger_or_returned_differ() {
-        let captured = PaymentRow { status: PaymentStatus::Captured, ..PaymentRow::requested(1) };
+        let captured = PaymentRow { status: PaymentStatus::Captured, ..row::requested(1) };
         let refunded = PaymentRow { status: PaymentStatus::Refunded, ..captured.clone() };
         for (row, refunded_minor, disputed, expected) in [
             (&captured, 0, false, false),

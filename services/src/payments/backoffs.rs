@@ -161,12 +161,13 @@ impl Backoffs {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payments::row;
     use holdfast_events::wire::types::OrderStatus;
 
     #[tokio::test(start_paused = true)]
     async fn backoffs_double_until_something_changes() {
         let backoffs = Backoffs::new(BackoffSettings::default());
-        let requested = PaymentRow::requested(1);
+        let requested = row::requested(1);
         assert!(backoffs.is_due(&requested));
         for seconds in [0.5, 1.0, 2.0, 4.0, 8.0, 15.0, 15.0] {
             backoffs.begin(&requested, Cause::Failed);
@@ -185,7 +186,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn with_webhooks_a_pending_refund_ends_up_polled_once_a_day() {
         let backoffs = Backoffs::new(BackoffSettings::with_webhooks());
-        let (pending, mut polls) = (PaymentRow { next: Some(PaymentStep::Refund), ..PaymentRow::requested(1) }, 0);
+        let (pending, mut polls) = (PaymentRow { next: Some(PaymentStep::Refund), ..row::requested(1) }, 0);
         for _minute in 0..30 * 24 * 60 {
             if backoffs.is_due(&pending) {
                 backoffs.begin(&pending, Cause::Waits);
@@ -199,8 +200,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn five_hundred_pending_challenges_cost_two_polls_per_second() {
         let backoffs = Backoffs::new(BackoffSettings::default());
-        let challenged =
-            |number| PaymentRow { action_url: Some("https://bank".into()), ..PaymentRow::requested(number) };
+        let challenged = |number| PaymentRow { action_url: Some("https://bank".into()), ..row::requested(number) };
         let buyers: Vec<_> = (0..500).map(challenged).collect();
         let mut polls = 0;
         for _ in 0..600 {

@@ -15,7 +15,8 @@ use serde::Serialize;
 use super::journal::{self, StandingAmounts};
 use super::provider::{Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::{Difference, Kind};
-use super::row::{Balance, PaymentRow, RefundRow};
+use super::row::{ChargeBalance, PaymentRow, RefundRow};
+use crate::versions::Versioned;
 
 /// Money of one charge that its payer waits for, or has got too much.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -32,7 +33,7 @@ pub struct Owed {
 #[serde(rename_all = "camelCase")]
 pub struct Balances {
     /// Their sums, by currency.
-    pub balances: BTreeMap<String, Balance>,
+    pub balances: BTreeMap<String, ChargeBalance>,
     pub owed: Vec<Owed>,
     pub overpaid: Vec<Owed>,
     /// The number of refunds that wait for the shop's balance at the provider.
@@ -40,7 +41,7 @@ pub struct Balances {
 }
 
 impl Balances {
-    pub(super) fn add(&mut self, order: OrderId, intent_id: &str, currency: &str, balance: Balance) {
+    pub(super) fn add(&mut self, order: OrderId, intent_id: &str, currency: &str, balance: ChargeBalance) {
         let sum = self.balances.entry(currency.to_string()).or_default();
         sum.captured_minor = sum.captured_minor.saturating_add(balance.captured_minor);
         sum.kept_minor = sum.kept_minor.saturating_add(balance.kept_minor);
@@ -59,7 +60,7 @@ impl Balances {
 
 /// Compares the money of a settled charge. The caller has read `back` if the charge has a journal or a dispute.
 pub(super) fn differences(
-    balance: Balance,
+    balance: ChargeBalance,
     journal: Option<&Journal>,
     intent: &Intent,
     back: Option<&MoneyBack>,
@@ -115,14 +116,15 @@ fn by_movements(journal: &Journal, back: &MoneyBack) -> Vec<Finding> {
     found
 }
 
-fn by_sums(balance: Balance, intent: &Intent, back: Option<&MoneyBack>) -> Option<Finding> {
+fn by_sums(balance: ChargeBalance, intent: &Intent, back: Option<&MoneyBack>) -> Option<Finding> {
     let gone_minor: i128 = back.map_or(intent.refunded_minor.into(), |back| {
         let refunds = back.refunds.iter().filter(|it| it.is_live()).map(|it| it.amount_minor);
         let lost = back.disputes.iter().filter(|(_, it)| it.status == DisputeStatus::Lost);
         refunds.chain(lost.map(|(_, it)| it.amount_minor)).map(i128::from).sum()
     });
     let held_minor = i128::from(intent.amount_minor) - gone_minor;
-    let Balance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, overpaid_minor } = balance;
+    let ChargeBalance { captured_minor, kept_minor, returned_minor, owed_minor, manual_minor, overpaid_minor } =
+        balance;
     let fits = captured_minor == kept_minor + returned_minor + owed_minor
         && held_minor == i128::from(kept_minor + owed_minor + manual_minor) - i128::from(overpaid_minor);
     (!fits).then(|| {

@@ -7,12 +7,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
+use holdfast_events::wire::name;
+use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::PaymentStatus;
 use tokio::time::sleep;
 use tracing::{info, warn};
 
 use super::provider::{ChargeStatus, PaymentProvider};
-use super::row::PaymentRow;
+use super::row::{PaymentRow, report_step};
 use super::saga::Saga;
 use crate::client::Signed;
 
@@ -53,15 +55,15 @@ impl FailedCaptures {
     async fn retry(&self, row: &PaymentRow) {
         let Some(intent_id) = &row.intent_id else { return };
         let Ok(intent) = self.provider.inspect(intent_id).await else { return };
-        let what = match intent.standing {
-            ChargeStatus::Held => "retry-capture",
-            ChargeStatus::Captured | ChargeStatus::Refunded => "captured",
-            ChargeStatus::Voided | ChargeStatus::Declined => "authorization-cancelled",
+        let report = match intent.standing {
+            ChargeStatus::Held => StepReport::RetryCapture {},
+            ChargeStatus::Captured | ChargeStatus::Refunded => StepReport::Captured {},
+            ChargeStatus::Voided | ChargeStatus::Declined => StepReport::AuthorizationCancelled {},
             ChargeStatus::Created | ChargeStatus::Waits => return,
         };
         let (payment, order) = (row.id, row.order_id);
-        let path = format!("/api/services/payments/{payment}/{what}");
-        match self.api.post::<PaymentRow>(&path, &serde_json::Map::new()).await {
+        let what = name(report.step());
+        match report_step(&self.api, payment, &report).await {
             Ok(_) => info!(%payment, %order, tries = row.tries, what, "a capture that had failed continues"),
             Err(error) => warn!(%payment, %order, what, %error, "a capture that had failed cannot continue yet"),
         }
@@ -72,15 +74,16 @@ impl FailedCaptures {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payments::row;
 
     #[test]
     fn tries_grow_rarer_up_to_an_hour() {
         let failed = |tries, idle_ms| {
-            is_due(&PaymentRow { status: PaymentStatus::CaptureFailed, tries, idle_ms, ..PaymentRow::requested(1) })
+            is_due(&PaymentRow { status: PaymentStatus::CaptureFailed, tries, idle_ms, ..row::requested(1) })
         };
         for (tries, backoff_ms) in [(0, 5_000), (1, 10_000), (5, 160_000), (10, 3_600_000), (u32::MAX, 3_600_000)] {
             assert!(!failed(tries, backoff_ms - 1) && failed(tries, backoff_ms), "{tries}");
         }
-        assert!(!is_due(&PaymentRow { idle_ms: u64::MAX, ..PaymentRow::requested(1) }), "it has not failed");
+        assert!(!is_due(&PaymentRow { idle_ms: u64::MAX, ..row::requested(1) }), "it has not failed");
     }
 }

@@ -12,10 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU32, Ordering};
 use std::time::Duration;
 
+use holdfast_events::wire::payments::deployment::{Deployment, DeploymentRecord};
 use holdfast_ledger::planted::{Bug, at_work};
-use holdfast_ledger::version::Version;
-use serde::Deserialize;
-use serde_json::{Value, json};
 use tokio::sync::{Mutex, Notify};
 use tokio::time::Instant;
 use tracing::{error, info};
@@ -24,61 +22,24 @@ use super::provider::ProviderKind;
 use super::row::PaymentRow;
 use super::sandbox::INTENT_PREFIX;
 use crate::client::{RequestError, Signed};
-use crate::versions;
+use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/deployment";
 /// How long a response is reused. A payment of another lineage or provider ends that at once.
 const CACHE_TTL: Duration = Duration::from_secs(1);
 
-/// The response of `GET /api/services/deployment`.
-#[derive(Debug, Clone, Default, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Deployment {
-    provider: ProviderKind,
-    #[serde(default)]
-    payments_per_second: u32,
-    #[serde(default)]
-    payments_elsewhere: bool,
-    pub lineage: u16,
-    cluster_version: Version,
-    /// The ids of all keys that the ledger has registered for payments, oldest first.
-    pub payment_keys: Vec<String>,
-    /// The ledger may lack charges from this time on, in seconds since the Unix epoch.
-    pub unreconciled_since: Option<u64>,
-    last_intent_id: Option<String>,
-    #[serde(default)]
-    pub has_payout_work: bool,
+/// Reads the deployment. A node of an older release has no such route, and no such decisions.
+pub async fn read_deployment(api: &Signed) -> Result<Deployment, RequestError> {
+    match api.get(PATH).await {
+        Err(RequestError::Refused { status: 404, .. }) => Ok(Deployment::default()),
+        response => response,
+    }
 }
 
-impl Deployment {
-    /// Reads the deployment. A node of an older release has no such route, and no such decisions.
-    pub async fn read(api: &Signed) -> Result<Deployment, RequestError> {
-        match api.get(PATH).await {
-            Err(RequestError::Refused { status: 404, .. }) => Ok(Deployment::default()),
-            response => response,
-        }
-    }
-
-    /// Returns whether the ledger stores the provider, reconciliations and lost charges.
-    pub fn is_stored(&self) -> bool {
-        versions::has_deployment(self.cluster_version)
-    }
-
-    /// Returns whether the ledger keeps journals.
-    pub fn takes_movements(&self) -> bool {
-        versions::has_journal(self.cluster_version)
-    }
-
-    /// Returns whether the ledger records the refunds of lost charges.
-    pub fn has_refund_records(&self) -> bool {
-        versions::has_refund_records(self.cluster_version)
-    }
-
-    /// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
-    fn provider(&self) -> ProviderKind {
-        let is_stripes = self.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));
-        if !self.is_stored() && is_stripes { ProviderKind::StripeTest } else { self.provider }
-    }
+/// Returns the cluster's provider. Where the ledger does not store it, the last charge shows whether it is Stripe.
+fn provider_of(deployment: &Deployment) -> ProviderKind {
+    let is_stripes = deployment.last_intent_id.as_ref().is_some_and(|id| !id.starts_with(INTENT_PREFIX));
+    if !deployment.stores_deployment() && is_stripes { ProviderKind::StripeTest } else { deployment.provider }
 }
 
 /// Whether a payment's next step may be taken.
@@ -146,7 +107,7 @@ impl Gate {
         };
         // Without a record in the ledger, every start compares again. Only older orders can have lost charges, so the
         // others do not wait for that.
-        let is_concerned = deployment.is_stored() || row.order_id.0.lineage() < deployment.lineage;
+        let is_concerned = deployment.stores_deployment() || row.order_id.0.lineage() < deployment.lineage;
         let is_pending =
             deployment.lineage != row.lineage || is_concerned && self.unreconciled_since(&deployment).is_some();
         if is_pending && !has_charge {
@@ -166,8 +127,8 @@ impl Gate {
 
     /// Records that the provider's charges were compared with the ledger of this deployment.
     pub async fn record_reconciled(&self, deployment: &Deployment) -> Result<(), RequestError> {
-        if deployment.is_stored() {
-            self.api.post::<Value>(PATH, &json!({ "reconciled": deployment.lineage })).await?;
+        if deployment.stores_deployment() {
+            self.record(DeploymentRecord { reconciled: Some(deployment.lineage), ..Default::default() }).await?;
         }
         self.reconciled.store(deployment.lineage, Ordering::Relaxed);
         Ok(())
@@ -187,12 +148,13 @@ impl Gate {
         };
         let (read_at, mut deployment) = match cached.take().filter(is_fresh) {
             Some(fresh) => fresh,
-            None => (Instant::now(), Arc::new(Deployment::read(&self.api).await?)),
+            None => (Instant::now(), Arc::new(read_deployment(&self.api).await?)),
         };
         // A live key that was given by mistake charges nothing, and can be taken back.
         let provider = if has_charge { self.kind } else { self.kind.min(ProviderKind::StripeTest) };
-        if deployment.is_stored() && provider > deployment.provider {
-            deployment = Arc::new(self.api.post(PATH, &json!({ "provider": provider })).await?);
+        if deployment.stores_deployment() && provider > deployment.provider {
+            let record = DeploymentRecord { provider: Some(provider), ..Default::default() };
+            deployment = Arc::new(self.record(record).await?);
         }
         *cached = Some((read_at, deployment.clone()));
         self.note(&deployment);
@@ -202,17 +164,21 @@ impl Gate {
 
     /// Records the provider's rate, once for each period in which this instance takes payments.
     async fn record_rate(&self, deployment: &Deployment) -> Result<(), RequestError> {
-        let may_record = deployment.is_stored() && !self.is_excluded();
+        let may_record = deployment.stores_deployment() && !self.is_excluded();
         let differs = deployment.payments_per_second != self.rate();
         if may_record && differs && !self.has_recorded_rate.load(Ordering::Relaxed) {
-            self.api.post::<Value>(PATH, &json!({ "paymentsPerSecond": self.rate() })).await?;
+            self.record(DeploymentRecord { payments_per_second: Some(self.rate()), ..Default::default() }).await?;
         }
         self.has_recorded_rate.store(may_record, Ordering::Relaxed);
         Ok(())
     }
 
+    async fn record(&self, record: DeploymentRecord) -> Result<Deployment, RequestError> {
+        self.api.post(PATH, &record).await
+    }
+
     fn note(&self, deployment: &Deployment) {
-        let cluster = deployment.provider();
+        let cluster = provider_of(deployment);
         let is_excluded = self.kind < cluster || self.is_within_node && deployment.payments_elsewhere;
         metrics::gauge!("holdfast_payments_wrong_provider").set(u8::from(is_excluded));
         match (self.is_excluded.swap(is_excluded, Ordering::Relaxed), is_excluded) {
@@ -240,7 +206,7 @@ mod tests {
     #[test]
     fn the_last_charge_shows_the_provider_where_the_ledger_stores_none() {
         let provider = |cluster_version, id: Option<&str>| {
-            Deployment { cluster_version, last_intent_id: id.map(str::to_string), ..Deployment::default() }.provider()
+            provider_of(&Deployment { cluster_version, last_intent_id: id.map(String::from), ..Deployment::default() })
         };
         let stored = Feature::Deployment.since();
         assert_eq!(provider(stored - 1, Some("pi_3Nx")), ProviderKind::StripeTest);

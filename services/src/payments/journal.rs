@@ -7,8 +7,10 @@
 use std::collections::BTreeMap;
 
 use holdfast_events::wire::journal::{ChargeReport, Journal, ListedDispute, ListedRefund, Rejection, Request};
-use holdfast_events::wire::refunds::{MovementKind, RefundState, RepaymentState};
+use holdfast_events::wire::payments::steps::{Movements, RefundResult, ResultName, StepReport};
+use holdfast_events::wire::refunds::{MovementKind, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
+use holdfast_ledger::id::RefundId;
 use holdfast_ledger::planted::{Bug, at_work};
 use serde_json::json;
 use tracing::warn;
@@ -16,7 +18,7 @@ use tracing::warn;
 use super::provider::{
     Dispute, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission, cut,
 };
-use super::row::{PaymentRow, RefundRow};
+use super::row::{PaymentRow, RefundRow, lacks_failed_amount, read_payment, report_step};
 use super::step_error::StepError;
 use crate::client::Signed;
 
@@ -39,8 +41,8 @@ impl Reporter<'_> {
         let listed = match self.provider.refunds(self.intent_id, &row.currency).await {
             // A journal that opened without the list could not match the earlier bookings.
             Err(ProviderError::Refused(code)) if row.journal.is_none() => {
-                let result = json!({ "refundId": refund.id, "attempt": refund.attempt, "result": "failed", "failure": cut(&code) });
-                return Ok(self.api.post(&format!("/api/services/payments/{}/refund-result", row.id), &result).await?);
+                let result = refund_result(refund.id, refund.attempt, &Refund::Failed(code));
+                return Ok(report_step(self.api, row.id, &result).await?);
             }
             Err(ProviderError::Refused(code)) if refund.status == RefundState::Requested => {
                 let rejected = Some(rejection(refund, Some(&code)));
@@ -74,7 +76,7 @@ impl Reporter<'_> {
             Err(error) => return Err(error.into()),
         };
         // The charge shows why: another instance has made the refund, too little is left, or there is a dispute.
-        let row = self.api.get(&format!("/api/services/payments/{}", row.id)).await?;
+        let row = read_payment(self.api, row.id).await?;
         let rejected = Some(rejection(refund, failure.as_deref()));
         self.send(&row, ChargeReport { rejected, ..self.read().await? }).await
     }
@@ -100,8 +102,9 @@ impl Reporter<'_> {
     }
 
     async fn send(&self, row: &PaymentRow, report: ChargeReport) -> Result<PaymentRow, StepError> {
-        let (payment, order, body) = (row.id, row.order_id, json!({ "version": row.version, "report": report }));
-        let after: PaymentRow = self.api.post(&format!("/api/services/payments/{payment}/movements"), &body).await?;
+        let (payment, order) = (row.id, row.order_id);
+        let report = StepReport::Movements(Movements { version: row.version, report });
+        let after = report_step(self.api, payment, &report).await?;
         let failed = |row: &PaymentRow| row.refunds.iter().filter(|it| it.status == RefundState::Failed).count();
         let overpaid = |row: &PaymentRow| row.balance.map(|balance| balance.overpaid_minor);
         for (is_new, what) in [
@@ -114,7 +117,7 @@ impl Reporter<'_> {
             ),
         ] {
             if is_new {
-                warn!(%payment, %order, %body, "{what}");
+                warn!(%payment, %order, body = %json!(report), "{what}");
             }
         }
         Ok(after)
@@ -128,6 +131,16 @@ pub(super) fn request(row: &PaymentRow, refund: &RefundRow) -> Result<NewRefund,
     Ok(NewRefund { tag: RefundTag { id, attempt, reason, amounts: refund.amounts.clone() }, amount_minor, currency })
 }
 
+/// Returns the step that reports the state of an attempt, without a journal.
+pub(super) fn refund_result(refund_id: RefundId, attempt: u32, state: &Refund) -> StepReport {
+    let result = match state {
+        Refund::Pending => ResultName::Pending,
+        Refund::Arrived => ResultName::Done,
+        Refund::Failed(_) => ResultName::Failed,
+    };
+    StepReport::RefundResult(RefundResult { refund_id, attempt, result, failure: state.failure().map(String::from) })
+}
+
 fn rejection(refund: &RefundRow, failure: Option<&str>) -> Rejection {
     Rejection { refund_id: refund.id, attempt: refund.attempt, failure: failure.map(|code| cut(code).into()) }
 }
@@ -138,12 +151,8 @@ pub(super) fn report(refunds: &[ProviderRefund], disputes: Option<&[(String, Dis
     let refund = |it: &ProviderRefund| ListedRefund {
         id: it.id.clone(),
         amount_minor: it.amount_minor,
-        state: match it.state {
-            Refund::Pending => RepaymentState::Pending,
-            Refund::Arrived => RepaymentState::Done,
-            Refund::Failed(_) => RepaymentState::Failed,
-        },
-        failure: it.state.result().1.map(String::from),
+        state: it.state.reported(),
+        failure: it.state.failure().map(String::from),
         awaits_balance: it.awaits_balance,
         request: it.tag.clone().map(request),
         created_s: it.created_s,
@@ -183,7 +192,7 @@ pub(super) fn disputed(report: &ChargeReport, status: DisputeStatus) -> Standing
 fn is_news(row: &PaymentRow, report: &ChargeReport) -> bool {
     let has_disputes = report.disputes.as_ref().is_some_and(|disputes| !disputes.is_empty());
     let Some(journal) = &row.journal else {
-        return has_disputes || !report.refunds.is_empty() || row.lacks_failed_amount();
+        return has_disputes || !report.refunds.is_empty() || lacks_failed_amount(row);
     };
     let is_known = |refund: &ListedRefund| {
         let listed = (&refund.id, refund.state, refund.awaits_balance);

@@ -7,50 +7,27 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_events::backoff::Backoff;
-use holdfast_events::wire::journal::{ChargeReport, Journal, Rejection};
+use holdfast_events::wire::journal::{ChargeReport, Rejection};
+use holdfast_events::wire::name;
+use holdfast_events::wire::payments::lost_charges::{
+    FoundCharge, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView, RejectedRefund, StatusName,
+};
 use holdfast_ledger::id::{OrderId, RefundId};
-use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
-use super::deployment::Deployment;
+use super::deployment::read_deployment;
 use super::journal;
 use super::outside_refunds::reported;
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut};
 use super::reconcile::{ROWS_MAX, ReconcileError};
-use super::row::Balance;
 use crate::client::{RequestError, Signed};
+use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/lost-charges";
 /// The first backoff of a refund that has not arrived.
 const BACKOFF_MIN: Duration = Duration::from_secs(1);
-
-/// A row of the list.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct LostCharge {
-    pub intent_id: String,
-    pub order_id: OrderId,
-    pub currency: String,
-    pub status: Status,
-    pub balance: Option<Balance>,
-    pub journal: Option<Journal>,
-    /// The refund that waits for this service.
-    refund_id: Option<RefundId>,
-    /// Whether the provider has all its refunds already.
-    #[serde(default)]
-    awaits_provider: bool,
-}
-
-#[derive(Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Status {
-    Open,
-    Refunding,
-    Refunded,
-    Kept,
-}
 
 /// Returns the gauge of lost charges that are neither refunded nor kept by an operator.
 pub(super) fn gauge() -> metrics::Gauge {
@@ -62,13 +39,17 @@ pub(super) fn provider_key(order: OrderId, step: &str, intent_id: &str) -> Strin
     format!("{order}:0:{step}:{intent_id}")
 }
 
+fn found_charge(order_id: OrderId, intent: &Intent) -> Result<FoundCharge, ProviderError> {
+    let unknown = |_| ProviderError::Fault(format!("a charge has the unknown currency {}", intent.currency));
+    Ok(FoundCharge { order_id, amount_minor: intent.amount_minor, currency: intent.currency.parse().map_err(unknown)? })
+}
+
 /// Reports a captured charge that no payment names. The ledger decides about it.
-pub(super) async fn record(api: &Signed, order: OrderId, intent: &Intent) -> Result<(), RequestError> {
-    let body = json!({
-        "intentId": intent.id, "orderId": order, "amountMinor": intent.amount_minor, "currency": intent.currency,
-        "guestEmail": intent.guest_email,
-    });
-    api.post::<Value>(PATH, &body).await.map(drop)
+pub(super) async fn record(api: &Signed, order: OrderId, intent: &Intent) -> Result<(), ReconcileError> {
+    let FoundCharge { order_id, amount_minor, currency } = found_charge(order, intent)?;
+    let guest_email = intent.guest_email.clone();
+    let body = LostChargeRecord { intent_id: intent.id.clone(), guest_email, order_id, amount_minor, currency };
+    Ok(api.post::<Value>(PATH, &body).await.map(drop)?)
 }
 
 /// Records that a charge was refunded, if it is a lost one.
@@ -89,29 +70,30 @@ pub(super) async fn report(
     rejected: Option<(RefundId, &str)>,
 ) -> Result<(), ReconcileError> {
     let back = provider.money_back(intent).await?;
-    let found =
-        found.map(|order| json!({ "orderId": order, "amountMinor": intent.amount_minor, "currency": intent.currency }));
-    let (route, body) = if Deployment::read(api).await?.takes_movements() {
+    let found = found.map(|order| found_charge(order, intent)).transpose()?;
+    let recorded = if read_deployment(api).await?.takes_movements() {
         let rejected =
             rejected.map(|(refund_id, why)| Rejection { refund_id, attempt: 0, failure: Some(cut(why).into()) });
         let report = ChargeReport { rejected, ..journal::report(&back.refunds, Some(&back.disputes)) };
-        ("movements", json!({ "found": found, "report": report }))
+        api.post::<Value>(&format!("{PATH}/{}/movements", intent.id), &LostChargeMovements { found, report }).await
     } else {
-        let rejected = rejected.map(|(refund, why)| json!({ "refundId": refund, "failure": cut(why) }));
-        let body = json!({
-            "found": found, "refunds": reported(back.refunds.iter()), "dispute": back.dispute,
-            "disputedMinor": back.disputed_minor, "rejected": rejected,
-        });
-        ("report", body)
+        let report = LostChargeReport {
+            found,
+            refunds: reported(back.refunds.iter()),
+            dispute: back.dispute.map(name),
+            disputed_minor: back.disputed_minor,
+            rejected: rejected.map(|(refund_id, why)| RejectedRefund { refund_id, failure: cut(why).into() }),
+        };
+        api.post(&format!("{PATH}/{}/report", intent.id), &report).await
     };
-    match api.post::<Value>(&format!("{PATH}/{}/{route}", intent.id), &body).await {
+    match recorded {
         Err(error) if error.code() == Some("payment_not_found") => Ok(()),
         recorded => Ok(recorded.map(drop)?),
     }
 }
 
 /// Returns all lost charges, with the settled ones.
-pub(super) async fn all(api: &Signed) -> Result<Vec<LostCharge>, RequestError> {
+pub(super) async fn all(api: &Signed) -> Result<Vec<LostChargeView>, RequestError> {
     api.pages(&format!("{PATH}?state=all"), ROWS_MAX).await
 }
 
@@ -134,10 +116,10 @@ impl Refunds {
         provider: &dyn PaymentProvider,
         has_records: bool,
     ) -> Result<(), RequestError> {
-        let rows = api.pages::<LostCharge>(PATH, ROWS_MAX).await?;
+        let rows = api.pages::<LostChargeView>(PATH, ROWS_MAX).await?;
         gauge().set(rows.len() as f64);
         let earlier = std::mem::take(&mut self.retries);
-        for row in rows.into_iter().filter(|row| row.status == Status::Refunding) {
+        for row in rows.into_iter().filter(|row| row.status == StatusName::Refunding) {
             let key = (row.intent_id.clone(), row.refund_id);
             let retry = earlier.get(&key).copied();
             if let Some(retry) = retry.filter(|(_, due)| *due > Instant::now()) {
@@ -158,11 +140,11 @@ impl Refunds {
 async fn advance(
     api: &Signed,
     provider: &dyn PaymentProvider,
-    row: &LostCharge,
+    row: &LostChargeView,
     has_records: bool,
 ) -> Result<(), ReconcileError> {
     let intent_id = row.intent_id.as_str();
-    let state = match row.awaits_provider {
+    let state = match row.awaits_provider == Some(true) {
         true => Refund::Pending,
         false => match refund(provider, row).await {
             Err(ProviderError::Refused(why) | ProviderError::Declined(why)) => Refund::Failed(why),
@@ -175,7 +157,7 @@ async fn advance(
         Refund::Pending => {}
     }
     if has_records {
-        let rejected = row.refund_id.zip(state.result().1);
+        let rejected = row.refund_id.zip(state.failure());
         report(api, provider, &provider.inspect(intent_id).await?, None, rejected).await?;
     } else if state == Refund::Arrived {
         record_refunded(api, intent_id).await?;
@@ -184,7 +166,7 @@ async fn advance(
 }
 
 /// Refunds all that is left of a charge. Each request of the ledger has its own idempotency key.
-async fn refund(provider: &dyn PaymentProvider, row: &LostCharge) -> Result<Refund, ProviderError> {
+async fn refund(provider: &dyn PaymentProvider, row: &LostChargeView) -> Result<Refund, ProviderError> {
     let (order, intent_id) = (row.order_id, row.intent_id.as_str());
     let step = row.refund_id.map_or("refund".into(), |refund| format!("refund-{refund}"));
     match provider.refund(&provider_key(order, &step, intent_id), intent_id).await {

@@ -2,19 +2,22 @@
 //!
 //! At version 7, each such refund is reported under the provider's id. Version 6 takes only their sum.
 
+use holdfast_events::wire::payments::steps::{OutsideRefunds, ProviderRefunds, ReportedBody, StepReport};
 use holdfast_events::wire::refunds::{RefundChannel, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
-use serde_json::{Value, json};
 
-use super::provider::{MoneyBack, ProviderRefund, Refund, cut};
-use super::refunds::{Record, attempts, live, lost};
-use super::row::{PaymentRow, RefundRow};
+use super::journal::refund_result;
+use super::provider::{MoneyBack, ProviderRefund, Refund};
+use super::refunds::{attempts, live, lost};
+use super::row::{PaymentRow, RefundRow, lacks_failed_amount};
 
 /// Returns refunds as the ledger takes them, oldest first. The provider lists the newest first.
-pub(super) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<Value> {
-    let row = |refund: &ProviderRefund| {
-        let (result, failure) = refund.state.result();
-        json!({ "id": refund.id, "amountMinor": refund.amount_minor, "result": result, "failure": failure })
+pub(super) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<ReportedBody> {
+    let row = |refund: &ProviderRefund| ReportedBody {
+        id: refund.id.clone(),
+        amount_minor: refund.amount_minor,
+        result: refund.state.reported(),
+        failure: refund.state.failure().map(String::from),
     };
     refunds.rev().map(row).collect()
 }
@@ -39,18 +42,17 @@ fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
 
 /// Returns the record of the refunds that were made at the provider, and of the cost of disputes about a part, if the
 /// ledger has anything to learn from them.
-pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<Record> {
+pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<StepReport> {
     let outside: Vec<_> = listed.iter().filter(|it| is_outside(row, it, listed)).collect();
     let disputed_minor = disputed_minor.filter(|minor| *minor != row.disputed_minor());
     let disputed_minor = disputed_minor.filter(|_| row.dispute != Some(DisputeStatus::Lost));
-    let differs = outside.iter().any(|it| is_news(row, it)) || disputed_minor.is_some() || row.lacks_failed_amount();
-    let body =
-        json!({ "version": row.version, "refunds": reported(outside.into_iter()), "disputedMinor": disputed_minor });
-    differs.then_some(Record { step: "provider-refunds", body })
+    let differs = outside.iter().any(|it| is_news(row, it)) || disputed_minor.is_some() || lacks_failed_amount(row);
+    let report = ProviderRefunds { version: row.version, refunds: reported(outside.into_iter()), disputed_minor };
+    differs.then_some(StepReport::ProviderRefunds(report))
 }
 
 /// Returns the record of their sum, if a ledger at version 6 has another one.
-pub(super) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
+pub(super) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<StepReport> {
     if row.refunds.is_empty() {
         return None;
     }
@@ -66,10 +68,10 @@ pub(super) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<Record> {
     if let (Some(refund), Some(failure)) = (by_old_service, failure)
         && untagged_minor <= row.outside_minor()
     {
-        return Some(Record::result(refund, refund.attempt, failure));
+        return Some(refund_result(refund.id, refund.attempt, failure));
     }
     let outside_minor = untagged_minor.saturating_sub(old_minor);
-    let failure = failure.and_then(|state| if let Refund::Failed(why) = state { Some(cut(why)) } else { None });
-    let body = json!({ "version": row.version, "outsideMinor": outside_minor, "failure": failure });
-    (outside_minor != row.outside_minor()).then_some(Record { step: "outside-refunds", body })
+    let failure = failure.and_then(Refund::failure).map(String::from);
+    let report = OutsideRefunds { version: row.version, outside_minor, failure };
+    (outside_minor != row.outside_minor()).then_some(StepReport::OutsideRefunds(report))
 }

@@ -11,9 +11,8 @@ use std::convert::Infallible;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use holdfast_events::wire::payments::deployment::{InstanceHeartbeat, InstancePosition};
 use holdfast_ledger::id::PaymentId;
-use serde::Deserialize;
-use serde_json::json;
 use tokio::time::{sleep, timeout};
 use tracing::info;
 use xxhash_rust::xxh3::xxh3_64;
@@ -53,14 +52,6 @@ impl Position {
     fn sharers(self) -> u64 {
         if self.has_standbys && self.rank == 0 { 1 } else { self.count }
     }
-}
-
-#[derive(Deserialize)]
-struct PositionView {
-    rank: Option<u64>,
-    count: Option<u64>,
-    #[serde(default, rename = "hasStandbys")]
-    has_standbys: bool,
 }
 
 /// One instance's part of the payments.
@@ -131,9 +122,9 @@ impl Partition {
 
     /// Returns `None` if the request fails, as at a node of an older release. The sweeper logs an unreachable cluster.
     async fn report(&self, ttl: Duration, can_stand_by: bool) -> Option<Position> {
-        let body = json!({ "id": self.id, "ttlMs": ttl.as_millis() as u64, "canStandBy": can_stand_by });
-        let view: PositionView = timeout(self.interval, self.api.post(PATH, &body)).await.ok()?.ok()?;
-        Some(Position { rank: view.rank?, count: view.count?, has_standbys: view.has_standbys })
+        let body = InstanceHeartbeat { id: self.id, ttl_ms: ttl.as_millis().try_into().ok()?, can_stand_by };
+        let view: InstancePosition = timeout(self.interval, self.api.post(PATH, &body)).await.ok()?.ok()?;
+        Some(Position { rank: view.rank?.into(), count: view.count?.into(), has_standbys: view.has_standbys })
             .filter(|position| position.rank < position.count)
     }
 }

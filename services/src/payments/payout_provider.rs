@@ -1,16 +1,15 @@
 //! A provider as payouts need it: it has an account for each seller, and transfers the shop's money to them.
 
 use futures_util::future::BoxFuture;
+use holdfast_events::wire::payments::payouts::OpenRequest;
 use holdfast_ledger::entities::ProviderTransfer;
 use holdfast_ledger::id::{PayoutId, UserId};
 use holdfast_ledger::money::Currency;
-use serde::Deserialize;
 
 use crate::payments::provider::ProviderError;
 
 /// A request of the ledger.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewTransfer {
     pub payout: PayoutId,
     pub seller: UserId,
@@ -18,6 +17,13 @@ pub struct NewTransfer {
     pub amount_minor: u64,
     /// The provider's id of the seller's account.
     pub account: String,
+}
+
+impl From<&OpenRequest> for NewTransfer {
+    fn from(request: &OpenRequest) -> NewTransfer {
+        let OpenRequest { payout, seller, currency, amount_minor, .. } = *request;
+        NewTransfer { payout, seller, currency, amount_minor, account: request.account.clone() }
+    }
 }
 
 impl NewTransfer {

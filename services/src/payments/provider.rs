@@ -3,13 +3,15 @@
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use holdfast_events::wire::refunds::RepaymentState;
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::money::Currency;
-use serde::{Deserialize, Serialize};
 
 use super::payout_provider::PayoutProvider;
+
+pub use holdfast_events::wire::payments::deployment::ProviderKind;
 
 pub use super::refund_tag::RefundTag;
 
@@ -20,26 +22,6 @@ pub const UNKNOWN_TOKEN: &str = "resource_missing";
 pub(super) fn cut(code: &str) -> &str {
     let end = (0..=PROVIDER_TEXT_BYTES_MAX).rev().find(|end| code.is_char_boundary(*end)).unwrap_or_default();
     if code.is_empty() { "declined" } else { &code[..end.min(code.len())] }
-}
-
-/// The providers, ordered by how real their money is.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ProviderKind {
-    #[default]
-    Sandbox,
-    StripeTest,
-    StripeLive,
-}
-
-impl std::fmt::Display for ProviderKind {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            ProviderKind::Sandbox => "the sandbox",
-            ProviderKind::StripeTest => "Stripe",
-            ProviderKind::StripeLive => "Stripe in live mode",
-        })
-    }
 }
 
 /// Why a step was not taken.
@@ -98,13 +80,18 @@ pub enum Refund {
 }
 
 impl Refund {
-    /// Returns the state's name in records for the ledger, and the provider's code of a failure.
-    pub(super) fn result(&self) -> (&'static str, Option<&str>) {
+    /// Returns the state as the ledger names it.
+    pub(super) fn reported(&self) -> RepaymentState {
         match self {
-            Refund::Arrived => ("done", None),
-            Refund::Pending => ("pending", None),
-            Refund::Failed(why) => ("failed", Some(cut(why))),
+            Refund::Arrived => RepaymentState::Done,
+            Refund::Pending => RepaymentState::Pending,
+            Refund::Failed(_) => RepaymentState::Failed,
         }
+    }
+
+    /// Returns the provider's code of a failure, short enough for the ledger.
+    pub(super) fn failure(&self) -> Option<&str> {
+        if let Refund::Failed(why) = self { Some(cut(why)) } else { None }
     }
 }
 

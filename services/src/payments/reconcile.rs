@@ -11,19 +11,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use holdfast_events::wire::payments::lost_charges::{LostChargeView, StatusName};
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus};
 use holdfast_ledger::id::PaymentId;
 use serde::Serialize;
 
 use super::balances::{self, Balances};
-use super::deployment::Deployment;
+use super::deployment::read_deployment;
 use super::journal::Reporter;
-use super::lost_charges::{self, LostCharge, Status};
+use super::lost_charges;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::refunds::attempts;
-use super::row::{PaymentRow, RefundRow};
+use super::row::{PaymentRow, RefundRow, read_payment};
 use crate::client::{RequestError, Signed};
+use crate::versions::Versioned;
 
 /// Payments and charges that are compared in one run.
 pub const ROWS_MAX: usize = 5_000_000;
@@ -116,8 +118,8 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
             return Err(ReconcileError::TooMany);
         }
     }
-    let deployment = Deployment::read(api).await?;
-    let lost = if deployment.is_stored() { lost_charges::all(api).await? } else { Vec::new() };
+    let deployment = read_deployment(api).await?;
+    let lost = if deployment.stores_deployment() { lost_charges::all(api).await? } else { Vec::new() };
     let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
     let (mut own, others) = split(names, intents, &before);
     let paid = before.values().filter(|row| row.journal.is_some()).filter_map(|row| row.intent_id.as_ref());
@@ -146,7 +148,7 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
 /// Enters the refunds and disputes of the charges that differ in their journals. It moves no money. A charge that
 /// cannot be entered stays a difference.
 pub async fn record(api: &Signed, provider: &dyn PaymentProvider, report: &Report) -> Result<(), ReconcileError> {
-    if !Deployment::read(api).await?.takes_movements() {
+    if !read_deployment(api).await?.takes_movements() {
         return Err(ReconcileError::VersionTooLow);
     }
     let kinds = [Kind::RefundDiffers, Kind::Disputed, Kind::Unbalanced, Kind::FailedRefundUnknown];
@@ -157,7 +159,7 @@ pub async fn record(api: &Signed, provider: &dyn PaymentProvider, report: &Repor
             lost_charges::report(api, provider, &provider.inspect(intent_id).await?, None, None).await?;
             continue;
         };
-        let row = api.get(&format!("/api/services/payments/{payment}")).await?;
+        let row = read_payment(api, payment).await?;
         if let Err(error) = (Reporter { api, provider, intent_id }).synchronise(row).await {
             tracing::warn!(%payment, ?error, "the movements of a charge were not recorded");
         }
@@ -173,12 +175,12 @@ struct Charges<'a> {
 }
 
 /// Adds the balances of lost charges. Those that are settled are compared like payments.
-fn add_lost(report: &mut Report, lost: &[LostCharge], charges: &Charges) {
-    let is_settled = |row: &LostCharge| matches!(row.status, Status::Kept | Status::Refunded);
+fn add_lost(report: &mut Report, lost: &[LostChargeView], charges: &Charges) {
+    let is_settled = |row: &LostChargeView| matches!(row.status, StatusName::Kept | StatusName::Refunded);
     let settled: BTreeSet<_> = lost.iter().filter(|row| is_settled(row)).map(|row| &row.intent_id).collect();
     report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !settled.contains(id)));
     for (row, balance) in lost.iter().filter_map(|row| Some((row, row.balance?))) {
-        report.money.add(row.order_id, &row.intent_id, &row.currency, balance);
+        report.money.add(row.order_id, &row.intent_id, row.currency.code(), balance);
         if let Some(intent) = charges.by_id.get(row.intent_id.as_str()).filter(|_| is_settled(row)) {
             let back = charges.money_back.get(&intent.id);
             report.differences.extend(balances::differences(balance, row.journal.as_ref(), intent, back));
@@ -378,6 +380,7 @@ fn orphan(intent: &Intent, payments: &BTreeMap<PaymentId, PaymentRow>) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payments::row;
     use holdfast_events::wire::types::{OrderStatus, PaymentStep};
     use holdfast_ledger::id::Id;
 
@@ -387,7 +390,7 @@ mod tests {
             status,
             next: None,
             intent_id: Some(format!("pi_{number}")),
-            ..PaymentRow::requested(number)
+            ..row::requested(number)
         }
     }
 

@@ -16,18 +16,19 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
+use holdfast_events::wire::payments::deployment::Deployment;
+use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::PaymentStatus;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::planted::{Bug, at_work};
-use serde_json::{Value, json};
 use tracing::{error, info, warn};
 
-use super::deployment::Deployment;
 use super::lost_charges::{self, provider_key};
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund};
 use super::reconcile::{ROWS_MAX, ReconcileError};
-use super::row::{PaymentRow, payments_of};
+use super::row::{PaymentRow, payments_of, report_step};
 use crate::client::{RequestError, Signed};
+use crate::versions::Versioned;
 
 /// Allows for the difference between ledger time and the provider's clock, in seconds.
 const CLOCK_MARGIN_S: u64 = 15 * 60;
@@ -82,7 +83,7 @@ impl<'a> Recovery<'a> {
                 break;
             }
         }
-        if !deployment.is_stored() {
+        if !deployment.stores_deployment() {
             lost_charges::gauge().set(self.unresolved as f64);
         }
         info!(
@@ -150,7 +151,7 @@ impl<'a> Recovery<'a> {
         if intent.standing != ChargeStatus::Captured && self.void(order, &intent).await? {
             return Ok(Resolution::Resolved);
         }
-        if deployment.is_stored() {
+        if deployment.stores_deployment() {
             lost_charges::record(self.api, order, &intent).await?;
             if deployment.has_refund_records() && (intent.refunded_minor > 0 || intent.disputed) {
                 lost_charges::report(self.api, self.provider, &intent, None, None).await?;
@@ -166,8 +167,7 @@ impl<'a> Recovery<'a> {
 
     /// Lets a payment continue with its charge. Returns `false` if it has another one by now.
     async fn attach(&self, payment: PaymentId, intent: &Intent) -> Result<bool, RequestError> {
-        let path = format!("/api/services/payments/{payment}/intent");
-        match self.api.post::<Value>(&path, &json!({ "intentId": intent.id })).await {
+        match report_step(self.api, payment, &StepReport::Intent { intent_id: intent.id.clone() }).await {
             Err(RequestError::Refused { status: 409, .. }) => Ok(false),
             recorded => recorded.map(|_| true),
         }

@@ -1,49 +1,19 @@
 //! Refunds with ids in a cluster at version 6 or 7, where the service works out what the ledger has to record.
 //! [`journal`](super::journal) describes the reads.
 
+use holdfast_events::wire::payments::steps::{LostRefund, RefundResult, ResultName, StepReport};
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::DisputeStatus;
-use holdfast_ledger::id::RefundId;
-use serde_json::{Value, json};
+use serde_json::json;
 use tracing::{info, warn};
 
-use super::journal::{READS_MAX, request};
+use super::journal::{READS_MAX, refund_result, request};
 use super::outside_refunds;
 use super::provider::{MoneyBack, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission};
-use super::row::{PaymentRow, RefundRow};
+use super::row::{PaymentRow, RefundRow, read_payment, report_step};
 use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
-
-/// A request that brings the ledger in line with the provider.
-#[derive(Debug, PartialEq)]
-pub(super) struct Record {
-    pub step: &'static str,
-    pub body: Value,
-}
-
-impl Record {
-    pub fn result(refund: &RefundRow, attempt: u32, state: &Refund) -> Record {
-        Record::result_of(refund.id, attempt, state)
-    }
-
-    fn result_of(refund: RefundId, attempt: u32, state: &Refund) -> Record {
-        let (result, failure) = state.result();
-        let body = json!({ "refundId": refund, "attempt": attempt, "result": result, "failure": failure });
-        Record { step: "refund-result", body }
-    }
-
-    fn key_used(refund: &RefundRow) -> Record {
-        let body = json!({ "refundId": refund.id, "attempt": refund.attempt, "result": "key_used" });
-        Record { step: "refund-result", body }
-    }
-
-    fn lost(tag: &RefundTag) -> Record {
-        Record {
-            step: "lost-refund",
-            body: json!({ "refundId": tag.id, "reason": tag.reason, "amounts": tag.amounts }),
-        }
-    }
-}
+use crate::versions::Versioned;
 
 /// The refunds of one payment.
 pub(super) struct Refunds<'a> {
@@ -76,10 +46,14 @@ impl Refunds<'_> {
     async fn submit(&self, row: &PaymentRow, refund: &RefundRow, key: &str) -> Result<PaymentRow, StepError> {
         match self.provider.refund_part(key, self.intent_id, &request(row, refund)?).await {
             Ok(Submission::Made(made)) => self.record_state(row, refund, made.state).await,
-            Ok(Submission::KeyUsed) => Ok(self.record(row, &Record::key_used(refund)).await?),
+            Ok(Submission::KeyUsed) => {
+                let RefundRow { id: refund_id, attempt, .. } = *refund;
+                let result = RefundResult { refund_id, attempt, result: ResultName::KeyUsed, failure: None };
+                Ok(self.record(row, &StepReport::RefundResult(result)).await?)
+            }
             Err(ProviderError::Refused(code) | ProviderError::Declined(code)) => {
                 // Another instance may have made it, or money that went back in another way may have shrunk it.
-                let row = self.synchronise(self.reread(row).await?).await?;
+                let row = self.synchronise(read_payment(self.api, row.id).await?).await?;
                 match row.current_refund() == Some(refund) {
                     true => self.record_state(&row, refund, Refund::Failed(code)).await,
                     false => Ok(row),
@@ -93,7 +67,7 @@ impl Refunds<'_> {
         if state == Refund::Pending && refund.status == RefundState::Pending {
             return Err(StepError::Waits);
         }
-        let row = self.record(row, &Record::result(refund, refund.attempt, &state)).await?;
+        let row = self.record(row, &refund_result(refund.id, refund.attempt, &state)).await?;
         if state == Refund::Pending { Err(StepError::Waits) } else { Ok(row) }
     }
 
@@ -122,12 +96,12 @@ impl Refunds<'_> {
             records.insert(0, sum);
         }
         if let Some(status) = back.dispute.filter(|dispute| row.dispute != Some(*dispute)) {
-            records.push(Record { step: "dispute", body: json!({ "status": status }) });
+            records.push(StepReport::Dispute { status });
         }
         self.record_all(row, records).await
     }
 
-    async fn record_all(&self, row: &PaymentRow, records: Vec<Record>) -> Result<Option<PaymentRow>, RequestError> {
+    async fn record_all(&self, row: &PaymentRow, records: Vec<StepReport>) -> Result<Option<PaymentRow>, RequestError> {
         let mut changed = None;
         for record in records {
             changed = Some(self.record(row, &record).await?);
@@ -135,24 +109,24 @@ impl Refunds<'_> {
         Ok(changed.filter(|changed| changed.version != row.version || changed.all_refunds().ne(row.all_refunds())))
     }
 
-    async fn record(&self, row: &PaymentRow, Record { step, body }: &Record) -> Result<PaymentRow, RequestError> {
-        let (payment, order) = (row.id, row.order_id);
-        match *step {
-            "lost-refund" => warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks"),
-            "dispute" => warn!(%payment, %order, %body, "the buyer disputes the payment with the issuer"),
-            "outside-refunds" | "provider-refunds" => {
+    async fn record(&self, row: &PaymentRow, report: &StepReport) -> Result<PaymentRow, RequestError> {
+        let (payment, order, body) = (row.id, row.order_id, json!(report));
+        match report {
+            StepReport::LostRefund(_) => {
+                warn!(%payment, %order, %body, "the provider has a refund that the restored ledger lacks")
+            }
+            StepReport::Dispute { .. } => {
+                warn!(%payment, %order, %body, "the buyer disputes the payment with the issuer")
+            }
+            StepReport::OutsideRefunds(_) | StepReport::ProviderRefunds(_) => {
                 info!(%payment, %order, %body, "money was given back at the provider")
             }
-            _ if body["result"] == "failed" => {
+            StepReport::RefundResult(RefundResult { result: ResultName::Failed, .. }) => {
                 warn!(%payment, %order, %body, "a refund failed: an operator has to look")
             }
             _ => {}
         }
-        self.api.post(&format!("/api/services/payments/{payment}/{step}"), body).await
-    }
-
-    async fn reread(&self, row: &PaymentRow) -> Result<PaymentRow, RequestError> {
-        self.api.get(&format!("/api/services/payments/{}", row.id)).await
+        report_step(self.api, payment, report).await
     }
 }
 
@@ -184,22 +158,23 @@ pub(super) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&
 }
 
 /// Returns the records of lost refunds, and of those whose state at the provider is news to the ledger.
-fn news(row: &PaymentRow, listed: &[ProviderRefund]) -> Vec<Record> {
+fn news(row: &PaymentRow, listed: &[ProviderRefund]) -> Vec<StepReport> {
     let mut lost: Vec<_> = listed.iter().filter_map(|refund| Some((lost(row, refund)?, refund))).collect();
     // Of several attempts, the one that has not failed counts, or else the last.
     lost.sort_by_key(|(tag, refund)| (tag.id, !refund.is_live(), std::cmp::Reverse(tag.attempt)));
     lost.dedup_by_key(|(tag, _)| tag.id);
     let mut records = Vec::new();
     for (tag, refund) in lost {
-        records.push(Record::lost(tag));
-        records.extend(row.has_refund_records().then(|| Record::result_of(tag.id, tag.attempt, &refund.state)));
+        let lost = LostRefund { refund_id: tag.id, reason: tag.reason, amounts: tag.amounts.clone() };
+        records.push(StepReport::LostRefund(lost));
+        records.extend(row.has_refund_records().then(|| refund_result(tag.id, tag.attempt, &refund.state)));
     }
     let known = row.refunds.iter().filter(|refund| refund.amount_minor > 0);
     records.extend(known.filter_map(|refund| result(row, refund, listed)));
     records
 }
 
-fn result(row: &PaymentRow, refund: &RefundRow, listed: &[ProviderRefund]) -> Option<Record> {
+fn result(row: &PaymentRow, refund: &RefundRow, listed: &[ProviderRefund]) -> Option<StepReport> {
     use RefundState::{Done, Failed, Owed, Pending, Requested};
     if let Some((attempt, found)) = live(row, refund, listed) {
         // A failure is final for its attempt, so only a later one can overrule it.
@@ -208,7 +183,7 @@ fn result(row: &PaymentRow, refund: &RefundRow, listed: &[ProviderRefund]) -> Op
             (&found.state, refund.status),
             (Refund::Arrived, Owed | Requested | Pending | Failed) | (Refund::Pending, Requested | Failed)
         );
-        return is_news.then(|| Record::result(refund, attempt, &found.state));
+        return is_news.then(|| refund_result(refund.id, attempt, &found.state));
     }
     let (attempt, failed) =
         attempts(refund, listed).filter(|(_, it)| !it.is_live()).max_by_key(|(attempt, _)| *attempt)?;
@@ -217,5 +192,5 @@ fn result(row: &PaymentRow, refund: &RefundRow, listed: &[ProviderRefund]) -> Op
         Pending | Done => !refund.untagged,
         Failed => attempt > refund.attempt,
     };
-    is_news.then(|| Record::result(refund, attempt.max(refund.attempt), &failed.state))
+    is_news.then(|| refund_result(refund.id, attempt.max(refund.attempt), &failed.state))
 }

@@ -13,6 +13,7 @@ use super::provider::PaymentProvider;
 use super::reconcile::ReconcileError;
 use super::recovery::Recovery;
 use crate::client::Signed;
+use crate::versions::Versioned;
 
 /// Watches for restores on behalf of a saga.
 pub(super) struct RestoreWatch<'a> {
@@ -70,7 +71,7 @@ impl<'a> RestoreWatch<'a> {
             self.reconciled_since.send_replace(since_s);
         }
         *recovery = None;
-        if deployment.is_stored() && deployment.lineage > 0 {
+        if deployment.stores_deployment() && deployment.lineage > 0 {
             refunds.poll(self.api, self.provider, deployment.has_refund_records()).await?;
         }
         Ok(())

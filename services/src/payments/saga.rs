@@ -25,7 +25,7 @@ use super::deployment::{Clearance, Gate};
 use super::partition::Partition;
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
-use super::row::{PaymentRow, Revision};
+use super::row::{PaymentRow, Revision, read_payment};
 use super::slots::{Slot, Slots};
 use super::step::{advance, report_fault, unknown_tokens};
 use super::step_error::StepError;
@@ -352,7 +352,7 @@ impl Saga {
     }
 
     async fn read(&self, payment: PaymentId) -> Result<PaymentRow, RequestError> {
-        self.0.api.get(&format!("/api/services/payments/{payment}")).await
+        read_payment(&self.0.api, payment).await
     }
 
     /// Takes a payment's steps. Only one instance gets a webhook, so with `is_woken` it also takes a step of another's

@@ -11,11 +11,10 @@
 //! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
 //! repeated there.
 
+use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::planted::{Bug, at_work};
-use serde::Serialize;
-use serde_json::{Value, json};
 use tracing::{error, warn};
 
 use super::journal::Reporter;
@@ -24,9 +23,10 @@ use super::provider::{
     Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
 };
 use super::refunds::Refunds;
-use super::row::PaymentRow;
+use super::row::{PaymentRow, report_step};
 use super::step_error::StepError;
 use crate::client::Signed;
+use crate::versions::Versioned;
 
 /// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
@@ -87,24 +87,19 @@ impl Work<'_> {
         }
     }
 
-    async fn record(&self, what: &str, body: impl Serialize) -> Result<PaymentRow, StepError> {
-        let path = format!("/api/services/payments/{}/{what}", self.row.id);
-        Ok(self.api.post(&path, &body).await?)
+    async fn record(&self, report: StepReport) -> Result<PaymentRow, StepError> {
+        Ok(report_step(self.api, self.row.id, &report).await?)
     }
 
-    async fn record_failure(&self, what: &str, code: &str) -> Result<PaymentRow, StepError> {
-        self.record(what, json!({ "failure": cut(code) })).await
-    }
-
-    async fn record_done(&self, what: &str) -> Result<PaymentRow, StepError> {
-        self.record(what, Value::Object(Default::default())).await
+    async fn record_declined(&self, code: &str) -> Result<PaymentRow, StepError> {
+        self.record(StepReport::Declined { failure: cut(code).into() }).await
     }
 
     /// Takes the first step: creates an intent, and records it before anything is confirmed. A payment that is voided
     /// without an intent is void at once.
     async fn begin(&self, step: PaymentStep, ledger: String) -> Result<PaymentRow, StepError> {
         if step == PaymentStep::Void {
-            return self.record_done("voided").await;
+            return self.record(StepReport::Voided {}).await;
         }
         if !self.row.is_awaited() {
             return self.give_up().await;
@@ -119,12 +114,12 @@ impl Work<'_> {
             guest_email: self.row.guest_email.clone(),
         };
         match self.provider.create_intent(&self.key("intent"), &charge).await {
-            Ok(intent_id) => self.record("intent", json!({ "intentId": intent_id })).await,
+            Ok(intent_id) => self.record(StepReport::Intent { intent_id }).await,
             Err(ProviderError::Declined(code)) => {
                 if code == UNKNOWN_TOKEN {
                     unknown_tokens().increment(1);
                 }
-                self.record_failure("declined", &code).await
+                self.record_declined(&code).await
             }
             Err(error) => Err(error.into()),
         }
@@ -167,7 +162,8 @@ impl Work<'_> {
     }
 
     async fn record_authorized(&self) -> Result<PaymentRow, StepError> {
-        self.record("authorized", json!({ "fence": self.row.fence, "intentId": self.row.intent_id })).await
+        self.record(StepReport::Authorized { fence: self.row.fence.clone(), intent_id: self.row.intent_id.clone() })
+            .await
     }
 
     /// Decides about an authorisation by the state of its charge. `rejection` is the provider's response if it did not
@@ -181,10 +177,10 @@ impl Work<'_> {
                     Some(ProviderError::Declined(code)) => Some(code),
                     _ => intent.failure,
                 };
-                self.record_failure("declined", code.as_deref().unwrap_or("declined")).await
+                self.record_declined(code.as_deref().unwrap_or("declined")).await
             }
-            ChargeStatus::Voided if !self.row.is_awaited() => self.record_done("voided").await,
-            ChargeStatus::Voided => self.record_failure("declined", "canceled").await,
+            ChargeStatus::Voided if !self.row.is_awaited() => self.record(StepReport::Voided {}).await,
+            ChargeStatus::Voided => self.record_declined("canceled").await,
             // Nothing is left to release. The void finds that out, and ends the payment.
             ChargeStatus::Refunded if !self.row.is_awaited() => self.give_up().await,
             ChargeStatus::Refunded => {
@@ -192,7 +188,7 @@ impl Work<'_> {
             }
             ChargeStatus::Created | ChargeStatus::Waits if !self.row.is_awaited() => self.give_up().await,
             ChargeStatus::Created => match rejection {
-                Some(ProviderError::Declined(code)) => self.record_failure("declined", &code).await,
+                Some(ProviderError::Declined(code)) => self.record_declined(&code).await,
                 Some(error) => Err(error.into()),
                 None => Err(StepError::Unavailable("the provider has not begun".into())),
             },
@@ -208,7 +204,7 @@ impl Work<'_> {
     /// Records the URL of the 3-D Secure challenge. Only the buyer can then continue.
     async fn record_challenge(&self, url: String) -> Result<PaymentRow, StepError> {
         if self.row.action_url.as_ref() != Some(&url) {
-            self.record("action", json!({ "url": url })).await?;
+            self.record(StepReport::Action { url }).await?;
         }
         Err(StepError::Waits)
     }
@@ -216,7 +212,7 @@ impl Work<'_> {
     /// Gives up a payment for which no order waits any more. The ledger decides this, and then requests a void, unless
     /// an authorisation has just completed the order.
     async fn give_up(&self) -> Result<PaymentRow, StepError> {
-        self.record("authorized", json!({ "fence": NO_FENCE })).await
+        self.record(StepReport::Authorized { fence: NO_FENCE.into(), intent_id: None }).await
     }
 
     async fn capture(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
@@ -228,7 +224,7 @@ impl Work<'_> {
             }
         }
         match self.provider.capture(&self.retry_key("capture"), intent_id).await {
-            Ok(()) => self.record_done("captured").await,
+            Ok(()) => self.record(StepReport::Captured {}).await,
             Err(ProviderError::Unreachable(why)) => Err(StepError::Unavailable(why)),
             Err(ProviderError::Declined(code) | ProviderError::Refused(code) | ProviderError::Fault(code)) => {
                 self.settle_capture(self.inspect(intent_id).await?.standing, code).await
@@ -239,28 +235,30 @@ impl Work<'_> {
     /// Decides about a capture by the state of its charge. `code` is the provider's reason if it did not capture.
     async fn settle_capture(&self, standing: ChargeStatus, code: String) -> Result<PaymentRow, StepError> {
         match standing {
-            ChargeStatus::Captured | ChargeStatus::Refunded => self.record_done("captured").await,
+            ChargeStatus::Captured | ChargeStatus::Refunded => self.record(StepReport::Captured {}).await,
             ChargeStatus::Held if !self.row.takes_reports() => {
                 Err(StepError::Fault(format!("a capture is rejected while the money is held: {code}")))
             }
             ChargeStatus::Voided | ChargeStatus::Declined if self.row.takes_reports() => {
                 warn!(payment = %self.row.id, order = %self.row.order_id, %code,
                     "the authorisation ended before the capture: the order is cancelled");
-                self.record_done("authorization-cancelled").await
+                self.record(StepReport::AuthorizationCancelled {}).await
             }
-            _ => self.record_failure("capture-failed", &code).await,
+            _ => self.record(StepReport::CaptureFailed { failure: cut(&code).into() }).await,
         }
     }
 
     async fn void(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let code = match self.provider.void(&self.key("void"), intent_id).await {
-            Ok(()) => return self.record_done("voided").await,
+            Ok(()) => return self.record(StepReport::Voided {}).await,
             Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
             Err(error) => error.to_string(),
         };
         let intent = self.inspect(intent_id).await?;
         match intent.standing {
-            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Refunded => self.record_done("voided").await,
+            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Refunded => {
+                self.record(StepReport::Voided {}).await
+            }
             ChargeStatus::Captured => self.refund_orphan(&intent).await,
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
@@ -270,7 +268,7 @@ impl Work<'_> {
     /// for it.
     async fn refund_orphan(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
         let why = match self.provider.refund(&self.key("refund"), &intent.id).await {
-            Ok(Refund::Arrived) => return self.record_done("voided").await,
+            Ok(Refund::Arrived) => return self.record(StepReport::Voided {}).await,
             Ok(Refund::Pending) => return Err(StepError::Waits),
             Ok(Refund::Failed(why)) => why,
             Err(ProviderError::Refused(why) | ProviderError::Declined(why)) if intent.disputed => why,
@@ -280,7 +278,7 @@ impl Work<'_> {
             return Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")));
         }
         // A retry would not help, so it becomes a lost charge. If its report fails, the account's watch repeats it.
-        let row = self.record_done("voided").await?;
+        let row = self.record(StepReport::Voided {}).await?;
         warn!(payment = %row.id, order = %row.order_id, %why,
             "a charge without an order cannot be given back: an operator has to look");
         let reported = lost_charges::report(self.api, self.provider, intent, Some(row.order_id), None).await;
@@ -290,14 +288,14 @@ impl Work<'_> {
     /// Refunds all that is left, as clusters below version 6 request it.
     async fn refund(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let rejection = match self.provider.refund(&self.retry_key("refund"), intent_id).await {
-            Ok(Refund::Arrived) => return self.record_done("refunded").await,
+            Ok(Refund::Arrived) => return self.record(StepReport::Refunded {}).await,
             Ok(Refund::Pending) => return self.wait_for_refund().await,
             Ok(Refund::Failed(why)) => return self.fail_refund(&why).await,
             Err(ProviderError::Unreachable(why)) => return Err(StepError::Unavailable(why)),
             Err(rejection) => rejection,
         };
         match (self.inspect(intent_id).await?.standing, rejection) {
-            (ChargeStatus::Refunded, _) => self.record_done("refunded").await,
+            (ChargeStatus::Refunded, _) => self.record(StepReport::Refunded {}).await,
             // A disputed charge, for example: the provider will not change its mind.
             (_, ProviderError::Refused(code) | ProviderError::Declined(code)) => self.fail_refund(&code).await,
             (standing, rejection) => {
@@ -309,7 +307,7 @@ impl Work<'_> {
     /// Records that the refund is pending, once, and waits until it has arrived or come back.
     async fn wait_for_refund(&self) -> Result<PaymentRow, StepError> {
         if self.row.takes_reports() && self.row.refund != Some(RefundStatus::Pending) {
-            self.record_done("refund-pending").await?;
+            self.record(StepReport::RefundPending {}).await?;
         }
         Err(StepError::Waits)
     }
@@ -320,11 +318,11 @@ impl Work<'_> {
             return Err(StepError::Fault(format!("a refund failed: {why}")));
         }
         warn!(payment = %self.row.id, order = %self.row.order_id, %why, "a refund failed: an operator has to look");
-        let failed = self.record_failure("refund-failed", why).await?;
+        let failed = self.record(StepReport::RefundFailed { failure: cut(why).into() }).await?;
         // The ledger then counts no refund at all. A part that was returned before has not come back.
         match self.row.refunded_minor {
             0 => Ok(failed),
-            refunded_minor => self.record("refunded-outside", json!({ "refundedMinor": refunded_minor })).await,
+            refunded_minor => self.record(StepReport::RefundedOutside { refunded_minor }).await,
         }
     }
 
@@ -355,8 +353,7 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
     if !row.takes_reports() {
         return;
     }
-    let path = format!("/api/services/payments/{payment}/fault");
-    if let Err(error) = api.post::<PaymentRow>(&path, &json!({ "reason": reason })).await {
+    if let Err(error) = report_step(api, payment, &StepReport::Fault { reason: reason.into() }).await {
         warn!(%payment, %error, "the reason could not be recorded");
     }
 }

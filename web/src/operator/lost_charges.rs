@@ -1,6 +1,6 @@
 //! Charges that a restored ledger has lost. The page of payments lists them, and an operator refunds or keeps each.
 
-use holdfast_api::model::payments::{LostChargeView, StatusName};
+use holdfast_events::wire::payments::lost_charges::{LostChargeView, StatusName};
 use holdfast_events::wire::types::DisputeStatus;
 use serde::Deserialize;
 
@@ -11,7 +11,7 @@ use crate::ui::money::{self, AmountExt};
 use crate::ui::views::order_number;
 
 /// Money that was captured after a backup, and that no order accounts for.
-pub type LostCharge = LostChargeView<'static>;
+pub type LostCharge = LostChargeView;
 
 pub trait LostChargeExt {
     fn amount(&self) -> String;
@@ -35,11 +35,12 @@ impl LostChargeExt for LostCharge {
     }
 
     fn owed(&self) -> String {
-        money::of_minor(self.balance.owed_minor, self.currency.code())
+        money::of_minor(self.balance.unwrap_or_default().owed_minor, self.currency.code())
     }
 
     fn overpaid(&self) -> Option<String> {
-        (self.balance.overpaid_minor > 0).then(|| money::of_minor(self.balance.overpaid_minor, self.currency.code()))
+        let overpaid_minor = self.balance?.overpaid_minor;
+        (overpaid_minor > 0).then(|| money::of_minor(overpaid_minor, self.currency.code()))
     }
 
     fn is_disputed(&self) -> bool {

@@ -1,10 +1,11 @@
 //! Creates and reads sellers' accounts. Every task gets a result, so that none holds up the others.
 
 use futures_util::future::join_all;
+use holdfast_events::wire::payments::payouts::{AccountTask, Work};
 use holdfast_ledger::command::{AccountReport, PayoutReport};
 use holdfast_ledger::entities::ConnectedAccount;
 
-use super::work::{AccountTask, Round, Work, reason};
+use super::work::{Round, reason};
 use crate::client::RequestError;
 use crate::payments::provider::ProviderError;
 use crate::payments::step_error::StepError;

@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use holdfast_events::backoff::Backoff;
+use holdfast_events::wire::payments::payouts::{OpenRequest, Work};
 use holdfast_ledger::command::PayoutReport;
 use holdfast_ledger::id::PayoutId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tokio::time::Instant;
 use tracing::warn;
 
-use super::work::{OpenRequest, Round, Work, reason};
+use super::work::{Round, reason};
 use crate::payments::payout_provider::{ListedTransfer, NewTransfer, TransferFilter};
 use crate::payments::provider::ProviderError;
 use crate::payments::step_error::StepError;
@@ -40,13 +41,13 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
         if let Some(since_s) = work.compare_since {
             return compare(round, &work, since_s).await;
         }
-        open.extend(work.transfers.iter().map(|request| request.transfer.payout));
-        let is_due = |it: &&OpenRequest| retries.get(&it.transfer.payout).is_none_or(|(_, end)| Instant::now() >= *end);
-        let may_end = |it: &&OpenRequest| work.may_transfer || is_restored(&work, &it.transfer);
+        open.extend(work.transfers.iter().map(|request| request.payout));
+        let is_due = |it: &&OpenRequest| retries.get(&it.payout).is_none_or(|(_, end)| Instant::now() >= *end);
+        let may_end = |it: &&OpenRequest| work.may_transfer || is_restored(&work, it.payout);
         let due: Vec<&OpenRequest> = work.transfers.iter().filter(is_due).filter(may_end).collect();
         let attempts: Vec<_> = due.iter().map(|request| attempt(round, &work, request)).collect();
         for (result, request) in join_all(attempts).await.into_iter().zip(due) {
-            let (payout, Err(error)) = (request.transfer.payout, result) else { continue };
+            let (payout, Err(error)) = (request.payout, result) else { continue };
             warn!(%payout, ?error, "a transfer to a seller is still open; retrying with backoff");
             let backoff = Backoff::new(BACKOFF_MIN, backoff_max).after(retries.get(&payout).map(|(last, _)| *last));
             retries.insert(payout, (backoff, Instant::now() + backoff));
@@ -59,16 +60,17 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
     }
 }
 
-fn is_restored(work: &Work, new: &NewTransfer) -> bool {
-    new.payout.0.lineage() != work.lineage
+fn is_restored(work: &Work, payout: PayoutId) -> bool {
+    payout.0.lineage() != work.lineage
 }
 
 async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<(), StepError> {
-    match settle(round, work, &request.transfer).await {
+    let new = NewTransfer::from(request);
+    match settle(round, work, &new).await {
         Ok(report) => Ok(round.report(work, report).await?),
         Err(error) => {
             if request.failure != Some(reason(&error)) {
-                round.report(work, no_transfer(&request.transfer, Some(&error), false)).await?;
+                round.report(work, no_transfer(&new, Some(&error), false)).await?;
             }
             Err(error.into())
         }
@@ -82,7 +84,7 @@ async fn settle(round: &Round<'_>, work: &Work, new: &NewTransfer) -> Result<Pay
     if let Some(found) = found.filter(|_| !at_work(Bug::PayoutRetryPaysAgain)) {
         return Ok(PayoutReport::Transfer(new.made(found.id)));
     }
-    if is_restored(work, new) {
+    if is_restored(work, new.payout) {
         return Ok(no_transfer(new, None, true));
     }
     match round.provider.transfer(&format!("payout:{}:{}", new.account, new.payout), round.ledger_name(), new).await {

@@ -1,47 +1,14 @@
 //! The ledger's work on payouts, and the way back for its results.
 
+use holdfast_events::wire::payments::payouts::{PayoutRecord, Work};
 use holdfast_ledger::command::PayoutReport;
-use holdfast_ledger::entities::ConnectedAccount;
-use holdfast_ledger::id::{RequestId, UserId};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::client::{RequestError, Signed};
-use crate::payments::payout_provider::{NewTransfer, PayoutProvider};
+use crate::payments::payout_provider::PayoutProvider;
 use crate::payments::provider::{ProviderError, ProviderKind, cut};
 
 const PATH: &str = "/api/services/payouts";
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct Work {
-    pub provider: ProviderKind,
-    pub lineage: u16,
-    pub paused: bool,
-    pub may_transfer: bool,
-    pub compare_since: Option<u64>,
-    pub return_url: String,
-    pub accounts: Vec<AccountTask>,
-    pub transfers: Vec<OpenRequest>,
-    pub next: Option<String>,
-}
-
-#[derive(Deserialize)]
-pub(super) struct AccountTask {
-    pub seller: UserId,
-    pub task: RequestId,
-    pub email: String,
-    /// Present if the seller wants a link.
-    pub country: Option<String>,
-    pub account: Option<ConnectedAccount>,
-}
-
-#[derive(Deserialize)]
-pub(super) struct OpenRequest {
-    #[serde(flatten)]
-    pub transfer: NewTransfer,
-    pub failure: Option<String>,
-}
 
 /// What one round of work needs.
 pub(super) struct Round<'a> {
@@ -62,7 +29,8 @@ impl Round<'_> {
     }
 
     pub async fn report(&self, work: &Work, report: PayoutReport) -> Result<(), RequestError> {
-        self.api.post::<Value>(PATH, &json!({ "provider": work.provider, "report": report })).await.map(drop)
+        let record = PayoutRecord { provider: work.provider, report: Box::new(report) };
+        self.api.post::<Value>(PATH, &record).await.map(drop)
     }
 }
 

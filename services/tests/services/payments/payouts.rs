@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_events::wire::payments::payouts::Work;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::PayoutId;
 use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter};
@@ -41,8 +42,8 @@ impl Shop {
         shop.serve_during(ProviderKind::StripeTest, selling).await;
         let request = json!({ "sellerId": shop.balance().await["sellerId"], "currency": "USD", "channel": "provider" });
         shop.operator.send("POST", "/api/operator/payouts", Some(request)).await.is(202);
-        let mut work: Value = shop.world.signed(Service::Payments).get("/api/services/payouts").await.unwrap();
-        (shop, serde_json::from_value(work["transfers"][0].take()).unwrap())
+        let work: Work = shop.world.signed(Service::Payments).get("/api/services/payouts").await.unwrap();
+        (shop, NewTransfer::from(&work.transfers[0]))
     }
 
     async fn serve_during(&self, kind: ProviderKind, work: impl Future<Output = ()>) {

@@ -1,0 +1,120 @@
+//! The cluster's decisions about payments, and the instances of the service.
+
+use holdfast_ledger::entities::Provider;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The payment provider of a cluster.
+// They are ordered by how real their money is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[schema(as = ProviderName)]
+#[serde(rename_all = "snake_case")]
+pub enum ProviderKind {
+    #[default]
+    Sandbox,
+    StripeTest,
+    StripeLive,
+}
+
+impl From<Provider> for ProviderKind {
+    fn from(provider: Provider) -> ProviderKind {
+        match provider {
+            Provider::Sandbox => ProviderKind::Sandbox,
+            Provider::StripeTest => ProviderKind::StripeTest,
+            Provider::StripeLive => ProviderKind::StripeLive,
+        }
+    }
+}
+
+impl From<ProviderKind> for Provider {
+    fn from(name: ProviderKind) -> Provider {
+        match name {
+            ProviderKind::Sandbox => Provider::Sandbox,
+            ProviderKind::StripeTest => Provider::StripeTest,
+            ProviderKind::StripeLive => Provider::StripeLive,
+        }
+    }
+}
+
+impl std::fmt::Display for ProviderKind {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            ProviderKind::Sandbox => "the sandbox",
+            ProviderKind::StripeTest => "Stripe",
+            ProviderKind::StripeLive => "Stripe in live mode",
+        })
+    }
+}
+
+/// The cluster state that the payments service needs.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[schema(as = ServiceDeployment)]
+#[serde(rename_all = "camelCase")]
+pub struct Deployment {
+    pub provider: ProviderKind,
+    /// What the provider's rate limit allows; 0: no limit.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub payments_per_second: u32,
+    /// A node has stated that a service takes the payments, so the sandbox within a node takes none.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub payments_elsewhere: bool,
+    pub lineage: u16,
+    pub cluster_version: u8,
+    /// The ids of all keys that the ledger has registered for payments, oldest first.
+    pub payment_keys: Vec<String>,
+    /// After a restore: the time from which the ledger may lack charges, in seconds since the Unix epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unreconciled_since: Option<u64>,
+    /// Below cluster version 6, which stores no provider: the provider's id of the last charge.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_intent_id: Option<String>,
+    /// Whether `GET /api/services/payouts` has anything to do.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub has_payout_work: bool,
+}
+
+/// What the payments service records.
+#[derive(Default, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DeploymentRecord {
+    /// The service's provider. It can replace only a less real one: the sandbox, or Stripe in test mode.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider: Option<ProviderKind>,
+    /// The lineage whose ledger was reconciled with the provider's charges.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reconciled: Option<u16>,
+    /// What the provider's rate limit allows the service; 0: no limit. Waiting rooms let no more people in.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub payments_per_second: Option<u32>,
+}
+
+/// An instance's report that it is alive.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct InstanceHeartbeat {
+    /// A number that the instance has chosen at random.
+    pub id: u32,
+    /// How long it counts as alive, in milliseconds: at most a minute, and 0 when it stops.
+    pub ttl_ms: u32,
+    /// Whether it could take all payments, or leave them all to another instance.
+    #[serde(default)]
+    pub can_stand_by: bool,
+}
+
+/// An instance's position. `rank` and `count` are absent while the leader does not know all instances yet.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct InstancePosition {
+    /// From 0, and below `count`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rank: Option<u32>,
+    /// The instances that are alive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub count: Option<u32>,
+    /// All instances can stand by, so the first one takes all payments.
+    #[serde(default, rename = "hasStandbys")]
+    #[schema(required = true)]
+    pub has_standbys: bool,
+}

@@ -1,0 +1,160 @@
+//! Charges that a restored ledger has lost, and the service's reports about them.
+
+use holdfast_ledger::entities::{LostCharge, LostChargeStatus};
+use holdfast_ledger::id::{OrderId, RefundId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::row::ChargeBalance;
+use super::steps::ReportedBody;
+use crate::wire::Price;
+use crate::wire::convert::dispute_status;
+use crate::wire::journal::{ChargeReport, Journal};
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+use crate::wire::time::{Rfc3339, rfc3339};
+use crate::wire::types::DisputeStatus;
+
+/// The status of a lost charge. It is `open` until an operator decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = LostChargeStatus)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusName {
+    Open,
+    Refunding,
+    Refunded,
+    Kept,
+}
+
+/// Money that was captured after a backup, and that no order of the restored ledger accounts for.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = LostCharge)]
+#[serde(rename_all = "camelCase")]
+pub struct LostChargeView {
+    /// The provider's id of the charge.
+    pub intent_id: String,
+    /// The order id on the charge. The ledger may not have this order.
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    #[schema(value_type = Amount)]
+    pub amount: Price,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub status: StatusName,
+    /// The part of `amount` that has not gone back, and is not on its way.
+    #[serde(default)]
+    #[schema(value_type = Amount, required = true)]
+    pub left: Price,
+    #[schema(value_type = ChargeBalance, required = true)]
+    pub balance: Option<ChargeBalance>,
+    /// `opened`, `won` or `lost`, from the seller's point of view. Requires cluster version 7, like the fields below.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub dispute: Option<DisputeStatus>,
+    /// The provider's error code, if one of its refunds has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_failure: Option<String>,
+    /// The refund that waits for the payments service. Part of the provider's idempotency key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub refund_id: Option<RefundId>,
+    /// Present and true if it is being refunded, and the provider has all its refunds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub awaits_provider: Option<bool>,
+    #[schema(value_type = Time)]
+    pub found_at: Rfc3339,
+    /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
+    /// Present from the first refund or dispute on. Requires cluster version 8.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    pub journal: Option<Journal>,
+}
+
+impl LostChargeView {
+    pub fn new(intent_id: &str, charge: &LostCharge) -> LostChargeView {
+        let status = match charge.status {
+            LostChargeStatus::Open => StatusName::Open,
+            LostChargeStatus::Refunding => StatusName::Refunding,
+            LostChargeStatus::Refunded => StatusName::Refunded,
+            LostChargeStatus::Kept => StatusName::Kept,
+        };
+        let (order_id, currency, found_at) = (charge.order, charge.currency, rfc3339(charge.found_ms));
+        let (account, refund_id) = (charge.account(), charge.requested_refund());
+        let is_sent = charge.status == LostChargeStatus::Refunding && !charge.refunds.is_empty() && refund_id.is_none();
+        LostChargeView {
+            intent_id: intent_id.into(),
+            order_id,
+            amount: Price::new(charge.amount_minor, currency),
+            currency,
+            status,
+            left: Price::new(account.kept_minor + account.failed_minor, currency),
+            balance: Some(account.into()),
+            dispute: charge.dispute.map(dispute_status),
+            refund_failure: charge.refunds.iter().find_map(|(_, refund)| refund.failure.clone()),
+            refund_id,
+            awaits_provider: is_sent.then_some(true),
+            found_at,
+            journal: charge.journal().map(Into::into),
+        }
+    }
+}
+
+/// A captured charge that belongs to no payment in the ledger.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LostChargeRecord {
+    pub intent_id: String,
+    /// The address that a guest gave with the payment. It is ignored below cluster version 8.
+    pub guest_email: Option<String>,
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    pub amount_minor: u64,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+}
+
+/// What the provider knows about a lost charge.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LostChargeReport {
+    /// With this, a charge that is not listed becomes a lost one.
+    pub found: Option<FoundCharge>,
+    /// All its refunds, oldest first.
+    pub refunds: Vec<ReportedBody>,
+    /// `opened`, `won` or `lost`.
+    pub dispute: Option<String>,
+    /// The cost of lost disputes about a part of the charge.
+    #[serde(default)]
+    pub disputed_minor: u64,
+    pub rejected: Option<RejectedRefund>,
+}
+
+/// A charge whose money has gone back.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FoundCharge {
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    pub amount_minor: u64,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+}
+
+/// A requested refund that the provider does not make.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RejectedRefund {
+    #[schema(value_type = EntityId)]
+    pub refund_id: RefundId,
+    pub failure: String,
+}
+
+/// The refunds and disputes of a lost charge.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct LostChargeMovements {
+    /// With this, a charge that is not listed becomes a lost one.
+    pub found: Option<FoundCharge>,
+    /// As in a payment's step `movements`.
+    #[schema(value_type = Object)]
+    pub report: ChargeReport,
+}

@@ -1,0 +1,72 @@
+//! The ledger's work on sellers' accounts and transfers, and the service's reports about it.
+
+use holdfast_ledger::command::PayoutReport;
+use holdfast_ledger::entities::ConnectedAccount;
+use holdfast_ledger::id::{PayoutId, RequestId, UserId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::deployment::ProviderKind;
+use crate::wire::shapes::{CurrencyCode, EntityId};
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = PayoutWork)]
+#[serde(rename_all = "camelCase")]
+pub struct Work {
+    pub provider: ProviderKind,
+    pub lineage: u16,
+    pub paused: bool,
+    pub may_transfer: bool,
+    /// After a restore: the time from which transfers may be missing, in seconds since the Unix epoch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub compare_since: Option<u64>,
+    /// The page to which sellers come back from the provider.
+    pub return_url: String,
+    pub accounts: Vec<AccountTask>,
+    pub transfers: Vec<OpenRequest>,
+    /// The cursor of the next transfers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = PayoutAccountTask)]
+#[serde(rename_all = "camelCase")]
+pub struct AccountTask {
+    #[schema(value_type = EntityId)]
+    pub seller: UserId,
+    #[schema(value_type = EntityId)]
+    pub task: RequestId,
+    pub email: String,
+    /// Present if the seller wants a link.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub country: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Object>)]
+    pub account: Option<ConnectedAccount>,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = PayoutRequest)]
+#[serde(rename_all = "camelCase")]
+pub struct OpenRequest {
+    #[schema(value_type = EntityId)]
+    pub payout: PayoutId,
+    #[schema(value_type = EntityId)]
+    pub seller: UserId,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    pub amount_minor: u64,
+    pub account: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = PayoutReport)]
+pub struct PayoutRecord {
+    pub provider: ProviderKind,
+    #[schema(value_type = Object)]
+    pub report: Box<PayoutReport>,
+}
