@@ -17,6 +17,14 @@ pub const EMAIL_BYTES_MAX: usize = 254;
 pub const EMAILS_INDEXED_PER_ENTRY_MAX: usize = 50;
 /// The length of the shop's name, in characters.
 pub const SHOP_NAME_CHARS_MAX: usize = 60;
+/// The length of the shop's URL and of its links, in bytes. All browsers accept this much.
+pub const LINK_BYTES_MAX: usize = 2_000;
+/// The length of the key of the card form, in bytes.
+pub const PUBLISHABLE_KEY_BYTES_MAX: usize = 256;
+/// The other sites whose scripts may use the API.
+pub const CORS_ORIGINS_MAX: usize = 64;
+/// The length of one's origin, in bytes: a scheme, the longest name in the DNS, and a port.
+pub const ORIGIN_BYTES_MAX: usize = 270;
 /// The length of an argon2id hash in PHC format, in bytes.
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The length of a seller's own id of a ticket, in bytes, before version 4 of the cluster.

@@ -2,7 +2,7 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
-use crate::entities::{Deployment, Quotas};
+use crate::entities::{Deployment, Quotas, ShopSettings};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
 use crate::storage::event_row::Front;
@@ -68,6 +68,11 @@ impl<S: Read> State<S> {
     /// Returns the settings that decide for the whole cluster.
     pub fn deployment(&self) -> Result<Deployment, StoreError> {
         Ok(self.row(Table::Deployment, &[])?.unwrap_or_default())
+    }
+
+    /// Returns the settings of the shop that buyers see.
+    pub fn shop_settings(&self) -> Result<ShopSettings, StoreError> {
+        Ok(self.row(Table::ShopSettings, &[])?.unwrap_or_default())
     }
 
     /// Returns the bounds on what one account may add.

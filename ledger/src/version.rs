@@ -182,6 +182,10 @@ features! {
     Languages = 8,
     /// A party that is larger than any order cannot join a waiting list.
     ServableParties = 8,
+    /// The ledger has the shop's public URL, publishable key, links and allowed origins.
+    ShopSettings = 9,
+    /// A node reads the problems that are judged by results. This depends on its build, not on the cluster.
+    ResultProblems = 9,
 }
 
 impl Feature {
@@ -200,7 +204,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 8 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 9 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

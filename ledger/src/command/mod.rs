@@ -1090,6 +1090,11 @@ pub enum Command {
         email: String,
         tagged: NoFields,
     },
+    /// Changes the named settings of the shop. Actor: operator-admin, or the system for a node's flags.
+    SetShopSettings {
+        changes: crate::entities::ShopSettings,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -295,6 +295,9 @@ impl Command {
             ListTaggedTicket { .. } => since(Feature::Payouts).begins(),
             ListTaggedTickets(_) => since(Feature::Payouts).begins(),
             ReviseTaggedTicket { .. } => since(Feature::Payouts).changes(Target::Checked),
+            SetShopSettings { .. } => {
+                since(Feature::ShopSettings).audited_as(Action::SetShopSettings, Subject::Cluster)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

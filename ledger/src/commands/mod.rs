@@ -165,6 +165,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetQuotas(quotas) => cluster::set_quotas::run(entry, caller, quotas),
         Command::SetVisitorQuotas(quotas) => cluster::set_visitor_quotas::run(entry, caller, quotas),
         Command::RecordEmailWithheld { order } => orders::record_email_withheld::run(entry, caller, *order),
+        Command::SetShopSettings { changes, .. } => cluster::set_shop_settings::run(entry, caller, changes),
         Command::SetBranding(change) => cluster::set_branding::run(entry, caller, change),
         Command::SetDeployment { provider, relays_events } => {
             cluster::set_deployment::run(entry, caller, *provider, *relays_events)

@@ -101,8 +101,8 @@ pub enum AuditAction {
     RecordPayout,
     RequestPayout,
     AdjustBalance,
-
     MarkSent,
+    SetShopSettings,
 }
 
 impl Operation {
@@ -188,6 +188,7 @@ impl AuditAction {
             AuditAction::RequestPayout => "request_payout",
             AuditAction::AdjustBalance => "adjust_balance",
             AuditAction::MarkSent => "mark_sent",
+            AuditAction::SetShopSettings => "set_shop_settings",
         }
     }
 }

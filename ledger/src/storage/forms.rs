@@ -148,6 +148,7 @@ of_one_form!(crate::entities::Postponement, crate::entities::ProgressRow);
 of_one_form!(crate::entities::Balance, crate::entities::BalanceTotals, crate::entities::StatementRow);
 of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
+of_one_form!(crate::entities::ShopSettings);
 of_several_forms! {
     Deployment {
         ELSEWHERE: payments_elsewhere, restored_ms;

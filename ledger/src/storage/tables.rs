@@ -356,6 +356,8 @@ tables! {
     DeliveriesBySeller = 237,
     /// consumer → [`ProgressRow`](crate::entities::ProgressRow).
     Progress = 238,
+    /// `()` → [`ShopSettings`](crate::entities::ShopSettings). At most one row.
+    ShopSettings = 133,
 }
 
 #[cfg(test)]

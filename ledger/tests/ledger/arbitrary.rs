@@ -769,6 +769,15 @@ fn about_branding() -> BoxedStrategy<Command> {
     .boxed()
 }
 
+fn about_shop_settings() -> BoxedStrategy<Command> {
+    use holdfast_ledger::entities::{ShopSetting, ShopSettings};
+    let setting = proptest::sample::select(ShopSetting::ALL.to_vec());
+    let value = prop_oneof![text(), Just("https://shop.example".to_string())];
+    proptest::collection::btree_map(setting, value, 0..3)
+        .prop_map(|values| Command::SetShopSettings { changes: ShopSettings(values), tagged: Default::default() })
+        .boxed()
+}
+
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.
 fn about_refunds() -> BoxedStrategy<Command> {
     use holdfast_ledger::command::{LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState};
@@ -930,6 +939,7 @@ fn about_settings() -> BoxedStrategy<Command> {
             .prop_map(|(provider, relays_events)| Command::SetDeployment { provider, relays_events }),
         (0..3u16).prop_map(|lineage| Command::RecordReconciled { lineage }),
         about_branding(),
+        about_shop_settings(),
         (name(), order(), amount_minor, currency()).prop_map(|(intent_id, order, amount_minor, currency)| {
             Command::RecordLostCharge { intent_id, order, amount_minor, currency }
         }),

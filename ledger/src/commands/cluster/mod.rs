@@ -19,6 +19,7 @@ pub(super) mod set_branding;
 pub(super) mod set_deployment;
 pub(super) mod set_policy;
 pub(super) mod set_quotas;
+pub(super) mod set_shop_settings;
 pub(super) mod set_visitor_quotas;
 pub(super) mod test_email;
 pub(super) mod tick;

@@ -76,6 +76,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         "order" | "cancel" | "extend" | "pay" | "refund" | "release" | "ask_refund" | "refuse_refund" => {
             order(line, &mut arguments, story)?
         }
+        "shop" => super::branding::settings(&mut arguments),
         "brand" | "logo" => super::branding::parse(&line.name, &mut arguments)?,
         "provider" | "provider_rate" | "emailed" | "quota" | "invitations" | "withhold" | "reconciled"
         | "lost_address" | "lost_charge" | "settle" => super::deployment::parse(&line.name, &mut arguments, story)?,
