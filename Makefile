@@ -161,9 +161,9 @@ soak: tools-payments
 drill: tools-payments
 	$(IGNORED_TESTS) -E 'test(/^faults::cancellation::/)'
 
-# Mutates the inputs of our parsers, under limits on memory and time. SECONDS=N changes the CPU time for each target.
+# Runs libFuzzer on our parsers. SECONDS=N changes the time for each target, ONLY=csv chooses one, and REPLAY=FILE gives it one input.
 fuzz: setup
-	$(QUICK_ENV) cargo run --locked -p holdfast-fuzz -- --seconds $(or $(SECONDS),600)
+	$(QUICK_ENV) dev/fuzz/run.sh $(or $(SECONDS),600) "$(ONLY)" "$(REPLAY)"
 
 # Upgrades a cluster of the binary RELEASED to this build, one node after the other, under load.
 upgrade-test: tools-check

@@ -1,78 +1,44 @@
-//! A seeded mutation fuzzer for Holdfast's own parsers, on the stable toolchain.
+//! Connects the targets to libFuzzer, which supplies `main`. `run.sh` builds and starts this program.
 //!
-//! Each target runs in a child process under limits on memory and CPU time, and writes every input to a file before it
-//! parses it. If the child panics or exceeds a limit, that file is the finding.
+//! `HOLDFAST_FUZZ_TARGET` names the target. Without it, the program writes each target's seeds and dictionary to a
+//! directory of that name, and lists the names.
 
-mod mutate;
-mod targets;
-mod watchdog;
-mod worker;
+#![no_main]
 
-use std::path::PathBuf;
-use std::process::{Command, ExitCode};
-use std::{env, io};
+use std::path::Path;
+use std::sync::OnceLock;
+use std::{env, fs, io, process};
 
-use clap::Parser;
-use clap::builder::PossibleValuesParser;
+use holdfast_fuzz::{TARGETS, Target};
 
-use crate::targets::{TARGETS, Target};
+/// Numbers at the edges of types and limits. Every dictionary has them.
+const NUMBERS: [u64; 7] = [129, 257, 65_536, 1_048_576, u32::MAX as u64, i64::MAX as u64, u64::MAX];
 
-/// Feed mutated inputs to Holdfast's parsers; exits with 1 if one panics or exceeds a limit
-#[derive(Parser)]
-struct Args {
-    /// Targets to run [default: all]
-    #[arg(long, value_delimiter = ',', value_parser = PossibleValuesParser::new(TARGETS.map(|target| target.name)))]
-    target: Vec<String>,
-    /// CPU time for each target
-    #[arg(long, default_value_t = 60)]
-    seconds: u64,
-    /// Stop each target after this many inputs
-    #[arg(long, default_value_t = u64::MAX, hide_default_value = true)]
-    inputs: u64,
-    /// The same seed gives the same inputs
-    #[arg(long, default_value_t = 1)]
-    seed: u64,
-    /// Limit on the heap of a target's process, in MiB
-    #[arg(long, default_value_t = 256)]
-    memory_mb: u64,
-    /// Limit on the CPU time of one input
-    #[arg(long, default_value_t = 10)]
-    input_seconds: u64,
-    /// Directory for the inputs that fail
-    #[arg(long, default_value = "target/fuzz")]
-    out: PathBuf,
-    /// Run only this input, such as a finding
-    #[arg(long, value_name = "FILE", requires = "target")]
-    replay: Option<PathBuf>,
-    /// Set in the child process
-    #[arg(long, hide = true)]
-    worker: Option<String>,
-}
+static CHOSEN: OnceLock<Target> = OnceLock::new();
 
-impl Args {
-    /// Returns the file with the input that a target is parsing.
-    fn input_file(&self, target: &Target) -> PathBuf {
-        self.replay.clone().unwrap_or_else(|| self.out.join(format!("{}-{}.input", target.name, self.seed)))
-    }
-}
+libfuzzer_sys::fuzz_target!(init: start(), |input: &[u8]| {
+    // Rejecting an input is no fault.
+    let _ = (CHOSEN.get().expect("a target is chosen at the start").run)(input);
+});
 
-fn main() -> io::Result<ExitCode> {
-    let args = Args::parse();
-    if let Some(target) = TARGETS.iter().find(|target| args.worker.as_deref() == Some(target.name)) {
-        return worker::run(target, &args).map(|()| ExitCode::SUCCESS);
-    }
-    println!("{}", worker::HEADER);
-    let mut code = ExitCode::SUCCESS;
-    for target in
-        TARGETS.iter().filter(|target| args.target.is_empty() || args.target.iter().any(|name| name == target.name))
-    {
-        let status =
-            Command::new(env::current_exe()?).args(env::args_os().skip(1)).args(["--worker", target.name]).status()?;
-        if !status.success() {
-            let (name, file) = (target.name, args.input_file(target));
-            println!("{name} FAILED ({status}); repeat it with --target {name} --replay {}", file.display());
-            code = ExitCode::FAILURE;
+fn start() {
+    let Ok(name) = env::var("HOLDFAST_FUZZ_TARGET") else {
+        for target in &TARGETS {
+            write_files(target).expect("the directory can be written");
+            println!("{}", target.name);
         }
+        process::exit(0);
+    };
+    CHOSEN.get_or_init(|| TARGETS.into_iter().find(|target| target.name == name).expect("a target has that name"));
+}
+
+fn write_files(target: &Target) -> io::Result<()> {
+    let directory = Path::new(target.name);
+    fs::create_dir_all(directory.join("corpus"))?;
+    for (number, seed) in (target.seeds)().iter().enumerate() {
+        fs::write(directory.join(format!("corpus/seed-{number}")), seed)?;
     }
-    Ok(code)
+    let words = target.tokens.split('¦').map(String::from).chain(NUMBERS.map(|number| number.to_string()));
+    let escaped = |word: String| word.bytes().map(|byte| format!("\\x{byte:02x}")).collect::<String>();
+    fs::write(directory.join("dictionary"), words.map(|word| format!("\"{}\"\n", escaped(word))).collect::<String>())
 }

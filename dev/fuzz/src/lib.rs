@@ -6,8 +6,8 @@ mod plans;
 mod tickets;
 mod typed;
 
-/// What an input was read as, or why it was rejected.
-pub type Outcome = Result<String, String>;
+/// Whether an input was accepted, or why it was rejected.
+pub type Outcome = Result<(), String>;
 
 #[derive(Clone, Copy)]
 pub struct Target {
@@ -41,4 +41,20 @@ fn bytes_of(texts: &[&str]) -> Vec<Vec<u8>> {
 
 fn reason(error: impl ToString) -> String {
     error.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_target_accepts_its_seeds_and_rejects_an_empty_input() {
+        for Target { name, seeds, run, .. } in TARGETS {
+            let seeds = seeds();
+            assert!(!seeds.is_empty() && run(&[]).is_err(), "{name}");
+            for (number, seed) in seeds.iter().enumerate() {
+                assert_eq!(run(seed), Ok(()), "seed {number} of {name}");
+            }
+        }
+    }
 }

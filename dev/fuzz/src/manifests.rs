@@ -45,7 +45,8 @@ pub fn snapshot() -> Manifest {
 pub fn check_snapshot(manifest: &Manifest) -> Outcome {
     manifest.check().map_err(reason)?;
     manifest.files.iter().for_each(|file| assert_is_file_name(&file.name));
-    Ok(format!("{} bytes", manifest.bytes()))
+    let _ = manifest.bytes();
+    Ok(())
 }
 
 /// Adds a valid checksum first where it can: whoever can write a backup can compute its checksum.
@@ -56,7 +57,8 @@ fn read_backup(input: &[u8]) -> Outcome {
     manifest.check_version(Versions::SHIPPED).map_err(reason)?;
     manifest.files.iter().for_each(|file| assert_is_file_name(&file.name));
     assert_is_file_name(&manifest.name());
-    Ok(format!("{} bytes", manifest.bytes()))
+    let _ = manifest.bytes();
+    Ok(())
 }
 
 fn assert_is_file_name(name: &str) {

@@ -63,7 +63,7 @@ fn read_price(input: &[u8]) -> Outcome {
         let plain = Expected { mark: Some(DecimalMark::Point), ..Expected::chosen(price.currency) };
         assert_eq!(price::read(&price.plain(), plain), Ok(price), "a price is read as it is shown");
         spelled::price(price);
-        Ok(price.currency.to_string())
+        Ok(())
     });
     usual
 }
@@ -78,7 +78,8 @@ fn read_date(input: &[u8]) -> Outcome {
         let ms = moment::read(&text, moment::Expected { zone, order }).map_err(reason)?;
         let written = moment::rfc3339(ms).expect("a time that was read can be written");
         assert_eq!(moment::read(&written, moment::Expected { zone: None, order: None }), Ok(ms), "{written}");
-        Ok(BERLIN.show(ms).map(|shown| shown.to_string()).unwrap_or_default())
+        let _ = BERLIN.show(ms).map(|shown| shown.to_string());
+        Ok(())
     });
     usual
 }
@@ -95,5 +96,5 @@ fn read_code(input: &[u8]) -> Outcome {
         !is_valid || ((code.order, code.ticket), code.issue) == (*SOLD, 0),
         "a changed code is valid for another ticket"
     );
-    if is_valid { Ok("valid".into()) } else { Err("not signed".into()) }
+    if is_valid { Ok(()) } else { Err("not signed".into()) }
 }

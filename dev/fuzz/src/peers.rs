@@ -74,11 +74,12 @@ fn read_entry(input: &[u8]) -> Outcome {
         "an entry is stored as it was read"
     );
     if input[1] != NORMAL {
-        return Ok(format!("kind {}", input[1]));
+        return Ok(());
     }
     let batch: Batch = Versions::SHIPPED.read(&input[ENTRY_HEADER_BYTES..]).map_err(reason)?;
     assert_eq!(codec::decode(&codec::encode(&batch)).as_ref(), Ok(&batch));
-    Ok(batch.commands.first().map(|first| format!("{} {:?}", first.needs(), first.command)).unwrap_or_default())
+    let _ = batch.commands.first().map(|first| first.needs());
+    Ok(())
 }
 
 /// Returns frames without their checksum.
@@ -115,14 +116,11 @@ fn read_frame(input: &[u8]) -> Outcome {
     let frame = [&crc32c::crc32c(input).to_le_bytes(), input].concat();
     match wire::open(frame.into()).map_err(reason)? {
         Frame::Request { method, body, .. } => read_request(method, body),
+        Frame::Response { body, .. } if message::decode_appended(body.clone()).is_ok() => Ok(()),
         Frame::Response { body, .. } => {
-            message::decode_appended(body.clone()).map(|_| "appended".into()).or_else(|_| {
-                let responses =
-                    format::decode::<ResponsesWithRows>(&body).and_then(ResponsesWithRows::read).map_err(reason)?;
-                Ok(format!("{responses:?}"))
-            })
+            format::decode::<ResponsesWithRows>(&body).and_then(ResponsesWithRows::read).map(drop).map_err(reason)
         }
-        other => Ok(format!("{other:?}")),
+        _ => Ok(()),
     }
 }
 
@@ -133,13 +131,13 @@ fn read_request(method: u8, body: Bytes) -> Outcome {
             let mut again = BytesMut::new();
             message::put_append(&mut again, &append.vote, append.prev_log_id, append.leader_commit, &append.entries);
             assert!(message::get_append(again.freeze()).is_ok_and(|again| again.entries == append.entries));
-            Ok("append".into())
+            Ok(())
         }
         method::PROPOSE | method::PROPOSE_SHOWN => {
             let groups = batch::decode_groups(body, Versions::SHIPPED).map_err(reason)?;
             let payload = batch::payload(Versions::SHIPPED.max, 0, groups.iter());
             Versions::SHIPPED.read::<Batch>(&payload.0).expect("every node can decode what the leader has accepted");
-            Ok("proposal".into())
+            Ok(())
         }
         method::VOTE | method::PRE_VOTE => record::<VoteMessage>(&body),
         method::TRANSFER_LEADER => record::<TransferMessage>(&body),
@@ -156,5 +154,5 @@ fn read_request(method: u8, body: Bytes) -> Outcome {
 fn record<T: Serialize + DeserializeOwned + PartialEq + Debug>(body: &[u8]) -> Outcome {
     let record: T = format::decode(body).map_err(reason)?;
     assert_eq!(format::decode(&format::encode(&record)).as_ref(), Ok(&record));
-    Ok(std::any::type_name::<T>().into())
+    Ok(())
 }

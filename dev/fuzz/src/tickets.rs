@@ -90,7 +90,7 @@ fn read(input: &[u8]) -> Outcome {
     let faults = shared(&listing.wrong().collect::<Vec<_>>());
     let faults: Vec<String> = faults.iter().map(|fault| format!("{}: {}", fault.place(), fault.message)).collect();
     match listing.first_in_words() {
-        Some(_) => Ok(format!("{}{}", faults.concat(), listing.notes.concat())),
+        Some(_) => Ok(()),
         None => Err(format!("{:?}{}", listing.missing, faults.concat())),
     }
 }

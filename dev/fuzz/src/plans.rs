@@ -56,8 +56,8 @@ fn run(input: &[u8]) -> Outcome {
     let only = ShowCategory { name: "I".into(), price_minor: 4_000, is_standing: false };
     let empty = Stock { currency: Currency::USD, categories: vec![only], segments: Vec::new() };
     let Changes { categories, segments, faults, .. } = Changes::of(sent.segments, &empty, true);
-    if let Some(fault) = faults.first() {
-        return Ok(fault.code.clone());
+    if !faults.is_empty() {
+        return Ok(());
     }
     let added = |(at, segment): (usize, Segment)| Segment {
         offer: Offer { category: Some(categories[at].name.clone()), ..segment.offer },
@@ -71,5 +71,5 @@ fn run(input: &[u8]) -> Outcome {
         "a repeated import adds nothing: {:?}",
         again.faults
     );
-    Ok(format!("{} {}", plan.questions.is_empty(), plan.notes.concat()))
+    Ok(())
 }
