@@ -61,6 +61,11 @@ pub(crate) fn reads_shop_problems(peer: Versions) -> bool {
     Feature::ShopProblems.enabled(peer.max)
 }
 
+/// Returns whether a peer's build can read the problems about results, settings and missing spares.
+pub(crate) fn reads_result_problems(peer: Versions) -> bool {
+    Feature::ResultProblems.enabled(peer.max)
+}
+
 /// Returns a fault if the version `found` of `what` is not known.
 pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageFault> {
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }

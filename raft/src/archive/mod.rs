@@ -13,6 +13,7 @@
 
 mod archiver;
 mod coverage;
+mod follower;
 mod replay;
 mod segment;
 mod status;
@@ -24,6 +25,7 @@ use serde::{Deserialize, Serialize};
 
 pub use archiver::Archiver;
 pub use coverage::{Break, Reach, Until};
+pub use follower::{Behind, FollowerCheck};
 pub use replay::{Replay, ReplayError, Replayed};
 pub use segment::{SegmentName, last_entry};
 pub use status::ArchiveStatus;

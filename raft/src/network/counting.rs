@@ -123,9 +123,8 @@ impl Links {
 
     /// Waits until this leader has synced an entry. It sends entries while it writes them, and may restart without them.
     async fn await_own_sync(&self, entry: LogId, timeout: Duration) -> Result<(), Uncounted> {
-        let mut synced_end = self.synced_end.clone();
-        match TypeConfig::timeout(timeout, synced_end.wait_until_ge(&(entry.index() + 1))).await {
-            Ok(Ok(_)) => Ok(()),
+        match TypeConfig::timeout(timeout, self.synced(entry.index())).await {
+            Ok(Some(())) => Ok(()),
             _ => Err(Uncounted::NotUnanimous(self.member_id.node_id)),
         }
     }

@@ -74,7 +74,7 @@ pub struct Links {
     pub settings: Settings,
     pub floors: Floors,
     /// All entries of this node's log with a lower index are synced.
-    pub synced_end: WatchReceiver<u64>,
+    synced_end: WatchReceiver<u64>,
     /// Latches faults of this node's own data that peers report.
     pub(super) fatal: Fatal,
     slots: Mutex<BTreeMap<(NodeId, Lane), Slot>>,
@@ -240,6 +240,11 @@ impl Links {
     pub fn keep_only(&self, members: &BTreeSet<NodeId>) {
         self.slots.lock().expect("no holder of the slots panics").retain(|(id, _), _| members.contains(id));
         self.pace.keep_only(members);
+    }
+
+    /// Waits until this node's log is durable up to the entry at `index`. `None`: the log was closed before.
+    pub async fn synced(&self, index: u64) -> Option<()> {
+        self.synced_end.clone().wait_until_ge(&(index + 1)).await.ok().map(drop)
     }
 
     /// Sends one request to a peer, and returns its response. `timeout` limits all of it.

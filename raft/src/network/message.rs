@@ -59,6 +59,10 @@ pub mod method {
     pub const SILENCES: u8 = 23;
     /// Like [`ATTEND`], for a process that can stand by. Builds before version 8 do not know it.
     pub const ATTEND_STANDBY: u8 = 24;
+    /// Asks whether a third member responds to the node. Builds before version 9 do not know it.
+    pub const REACHES: u8 = 25;
+    /// Asks whether the node has a backup store. Builds before version 9 do not know it.
+    pub const HAS_BACKUP_STORE: u8 = 26;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.

@@ -1,11 +1,14 @@
-//! Checks that entries are committed, which a node must know before it reports that it is ready.
+//! Checks that entries are committed and that reads complete, which a node must know before it reports that it is ready.
 //!
 //! A known leader is not enough. This node may not reach it, it may have no quorum, or the disks of its followers may
 //! be full. So each node regularly asks for a read index, which needs a quorum like a write does. The leader also
 //! checks that its oldest uncommitted entry changes, and [steps down](super::stalls) otherwise.
+//!
+//! A read completes when its index is applied. The check does not wait for that, because it must keep asking.
 
-use std::sync::Arc;
+use std::collections::VecDeque;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use openraft::type_config::TypeConfigExt;
@@ -31,6 +34,19 @@ impl Core {
         }
     }
 
+    /// Returns whether a linearizable read that began lately has completed.
+    pub(super) fn completes_reads(&self) -> bool {
+        let Ok(applied) = self.state().map(|state| state.applied_index()) else { return false };
+        self.recent_read_indexes().iter().any(|(index, _)| *index <= applied)
+    }
+
+    fn recent_read_indexes(&self) -> MutexGuard<'_, VecDeque<(u64, u64)>> {
+        let now_ms = self.guard.monotonic_ms();
+        let mut indexes = self.read_indexes.lock().expect("no holder of this panics");
+        indexes.retain(|(_, at_ms)| now_ms.saturating_sub(*at_ms) <= VALID_FOR_MS);
+        indexes
+    }
+
     /// Returns the first entry of this leader's log that is not committed yet.
     pub(super) fn waiting(&self) -> Option<u64> {
         let metrics = self.metrics();
@@ -47,6 +63,9 @@ pub(super) async fn watch(core: Arc<Core>) {
     loop {
         let confirmed = TypeConfig::timeout(core.settings.election_max() * 2, core.reads().index(false)).await;
         let now_ms = core.guard.monotonic_ms().max(1);
+        if let Ok(Ok(index)) = &confirmed {
+            core.recent_read_indexes().push_back((*index, now_ms));
+        }
         waits = core.waiting().map(|index| match waits {
             Some((known, since_ms)) if known == index => (index, since_ms),
             _ => (index, now_ms),

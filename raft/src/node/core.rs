@@ -1,6 +1,7 @@
 //! The shared state of a node's tasks. It carries proposals and gets read indexes.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::collections::VecDeque;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -78,6 +79,10 @@ pub(crate) struct Core {
     /// Time of the last successful check that entries are committed, by the monotonic clock, in milliseconds; 0: none
     /// since the start.
     pub committing_ms: AtomicU64,
+    /// The read indexes that those checks have got lately, oldest first, each with its time by the same clock.
+    pub(super) read_indexes: Mutex<VecDeque<(u64, u64)>>,
+    /// Whether the node's owner has a backup store.
+    pub(super) has_backup_store: AtomicBool,
     /// Bytes of new entries since the last snapshot that they caused.
     pub logged_bytes: AtomicU64,
     /// Held during a membership change, so that there is only one at a time.
@@ -134,15 +139,11 @@ impl Core {
 
     /// Waits until the log is durable up to the entry at `index`, or to a snapshot that took its place.
     pub async fn synced(&self, index: u64) -> Result<(), Unavailable> {
-        let mut synced_end = self.links.synced_end.clone();
-        while *synced_end.borrow_watched() <= index {
-            tokio::select! {
-                biased;
-                () = self.stop.wait() => return Err(Unavailable::Stopping),
-                changed = synced_end.changed() => changed.map_err(|_| Unavailable::Stopping)?,
-            }
+        tokio::select! {
+            biased;
+            synced = self.links.synced(index) => synced.ok_or(Unavailable::Stopping),
+            () = self.stop.wait() => Err(Unavailable::Stopping),
         }
-        Ok(())
     }
 
     /// Returns whether this node cannot tell a member from a stranger: it has a place, but no membership yet.

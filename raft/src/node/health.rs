@@ -52,6 +52,8 @@ impl Node {
         // A rollback concerns the whole cluster, and its advice must be followed only once.
         let first = health.problems.iter().filter(|it| it.kind == ProblemKind::RolledBack).map(|it| it.node_id).min();
         health.problems.retain(|it| it.kind != ProblemKind::RolledBack || Some(it.node_id) == first);
+        let listed: Vec<_> = health.problems.iter().map(|it| it.kind).collect();
+        health.problems.retain(|it| !it.kind.causes().iter().any(|cause| listed.contains(cause)));
         health
     }
 }
@@ -206,9 +208,9 @@ pub(super) async fn watch(core: Arc<Core>) {
             tracing::warn!(node_id = problem.node_id, "a member makes no progress: {}", problem.message);
         }
         stalled = of_kind(ProblemKind::ReplicationStalls).map(|problem| problem.node_id).collect();
-        let clocks = core.disagreeing_clocks();
-        if let Some(message) = clocks.as_ref().filter(|_| !lacked_time) {
-            tracing::error!("{message}");
+        let clocks = of_kind(ProblemKind::ClockOff).next().filter(|_| !core.guard.has_time());
+        if let Some(problem) = clocks.filter(|_| !lacked_time) {
+            tracing::error!("{}", problem.message);
         }
         lacked_time = clocks.is_some();
         // The other kinds are logged where they occur.

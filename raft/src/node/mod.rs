@@ -9,6 +9,7 @@ mod drain;
 mod failover;
 mod grants;
 mod health;
+mod inquiries;
 mod membership;
 mod problem;
 mod receive_snapshot;
@@ -52,9 +53,6 @@ use crate::storage::StorageSettings;
 use crate::transport::Transport;
 use crate::types::{LogId, NodeId, NodeRecord};
 use crate::version::Build;
-
-/// A node that is at most this many entries behind is ready to serve.
-const READY_LAG_ENTRIES_MAX: u64 = 1_000;
 
 /// The options of a node.
 #[derive(Clone)]
@@ -238,6 +236,10 @@ impl Node {
         self.running.core.state()?.with_state_for_client(query).map_err(unreadable)
     }
 
+    pub fn settings(&self) -> &Settings {
+        &self.core().settings
+    }
+
     /// Returns the cluster's version, as far as this node has applied.
     pub fn cluster_version(&self) -> Version {
         self.core().links.version()
@@ -296,15 +298,7 @@ impl Node {
             members,
             version: core.links.version(),
             build: Build::of(core.versions),
-            ready: core.check_running().is_ok()
-                && core.watchdog.stall().is_none()
-                && core.misdirected().is_none()
-                && !core.is_rolled_back()
-                && !core.is_draining()
-                && leader.is_some()
-                && core.commits()
-                && committed_index > 0
-                && applied_index + READY_LAG_ENTRIES_MAX >= committed_index,
+            ready: self.readiness().is_ready(),
         }
     }
 

@@ -6,7 +6,7 @@ use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
 use crate::types::NodeId;
-use crate::version::{reads_shop_problems, reads_weak_members};
+use crate::version::{reads_result_problems, reads_shop_problems, reads_weak_members};
 
 /// The kinds of problems. They are sent between nodes, so variants are only appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -66,10 +66,28 @@ pub enum ProblemKind {
     ShowsSuspended,
     /// Payouts are paused, or a transfer to a seller has failed or is uncertain.
     PayoutsStopped,
+    /// A flag of the node differs from the shop's setting, or the node cannot show the right checkout.
+    SettingsDiffer,
+    /// The node has a quorum, but no write is committed.
+    WritesFail,
+    /// Payments wait, and none finishes.
+    PaymentsWait,
+    /// Emails wait, and none gets through.
+    EmailsWait,
+    /// The voter has no backup store, although another member has one.
+    StoreMissing,
+    /// The voter does not reach the broker that has the cluster's events.
+    BrokerDiffers,
+    /// One of the broker's servers is down.
+    BrokerDegraded,
+    /// A voter goes down again and again.
+    MemberFlaps,
+    /// The cluster has several voters, but fewer than its target.
+    VotersMissing,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 27] = [
+    pub const ALL: [ProblemKind; 36] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -97,16 +115,40 @@ impl ProblemKind {
         ProblemKind::LostCharges,
         ProblemKind::ShowsSuspended,
         ProblemKind::PayoutsStopped,
+        ProblemKind::SettingsDiffer,
+        ProblemKind::WritesFail,
+        ProblemKind::PaymentsWait,
+        ProblemKind::EmailsWait,
+        ProblemKind::StoreMissing,
+        ProblemKind::BrokerDiffers,
+        ProblemKind::BrokerDegraded,
+        ProblemKind::MemberFlaps,
+        ProblemKind::VotersMissing,
     ];
 
     /// The last kind that release 0.3.0 can read.
     pub const LAST_OF_VERSION_7: ProblemKind = ProblemKind::MoveUnconfirmed;
+    /// The last kind that release 0.4.0 can read.
+    pub const LAST_OF_VERSION_8: ProblemKind = ProblemKind::PayoutsStopped;
 
     /// Returns whether a build with these versions can read the kind.
     pub(super) fn is_known_to(self, peer: Versions) -> bool {
         self <= ProblemKind::BackupStoreShared
             || self <= ProblemKind::LAST_OF_VERSION_7 && reads_weak_members(peer)
-            || reads_shop_problems(peer)
+            || self <= ProblemKind::LAST_OF_VERSION_8 && reads_shop_problems(peer)
+            || reads_result_problems(peer)
+    }
+
+    /// Returns the known causes of this result. One of them is listed in its place, because it has the better advice.
+    pub(super) fn causes(self) -> &'static [ProblemKind] {
+        use ProblemKind::*;
+        match self {
+            WritesFail => &[ClockOff, DiskHangs, NotServing, RolledBack],
+            PaymentsWait => &[PaymentsDown, ProviderFails],
+            EmailsWait => &[BrokerFails, MailFails, NotificationsDown],
+            BrokerDiffers | BrokerDegraded => &[BrokerFails],
+            _ => &[],
+        }
     }
 
     /// Returns the kind's name in metrics.
@@ -139,6 +181,15 @@ impl ProblemKind {
             ProblemKind::LostCharges => "lost_charges",
             ProblemKind::ShowsSuspended => "shows_suspended",
             ProblemKind::PayoutsStopped => "payouts_stopped",
+            ProblemKind::SettingsDiffer => "settings_differ",
+            ProblemKind::WritesFail => "writes_fail",
+            ProblemKind::PaymentsWait => "payments_wait",
+            ProblemKind::EmailsWait => "emails_wait",
+            ProblemKind::StoreMissing => "store_missing",
+            ProblemKind::BrokerDiffers => "broker_differs",
+            ProblemKind::BrokerDegraded => "broker_degraded",
+            ProblemKind::MemberFlaps => "member_flaps",
+            ProblemKind::VotersMissing => "voters_missing",
         }
     }
 }
@@ -177,6 +228,6 @@ mod tests {
     #[test]
     fn a_peer_gets_only_the_kinds_that_it_can_decode() {
         let known = |max| ProblemKind::ALL.iter().filter(|kind| kind.is_known_to(Versions { min: 1, max })).count();
-        assert_eq!([6, 7, 8].map(known), [5, 10, ProblemKind::ALL.len()]);
+        assert_eq!([6, 7, 8, 9].map(known), [5, 10, 27, ProblemKind::ALL.len()]);
     }
 }

@@ -117,6 +117,10 @@ impl Handler for Requests {
             method::RAISE => raise(core, body).boxed(),
             method::PROBLEMS => problems(core, self.versions).boxed(),
             method::SILENCES => async move { Ok(format::encode(&core.silences_ms())) }.boxed(),
+            method::REACHES => reaches(core, body).boxed(),
+            method::HAS_BACKUP_STORE => {
+                async move { Ok(format::encode(&core.has_backup_store.load(Ordering::Relaxed))) }.boxed()
+            }
             method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
             method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
             method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),
@@ -227,6 +231,11 @@ async fn problems(core: Arc<Core>, peer: Versions) -> PeerResponse {
     let mut problems = core.problems();
     problems.retain(|problem| problem.kind.is_known_to(peer));
     Ok(format::encode(&problems))
+}
+
+async fn reaches(core: Arc<Core>, body: Bytes) -> PeerResponse {
+    let id = format::decode(&body).map_err(malformed)?;
+    Ok(format::encode(&core.reaches(id).await))
 }
 
 async fn plan(core: Arc<Core>, body: Bytes, is_older: bool) -> PeerResponse {

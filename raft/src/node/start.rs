@@ -111,6 +111,8 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         responding: Default::default(),
         transfer_ms: AtomicU64::new(0),
         committing_ms: AtomicU64::new(0),
+        read_indexes: Mutex::default(),
+        has_backup_store: Default::default(),
         logged_bytes: AtomicU64::new(0),
         members: tokio::sync::Mutex::new(()),
         partial_snapshot: Default::default(),

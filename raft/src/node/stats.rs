@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use openraft::ServerState;
 use serde::{Deserialize, Serialize};
 
-use super::{Core, Node, READY_LAG_ENTRIES_MAX};
+use super::{Core, Node};
 use crate::fault::StorageFault;
 use crate::types::{LogId, NodeId};
 
@@ -38,7 +38,7 @@ pub struct Readiness {
     pub storage: bool,
     /// A leader was heard of lately.
     pub leader: bool,
-    /// It has applied nearly all entries that are known to be committed.
+    /// A linearizable read has completed lately.
     pub caught_up: bool,
     /// It was not removed from the cluster, and has not begun a second one at a member's address.
     pub member: bool,
@@ -84,13 +84,11 @@ impl Node {
     /// Returns whether this node can serve, condition by condition.
     pub fn readiness(&self) -> Readiness {
         let core = &self.running.core;
-        let status = self.status();
         Readiness {
             running: !core.stop.is_raised() && !core.is_draining(),
             storage: core.fatal.latched().is_none() && core.watchdog.stall().is_none() && !core.is_rolled_back(),
-            leader: status.leader.is_some(),
-            caught_up: status.committed_index > 0
-                && status.applied_index + READY_LAG_ENTRIES_MAX >= status.committed_index,
+            leader: core.recent_leader().is_some(),
+            caught_up: core.completes_reads(),
             member: !core.links.is_removed() && core.misdirected().is_none(),
             commits: core.commits(),
         }

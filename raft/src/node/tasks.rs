@@ -109,10 +109,7 @@ async fn accept(core: Arc<Core>, mut listener: Box<dyn Listener>) {
 async fn exchange_clocks(core: Arc<Core>) {
     let mut agreed_before = true;
     loop {
-        let voters = voters(&core);
-        let ids: Vec<NodeId> = voters.iter().map(|(id, _)| *id).collect();
-        query_clocks(&core, &voters, &ids).await;
-        let agreed = !ids.is_empty() && core.guard.settle(core.node_id(), &ids);
+        let agreed = query_clocks(&core, &voters(&core)).await;
         if agreed_before && !agreed && core.leads() && core.guard.has_time() {
             tracing::warn!("the voters' clocks do not agree: time follows this node's monotonic clock");
         }
@@ -131,7 +128,9 @@ fn voters(core: &Core) -> Vec<(NodeId, NodeRecord)> {
     membership.voter_ids().filter_map(|id| Some((id, membership.get_node(&id)?.clone()))).collect()
 }
 
-async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)], ids: &[NodeId]) {
+/// Reads the voters' clocks, and returns whether they agree.
+async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)]) -> bool {
+    let ids: Vec<NodeId> = voters.iter().map(|(id, _)| *id).collect();
     let timeout = Duration::from_millis(core.settings.clock_interval_ms);
     let others = voters.iter().filter(|(id, _)| *id != core.node_id());
     let mut asked: FuturesUnordered<_> = others
@@ -151,9 +150,10 @@ async fn query_clocks(core: &Core, voters: &[(NodeId, NodeRecord)], ids: &[NodeI
     while asked.next().await.is_some() {
         // Writes wait for the first agreement, so that does not wait for a silent voter.
         if !core.guard.has_time() {
-            core.guard.settle(core.node_id(), ids);
+            core.guard.settle(core.node_id(), &ids);
         }
     }
+    !ids.is_empty() && core.guard.settle(core.node_id(), &ids)
 }
 
 /// Moves ledger time on while this node leads: when something is due, and now and then to clean up old data.

@@ -108,3 +108,17 @@ fn changed_certificates_are_reloaded_only_for_the_same_holder() {
     assert_eq!(tls.not_after_s(), until, "the old one stays");
     assert!(matches!(Tls::load(authority.issue("nobody", "https://holdfast.example", 2100)), Err(TlsError::Nobody(_))));
 }
+
+#[test]
+fn the_authority_that_lasts_longest_decides_when_the_authorities_expire() {
+    let dir = tempfile::tempdir().unwrap();
+    let uri = Principal { cluster_id: CLUSTER, who: PrincipalKind::Node(7) }.to_string();
+    let files = Authority::new(dir.path()).issue("node", &uri, 2090);
+    let ending_in = |year| {
+        let mut params = CertificateParams::new(Vec::<String>::new()).unwrap();
+        (params.is_ca, params.not_after) = (IsCa::Ca(BasicConstraints::Unconstrained), date_time_ymd(year, 1, 1));
+        params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem()
+    };
+    std::fs::write(&files.ca, [2030, 2040, 2035].map(ending_in).concat()).unwrap();
+    assert_eq!(Tls::load(files).unwrap().authority_not_after_s(), date_time_ymd(2040, 1, 1).unix_timestamp() as u64);
+}

@@ -70,6 +70,7 @@ struct Loaded {
     client: Arc<ClientConfig>,
     principal: Principal,
     not_after_s: u64,
+    authority_not_after_s: u64,
     stamps: FileStamps,
 }
 
@@ -134,6 +135,11 @@ impl Tls {
         self.loaded().not_after_s
     }
 
+    /// Returns the same for the authority that lasts longest. During a change of authorities, that is the new one.
+    pub fn authority_not_after_s(&self) -> u64 {
+        self.loaded().authority_not_after_s
+    }
+
     /// Returns the TLS configuration for HTTP clients. They show our certificate, and accept only members of the
     /// cluster.
     pub fn client_config(&self) -> ClientConfig {
@@ -179,7 +185,10 @@ fn load(files: &TlsFiles) -> Result<Loaded, TlsError> {
     let chain = certificates(&files.cert)?;
     let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|error| file(&files.key, error))?;
     let mut roots = RootCertStore::empty();
+    let mut authority_not_after_s = 0;
     for authority in certificates(&files.ca)? {
+        // An authority that only rustls can read raises no alarm.
+        authority_not_after_s = holder(&authority).map_or(u64::MAX, |(_, end_s)| end_s).max(authority_not_after_s);
         roots.add(authority).map_err(|error| file(&files.ca, error))?;
     }
     let (principal, not_after_s) = holder(&chain[0]).map_err(|error| file(&files.cert, error))?;
@@ -188,7 +197,14 @@ fn load(files: &TlsFiles) -> Result<Loaded, TlsError> {
     let provider = Arc::new(aws_lc_rs::default_provider());
     let verifier = Verifier::new(roots, principal.cluster_id, provider.clone()).map_err(|error| unusable(&error))?;
     let (server, client) = configs(provider, Arc::new(verifier), chain, key).map_err(|error| unusable(&error))?;
-    Ok(Loaded { server: Arc::new(server), client: Arc::new(client), principal, not_after_s, stamps })
+    Ok(Loaded {
+        server: Arc::new(server),
+        client: Arc::new(client),
+        principal,
+        not_after_s,
+        authority_not_after_s,
+        stamps,
+    })
 }
 
 fn configs(

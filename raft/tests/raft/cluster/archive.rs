@@ -13,7 +13,8 @@ use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::Versions;
 use holdfast_measure::wait::until;
 use holdfast_raft::archive::{
-    ArchiveStatus, ArchiveStore, Archiver, Break, Position, Replay, ReplayError, Replayed, SegmentName, Until,
+    ArchiveStatus, ArchiveStore, Archiver, Break, FollowerCheck, Position, Replay, ReplayError, Replayed, SegmentName,
+    Until,
 };
 use holdfast_raft::backup::Backup;
 use holdfast_raft::disk::SimDisk;
@@ -176,6 +177,34 @@ async fn a_replay_stops_at_any_entry_or_time() {
     let whole = replay(&backup, &store, Until::End).await.unwrap();
     assert_eq!((whole.verified_index, whole.state.state_hash), last);
     assert_eq!(replay(&backup, &store, Until::Index(last.0 + 1)).await, Err((last.0, Break::Ends)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_reports_a_store_that_the_leader_does_not_write_to() {
+    const LAG_MAX: Duration = Duration::from_secs(20);
+    let cluster = Cluster::of_three(Environment::simulated(), quick()).await;
+    let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    let (store, mut check) = (Store::default(), FollowerCheck::new(follower.clone(), LAG_MAX));
+    let mut after = async |seconds: u64| {
+        for _ in 0..seconds {
+            check.run(&store).await.unwrap();
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        check.run(&store).await.unwrap().map(|behind| (behind.leader, behind.leader_has_store))
+    };
+    let Ok(Reply::SignedIn { user, session, epoch }) = put(leader, "anna").await.outcome.settled else { panic!() };
+    let (title, price, details) = ("Concert".into(), "20".parse().unwrap(), Default::default());
+    let offer = Command::CreateTicket(NewTicket { title, price, currency: Currency::USD, external_id: None, details });
+    run(leader, Actor::User(SignedIn { user, session, epoch }), offer).await;
+    assert_eq!(after(15).await, None);
+    assert_eq!(after(15).await, Some((leader.status().node_id, Some(false))));
+    leader.note_backup_store();
+    let elsewhere = Archiving::start(leader, &Store::default());
+    assert_eq!(after(30).await, Some((leader.status().node_id, Some(true))));
+    drop(elsewhere);
+    let _archiving = Archiving::start(leader, &store);
+    assert_eq!(after(1).await, None);
+    assert_eq!(after(300).await, None, "the ticks of an idle cluster are not uploaded");
 }
 
 #[tokio::test(start_paused = true)]

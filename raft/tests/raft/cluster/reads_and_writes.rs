@@ -5,9 +5,11 @@ use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_measure::wait::until;
 use holdfast_raft::node::{Consistency, Unavailable};
+use holdfast_raft::session::Lane;
 use holdfast_raft::settings::Settings;
 use holdfast_raft::transport::memory::MemoryNetwork;
 
+use super::filtered::{APPEND, Fate, FilteredNetwork};
 use super::harness::{Cluster, Environment, has, hash, put, quick, sign_up};
 
 async fn a_lone_node_writes_and_reads(environment: Environment) {
@@ -165,13 +167,35 @@ async fn a_node_that_cannot_ask_its_leader_is_not_ready() {
     others.iter().for_each(|addr| network.cut(addr));
     cluster.restart(follower).await;
     let node = cluster.node(follower);
-    until("it hears the leader", async || node.readiness().leader && node.readiness().caught_up).await;
+    until("it hears the leader", async || node.readiness().leader).await;
     // It checks several times a second.
     tokio::time::sleep(Duration::from_secs(2)).await;
     let has = node.readiness();
     assert!(!has.commits && !has.is_ready(), "{has:?}");
     others.iter().for_each(|addr| network.heal(addr));
     until("it is ready", async || node.readiness().is_ready()).await;
+}
+
+/// It hears the leader and gets read indexes, but not the one entry that its reads wait for.
+#[tokio::test(start_paused = true)]
+async fn a_node_whose_reads_do_not_complete_is_not_ready() {
+    let network = FilteredNetwork::default();
+    let cluster = Cluster::of_three(Environment::Filtered(network.clone(), Vec::new()), quick()).await;
+    let (leader, node) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    until("it is ready", async || node.readiness().is_ready()).await;
+    let id = node.status().node_id;
+    network.filter(move |request| {
+        match request.to == id && request.method == APPEND && request.lane != Lane::Control {
+            true => Fate::Breaks,
+            false => Fate::Arrives,
+        }
+    });
+    put(leader, "anna").await;
+    assert_eq!(has(node, Consistency::Linearizable, "anna").await, Err(Unavailable::NoLeader));
+    let has = node.readiness();
+    assert!(has.leader && has.commits && !has.caught_up && !node.status().ready, "{has:?}");
+    network.heal();
+    until("it is ready again", async || node.readiness().is_ready()).await;
 }
 
 /// One wrong clock moves no lease, not even if its node leads.

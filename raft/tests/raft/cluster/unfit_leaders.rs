@@ -26,6 +26,10 @@ async fn a_leader_writes_nothing_after_an_outage_until_a_majority_of_clocks_agre
     assert_eq!(has(&leader, Consistency::Linearizable, "anna").await, Ok(true));
     let problem = || leader.problems().into_iter().find(|problem| problem.kind == ProblemKind::ClockOff);
     assert!(problem().is_some_and(|problem| problem.message.contains("is 3600 s")), "{:?}", problem());
+    for (at, node) in cluster.running() {
+        assert!(node.readiness().is_ready(), "node number {at} serves reads, and no other is better");
+        assert!(node.health().await.problems.iter().any(|problem| problem.kind == ProblemKind::ClockOff));
+    }
     cluster.restart(2).await;
     let passed_ms = put(&leader, "ben").await.time_ms - before.time_ms;
     assert!((OUTAGE_MS..2 * OUTAGE_MS).contains(&passed_ms), "{passed_ms}");
