@@ -24,6 +24,9 @@ const LASTING: Duration = Duration::from_secs(5 * 60);
 const ENDED: Duration = Duration::from_secs(90);
 /// Its emails would arrive only after its end.
 const MAIL_FAILS: &str = "mail_fails";
+/// A voter that is down needs no email of its own while a node does not serve, because that is the same outage.
+const MEMBER_DOWN: &str = "member_down";
+const NOT_SERVING: &str = "not_serving";
 const TEMPLATE: Template = Template::unlimited("problem");
 const REASON: &str = "You receive this because you are an operator of the shop.";
 
@@ -64,9 +67,11 @@ impl Notifications {
 
     async fn follow_problems(&self, incidents: &mut BTreeMap<String, Incident>, list: ListView) {
         let now = Instant::now();
+        let is_outage = list.problems.iter().any(|it| it.kind == NOT_SERVING);
         for ProblemView { kind, message } in list.problems.into_iter().filter(|it| it.kind != MAIL_FAILS) {
             let (first_seen, told) =
                 incidents.remove(&kind).map_or((now, BTreeSet::new()), |it| (it.first_seen, it.told));
+            let first_seen = if is_outage && kind == MEMBER_DOWN { now } else { first_seen };
             incidents.insert(kind, Incident { first_seen, last_seen: now, message, told });
         }
         for Incident { first_seen, last_seen, message, told } in incidents.values_mut() {

@@ -161,10 +161,15 @@ impl Delivery {
                 tracing::warn!("email {}: rejected: {why}", content.name);
                 count(content, "refused");
             }
-            Err(DeliveryError::Refused(why)) => {
+            Err(error @ (DeliveryError::Refused(_) | DeliveryError::Rejected(_))) => {
                 count(content, "waits");
-                if self.failures.is_due(&why, self.api.now_s()) {
-                    tracing::error!("emails wait until an operator fixes the cause: {why}");
+                let why = error.to_string();
+                match error {
+                    _ if !self.failures.is_due(&why, self.api.now_s()) => {}
+                    DeliveryError::Refused(_) => {
+                        tracing::error!("emails wait until an operator fixes the cause: {why}")
+                    }
+                    _ => tracing::warn!("an email was rejected, and will be retried: {why}"),
                 }
                 let waited_ms = (self.api.now_s() * 1_000).saturating_sub(content.time_ms);
                 return Err(HandlerError::Later(refused_pause(waited_ms), why));

@@ -20,12 +20,15 @@ pub enum DeliveryError {
     /// A transient failure, or an unknown outcome. The same email may be retried.
     #[error("{0}")]
     Later(String),
-    /// Like `Later`, and the cause may be the number of our connections.
+    /// Like `Later`, and the cause may be the number of our connections, or their rate.
     #[error("{0}")]
     Busy(String),
     /// The server rejects the sender, not the recipient. The email waits until an operator has fixed the cause.
     #[error("{0}")]
     Refused(String),
+    /// The server rejects this email, and does not say for whose sake. It is retried like a refused one.
+    #[error("{0}")]
+    Rejected(String),
     /// The email was rejected permanently.
     #[error("{0}")]
     Never(String),

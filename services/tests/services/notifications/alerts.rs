@@ -30,4 +30,9 @@ async fn each_operator_is_told_once_of_a_lasting_problem_and_once_of_its_end() {
     let text = |at: usize| String::from_utf8_lossy(sent.0.lock().unwrap()[at].bytes()).into_owned();
     assert!(["To: ann@", "Subject: Your shop has a problem", "Nobody can pay."].iter().all(|it| text(0).contains(it)));
     assert!(["To: bob@", "Subject: A problem of your shop has ended"].iter().all(|it| text(3).contains(it)));
+
+    assert_eq!(emails_after(3_600, 200, &["member_down", "not_serving"]).await, 6, "one outage");
+    assert_eq!(emails_after(600, 200, &[]).await, 8);
+    assert_eq!(emails_after(600, 200, &["member_down"]).await, 10);
+    assert_eq!(emails_after(600, 200, &["member_down", "not_serving"]).await, 12, "it has become worse");
 }

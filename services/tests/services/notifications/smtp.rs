@@ -20,12 +20,14 @@ enum Says {
     Never,
     /// 550 without an enhanced code after the data, as SendGrid replies to an unverified sender.
     SenderUnverified,
+    /// 554 after the data, as Amazon SES replies to an address with an invalid domain.
+    InvalidDomain,
     /// No reply: the connection closes, and it is unknown whether the email was accepted.
     Nothing,
     /// Accepts the email and closes the connection, as a server does that limits the emails of each.
     Last,
-    /// 421, in reply to `RCPT TO`.
-    Busy,
+    /// This reply about a limit, in reply to `RCPT TO`.
+    Busy(&'static str),
     /// Accepts the email only after another connection was told [`Says::Busy`], and has closed.
     AfterBusy,
 }
@@ -88,8 +90,8 @@ impl Server {
                 "MAIL" | "NOOP" | "RSET" => "250 ok\r\n",
                 "RCPT" => {
                     says = self.next();
-                    if says == Says::Busy {
-                        connection.write_all(b"421 4.7.0 too many connections\r\n").await?;
+                    if let Says::Busy(reply) = says {
+                        connection.write_all(format!("{reply}\r\n").as_bytes()).await?;
                         connection.read_line(&mut line).await?;
                         self.was_busy.notify_one();
                         return Ok(());
@@ -109,13 +111,14 @@ impl Server {
                     match says {
                         Says::Nothing => return Ok(()),
                         Says::SenderUnverified => "550 The from address does not match a verified identity\r\n",
+                        Says::InvalidDomain => "554 Transaction failed: Invalid domain name: 'example.c0m'.\r\n",
                         Says::Later => "451 try later\r\n",
                         Says::Last => return connection.write_all(b"250 taken\r\n").await,
                         Says::AfterBusy => {
                             self.was_busy.notified().await;
                             "250 taken\r\n"
                         }
-                        Says::Busy | Says::Taken | Says::Never => "250 taken\r\n",
+                        Says::Busy(_) | Says::Taken | Says::Never => "250 taken\r\n",
                     }
                 }
                 "QUIT" => {
@@ -177,6 +180,19 @@ async fn a_misconfigured_server_loses_no_email() {
         assert_eq!(broker.unacknowledged(&ledger_stream(0), "notifications"), 1, "{login}{options}");
         assert_eq!(server.greetings.lock().unwrap()[0], "EHLO example.org");
     }
+}
+
+#[tokio::test]
+async fn the_rejection_of_one_email_keeps_it_and_blocks_no_other() {
+    let (server, url) = Server::start(&[Says::InvalidDomain; 8]).await;
+    let smtp = Arc::new(Smtp::new(&url).expect("a URL"));
+    let mut running = Running::start(&Routes::with_buyer("Floor"), smtp.clone(), SentLog::memory(100), false).await;
+    running.publish(&expired()).await;
+    until("the rejection", async || !server.tries().is_empty()).await;
+    let broker = running.broker.clone();
+    running.end().await;
+    assert!(!smtp.is_blocked());
+    assert_eq!(broker.unacknowledged(&ledger_stream(0), "notifications"), 1);
 }
 
 /// An older account may have such an address. This server does not support SMTPUTF8, so it accepts no email for it.
@@ -293,7 +309,13 @@ async fn an_email_outlasts_a_thousand_deferrals() {
 
 #[tokio::test]
 async fn a_server_that_limits_or_closes_connections_gets_each_email_once() {
-    for (script, connections) in [([Says::Last, Says::Last], 1), ([Says::AfterBusy, Says::Busy], 2)] {
+    let limited = |reply| ([Says::AfterBusy, Says::Busy(reply)], 2);
+    for (script, connections) in [
+        ([Says::Last, Says::Last], 1),
+        limited("421 4.7.0 too many connections"),
+        limited("432 4.3.2 sender thread limit exceeded"),
+        limited("454 Throttling failure: Maximum sending rate exceeded"),
+    ] {
         let counters = PrometheusBuilder::new().build_recorder();
         let _recording = metrics::set_default_local_recorder(&counters);
         let (server, url) = Server::start(&script).await;

@@ -91,7 +91,8 @@ async fn each_setup_error_is_reported_and_its_emails_arrive_after_the_correction
         let logged = service.process.wait_for_line(words, WAIT).await;
         let log = || std::fs::read_to_string(&service.log).expect("the log");
         assert!(logged.is_ok(), "{words} in {}", log());
-        service.until_readiness_is("missing: mail").await;
+        // An email that is too large says nothing about the others.
+        service.until_readiness_is(if *words == "552 5.3.4" { "ok" } else { "missing: mail" }).await;
         assert_eq!(log().matches(words).count(), 1, "{}", log());
         assert!(!log().contains("@test.example"), "no reader's address is logged: {}", log());
         assert_eq!(postfix.delivered(), [""; 0]);

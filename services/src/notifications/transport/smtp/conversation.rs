@@ -14,7 +14,7 @@ use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter,
 use lettre::transport::smtp::{Error, SMTP_PORT, SUBMISSION_PORT, SUBMISSIONS_PORT};
 use percent_encoding::percent_decode_str;
 
-use super::rejection;
+use super::rejection::{self, Step};
 use crate::notifications::transport::DeliveryError;
 
 /// An idle connection is not reused after this time, because a firewall may have dropped it.
@@ -81,7 +81,7 @@ impl Server {
         let is_begun = reused.is_some();
         let mut connection = match reused {
             Some(connection) => connection,
-            None => self.connect(envelope).map_err(|error| rejection::of_server(&error))?,
+            None => self.connect(envelope).map_err(|error| rejection::of(&error, Step::Login))?,
         };
         on_ready();
         if !is_begun {
@@ -156,19 +156,19 @@ fn begin(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> 
         parameters.push(MailParameter::Body(MailBodyParameter::EightBitMime));
     }
     let named = connection.command(Mail::new(envelope.from().cloned(), parameters));
-    named.map(drop).map_err(|error| rejection::of_server(&error))
+    named.map(drop).map_err(|error| rejection::of(&error, Step::Sender))
 }
 
 /// Sends the recipients and the content of an email that has begun.
 fn transact(connection: &mut SmtpConnection, envelope: &Envelope, bytes: &[u8]) -> Result<(), DeliveryError> {
-    let of_server = |error| rejection::of_server(&error);
+    let of_content = |error| rejection::of(&error, Step::Content);
     for recipient in envelope.to() {
         connection
             .command(Rcpt::new(recipient.clone(), Vec::new()))
-            .map_err(|error| rejection::of_recipient(&error))?;
+            .map_err(|error| rejection::of(&error, Step::Recipient))?;
     }
-    connection.command(Data).map_err(of_server)?;
-    connection.message(bytes).map(drop).map_err(of_server)
+    connection.command(Data).map_err(of_content)?;
+    connection.message(bytes).map(drop).map_err(of_content)
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The SMTP transport.
 //!
 //! After no reply, a broken connection or most 4xx replies, the email is retried later. A rejection of its recipient is
-//! final. After any other failure the email waits for an operator.
+//! final. After any other failure the email waits, for an operator if the cause is the shop's setup.
 //!
 //! Once the server has the final dot, it may deliver the email even if its reply takes minutes. So each step gets the
 //! timeout that RFC 5321, section 4.5.3.2, allows. The conversation runs to completion on a separate thread, even if the
@@ -89,7 +89,8 @@ impl Smtp {
         self.server.is_local
     }
 
-    /// Returns whether the server cannot be reached or rejects the sender, as far as the last attempt has shown.
+    /// Returns whether the server cannot be reached or rejects the shop, as far as the last attempt has shown. The
+    /// rejection of one email shows no such thing. Whether emails get through is for the nodes to judge.
     pub fn is_blocked(&self) -> bool {
         self.is_blocked.load(Ordering::Relaxed)
     }
@@ -150,7 +151,7 @@ impl Smtp {
 
     fn note(&self, handed_over: &Result<(), DeliveryError>) {
         match handed_over {
-            Ok(()) | Err(DeliveryError::Never(_)) => {
+            Ok(()) | Err(DeliveryError::Never(_) | DeliveryError::Rejected(_)) => {
                 if self.is_blocked.swap(false, Ordering::Relaxed) {
                     tracing::info!("the SMTP server accepts emails again");
                 }

@@ -1,14 +1,14 @@
 //! Classifies SMTP failures.
 //!
 //! Only a rejection of `RCPT TO` is final, and only if it is about the recipient. Servers report a wrong sender,
-//! account or relay there too. Every other permanent failure waits for an operator, as does a transient
-//! one that names such a cause, and a failure of TLS.
+//! account or relay there too. A failure of TLS, a permanent failure before the recipient is named, and a reply that
+//! names such a cause wait for an operator. Any other permanent failure may concern one email alone, and is retried.
+//! The codes of a provider's limits count before the words, which may be the same.
 
 use std::error::Error as _;
 use std::io;
 
 use lettre::transport::smtp::Error;
-use lettre::transport::smtp::response::Code;
 
 use crate::notifications::transport::DeliveryError;
 
@@ -20,18 +20,32 @@ const ABOUT_THE_READER: [u16; 4] = [550, 551, 552, 553];
 /// exceeded its quota or may not use its sender address.
 const ABOUT_THE_SENDER: [&str; 6] = ["5.1.0", "5.1.7", "5.1.8", "5.1.90", "5.2.0", "5.2.252"];
 /// Words that attribute a rejection to the sender, as in Exim's "relay not permitted" and "Sender verify failed".
-const WORDS_ABOUT_THE_SENDER: [&str; 3] = ["relay", "sender", "authenticat"];
+const WORDS_ABOUT_THE_SENDER: [&str; 5] = ["relay", "sender", "authenticat", "from address", "helo command"];
 /// Postfix names this table when it rejects an unknown recipient of a domain for which it relays.
 const TABLE_OF_RECIPIENTS: &str = "relay recipient table";
 /// The enhanced code of a server whose own configuration is wrong (RFC 3463).
 const MISCONFIGURED: &str = "4.3.5";
 /// The replies to too many connections: the usual one, and that of Exchange Online.
 const BUSY: [u16; 2] = [421, 432];
+/// After the login, the reply of Amazon SES beyond an account's rate or quota.
+const THROTTLED: u16 = 454;
+/// With this enhanced code, it is Postfix's reply to a client for which it does not relay.
+const NOT_AUTHORISED: &str = "4.7.1";
 /// The length limit of a reply in the log.
 const REPLY_CHARACTERS_MAX: usize = 200;
 
-/// Classifies a failure at any step but `RCPT TO`.
-pub(super) fn of_server(error: &Error) -> DeliveryError {
+/// The steps of a conversation, in their order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Step {
+    /// The greeting, encryption and the login.
+    Login,
+    Sender,
+    Recipient,
+    Content,
+}
+
+/// Classifies a failure.
+pub(super) fn of(error: &Error, step: Step) -> DeliveryError {
     let cause = crate::client::innermost(error);
     let Some(code) = error.status() else {
         return match tls_error(error) {
@@ -49,23 +63,29 @@ pub(super) fn of_server(error: &Error) -> DeliveryError {
             None => DeliveryError::Later(format!("the SMTP server: {cause}")),
         };
     };
-    let reply = reply_text(error);
-    if error.is_permanent() || names_the_sender(&reply) || enhanced_code(&reply).as_deref() == Some(MISCONFIGURED) {
-        let words: String = without_addresses(&reply).chars().take(REPLY_CHARACTERS_MAX).collect();
-        DeliveryError::Refused(format!("the SMTP server replied {code} {words}"))
-    } else if BUSY.contains(&code.into()) {
-        DeliveryError::Busy(codes(code, &reply))
-    } else {
-        DeliveryError::Later(codes(code, &reply))
-    }
+    of_reply(code.into(), &reply_text(error), step)
 }
 
-/// Classifies a failure of `RCPT TO`.
-pub(super) fn of_recipient(error: &Error) -> DeliveryError {
-    let reply = reply_text(error);
-    match error.status().filter(|code| error.is_permanent() && is_about_the_reader((*code).into(), &reply)) {
-        Some(code) => DeliveryError::Never(codes(code, &reply)),
-        None => of_server(error),
+fn of_reply(code: u16, reply: &str, step: Step) -> DeliveryError {
+    let enhanced = enhanced_code(reply).unwrap_or_default();
+    let is_permanent = code >= 500;
+    let is_limit = BUSY.contains(&code) || code == THROTTLED && step > Step::Login && enhanced != NOT_AUTHORISED;
+    let is_about_the_shop =
+        enhanced == MISCONFIGURED || ABOUT_THE_SENDER.contains(&enhanced.as_str()) || names_the_sender(reply);
+    let in_words = || {
+        let words: String = without_addresses(reply).chars().take(REPLY_CHARACTERS_MAX).collect();
+        format!("the SMTP server replied {code} {words}")
+    };
+    if is_limit && enhanced != MISCONFIGURED {
+        DeliveryError::Busy(if code == THROTTLED { in_words() } else { codes(code, reply) })
+    } else if is_about_the_shop || is_permanent && step < Step::Recipient {
+        DeliveryError::Refused(in_words())
+    } else if !is_permanent {
+        DeliveryError::Later(codes(code, reply))
+    } else if step == Step::Recipient && is_about_the_reader(code, reply) {
+        DeliveryError::Never(codes(code, reply))
+    } else {
+        DeliveryError::Rejected(in_words())
     }
 }
 
@@ -74,7 +94,7 @@ fn reply_text(error: &Error) -> String {
 }
 
 /// Describes a reply without its text, which may be about the recipient.
-fn codes(code: Code, reply: &str) -> String {
+fn codes(code: u16, reply: &str) -> String {
     format!("the SMTP server replied {code} {}", enhanced_code(reply).unwrap_or_default()).trim_end().into()
 }
 
@@ -125,6 +145,29 @@ fn tls_error(error: &Error) -> Option<&rustls::Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_reply_is_classified_by_its_code_before_its_words() {
+        use DeliveryError::{Busy, Later, Never, Refused, Rejected};
+        type Class = fn(String) -> DeliveryError;
+        let replies: [(Step, u16, &str, Class); 11] = [
+            (Step::Login, 432, "4.3.2 sender thread limit exceeded", Busy),
+            (Step::Login, 421, "4.7.0 relay.example Error: too many connections", Busy),
+            (Step::Content, 454, "Throttling failure: Maximum sending rate exceeded", Busy),
+            (Step::Sender, 454, "Throttling failure: too many emails from this sender", Busy),
+            (Step::Login, 454, "4.7.0 Temporary authentication failure", Refused),
+            (Step::Recipient, 454, "4.7.1 <a@example.org>: Relay access denied", Refused),
+            (Step::Sender, 553, "5.7.1 not owned by this account", Refused),
+            (Step::Content, 554, "5.2.252 SendAsDenied", Refused),
+            (Step::Content, 554, "Transaction failed: Invalid domain name: 'example.c0m'.", Rejected),
+            (Step::Recipient, 550, "5.1.1 no such mailbox", Never),
+            (Step::Content, 451, "try later", Later),
+        ];
+        for (step, code, reply, class) in replies {
+            let found = of_reply(code, reply, step);
+            assert_eq!(found, class(found.to_string()), "{step:?}: {code} {reply}");
+        }
+    }
 
     #[test]
     fn refusals_are_distinguished_by_their_codes() {
