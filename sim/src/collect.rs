@@ -179,7 +179,7 @@ fn unheard_mishap(state: &State<StateStore>, world: &World) -> Result<Option<Str
         let refunds = query::refunds_of_order(state, payment.order, &order)?;
         let is_named = |at: usize| refunds.iter().any(|(_, it)| it.reference == Some(format!("re_{at}")));
         let knows_all = line.refunds.iter().enumerate().all(|(at, refund)| refund.tag.is_some() || is_named(at));
-        let dispute = payment.dispute.map(holdfast_events::wire::convert::dispute_status);
+        let dispute = payment.dispute.map(DisputeStatus::from);
         let has_sum = dispute == Some(DisputeStatus::Lost) || payment.refunded_minor == line.refunded_minor();
         if !knows_all || !has_sum || dispute != line.dispute {
             let (ours, theirs) = ((payment.refunded_minor, dispute), (line.refunded_minor(), line.dispute));
@@ -202,7 +202,7 @@ fn has_heard(journal: Option<&Journal>, dispute: Option<Dispute>, line: &Line) -
             .flat_map(|it| &it.repayments)
             .any(|it| (it.reference.as_ref(), it.state) == (Some(&refund.id), state))
     });
-    knows_refunds && dispute.map(holdfast_events::wire::convert::dispute_status) == line.dispute
+    knows_refunds && dispute.map(DisputeStatus::from) == line.dispute
 }
 
 /// Reads the ledger's record of each captured charge, and what the operators' lists say about it.

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use axum::extract::State;
 use axum::response::Response;
+use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Payment;
 use holdfast_ledger::id::PaymentId;
@@ -53,8 +53,8 @@ impl<'a> OpenPaymentView<'a> {
             id,
             order_id: payment.order,
             user_id: payment.user,
-            status: convert::payment_status(payment.status),
-            next: payment.next.map(convert::payment_step),
+            status: payment.status.into(),
+            next: payment.next.map(Into::into),
             amount: Price::new(payment.amount_minor, payment.currency),
             currency: payment.currency,
             attempt: payment.attempt,
@@ -67,7 +67,7 @@ impl<'a> OpenPaymentView<'a> {
             disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
             held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
             journal: payment.journal().map(Into::into),
-            dispute: payment.dispute.map(convert::dispute_status),
+            dispute: payment.dispute.map(Into::into),
             fault: payment.fault.as_deref().map(Cow::from),
             open_for_seconds: now_ms.saturating_sub(payment.changed_ms) / 1_000,
             created_at: rfc3339(payment.created_ms),

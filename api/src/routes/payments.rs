@@ -77,7 +77,7 @@ impl<'a> PaymentView<'a> {
         PaymentView {
             id,
             order_id: payment.order,
-            status: convert::payment_status(payment.status),
+            status: payment.status.into(),
             order_status: convert::order_status(order.status),
             amount: Price::new(payment.amount_minor, payment.currency),
             amount_minor: payment.amount_minor,
@@ -92,7 +92,7 @@ impl<'a> PaymentView<'a> {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
                 _ => refund_status(payment.refund.as_ref()).0,
             },
-            dispute: payment.dispute.map(convert::dispute_status),
+            dispute: payment.dispute.map(Into::into),
             attempts_left: None,
             created_at: rfc3339(payment.created_ms),
         }

@@ -8,9 +8,8 @@ use holdfast_ledger::money::Currency;
 
 use super::message::Body;
 use super::types::{
-    CancelReason, Category, DisputeStatus, Expiration, LeftReason, NamedPrice, Order, OrderStatus, OrderTicket,
-    Payment, PaymentStatus, PaymentStep, Place, PlaceStatus, RefundAnswer, RefundRequest, RefundStatus, Show,
-    ShowStatus, Ticket, TicketStatus, User, UserRequest,
+    Category, Expiration, NamedPrice, Order, OrderStatus, OrderTicket, Payment, Place, PlaceStatus, RefundAnswer,
+    RefundRequest, RefundStatus, Show, Ticket, TicketStatus, User, UserRequest,
 };
 use super::values::{Price, Time};
 
@@ -73,8 +72,8 @@ impl Body {
                 user_id: *user,
                 attempt: *attempt,
                 stripe_id: intent_id.clone(),
-                status: payment_status(*status),
-                next: next.map(payment_step),
+                status: (*status).into(),
+                next: next.map(Into::into),
                 amount: Price::new(*amount_minor, *currency),
                 currency: *currency,
                 failure: failure.clone(),
@@ -118,7 +117,7 @@ impl Body {
                 id: ShowId(event.entity),
                 version,
                 user_id: *organiser,
-                status: show_status(*status),
+                status: (*status).into(),
                 name: name.clone(),
                 venue: venue.clone(),
                 city: None,
@@ -188,7 +187,7 @@ impl Body {
             (Body::Payment(body), More::Payment { refunded_minor, refund, dispute, fault }) => {
                 body.refunded = given_back(*refunded_minor, body.currency);
                 (body.refund, body.refund_failure) = refund.as_ref().map_or((None, None), refund_status);
-                body.dispute = dispute.map(dispute_status);
+                body.dispute = dispute.map(Into::into);
                 body.fault = fault.clone();
             }
             (Body::User(body), More::News(news)) => body.news = Some((*news).into()),
@@ -216,14 +215,6 @@ fn refund_status(refund: &entities::Refund) -> (Option<RefundStatus>, Option<Str
     match refund {
         entities::Refund::Pending => (Some(RefundStatus::Pending), None),
         entities::Refund::Failed { reason } => (Some(RefundStatus::Failed), Some(reason.clone())),
-    }
-}
-
-pub fn dispute_status(dispute: entities::Dispute) -> DisputeStatus {
-    match dispute {
-        entities::Dispute::Opened => DisputeStatus::Opened,
-        entities::Dispute::Won => DisputeStatus::Won,
-        entities::Dispute::Lost => DisputeStatus::Lost,
     }
 }
 
@@ -276,7 +267,7 @@ fn order_body(
         ticket: if tickets.len() == 1 { tickets.first().cloned() } else { None },
         tickets,
         currency,
-        reason: reason.map(cancel_reason),
+        reason: reason.map(Into::into),
         refunded: None,
         refund_request: None,
         refund: None,
@@ -302,20 +293,11 @@ fn place_body(id: PlaceId, version: u64, ticket_id: TicketId, user_id: UserId, s
         }
         entities::PlaceStatus::Taken { order } => (place.status, place.order_id) = (PlaceStatus::Taken, Some(order)),
         entities::PlaceStatus::Left(reason) => {
-            (place.status, place.reason) = (PlaceStatus::Left, Some(left_reason(reason)));
+            (place.status, place.reason) = (PlaceStatus::Left, Some(reason.into()));
         }
         entities::PlaceStatus::Passed => place.status = PlaceStatus::Passed,
     }
     place
-}
-
-fn left_reason(reason: entities::LeftReason) -> LeftReason {
-    match reason {
-        entities::LeftReason::User => LeftReason::User,
-        entities::LeftReason::Banned => LeftReason::Banned,
-        entities::LeftReason::Erased => LeftReason::Erased,
-        entities::LeftReason::Closed => LeftReason::Closed,
-    }
 }
 
 /// Returns the status of a ticket, and the order that has locked or bought it.
@@ -326,14 +308,6 @@ pub fn ticket_status(holding: Holding, withdrawn: bool) -> (TicketStatus, Option
         Holding::Locked { order } => (TicketStatus::Locked, Some(order)),
         Holding::Offered { .. } => (TicketStatus::Offered, None),
         Holding::Sold { order } => (TicketStatus::Sold, Some(order)),
-    }
-}
-
-pub fn show_status(status: entities::ShowStatus) -> ShowStatus {
-    match status {
-        entities::ShowStatus::Draft => ShowStatus::Draft,
-        entities::ShowStatus::Published => ShowStatus::Published,
-        entities::ShowStatus::Cancelled => ShowStatus::Cancelled,
     }
 }
 
@@ -348,37 +322,5 @@ pub fn order_status(status: entities::OrderStatus) -> OrderStatus {
         entities::OrderStatus::Complete => OrderStatus::Complete,
         entities::OrderStatus::Cancelled(_) => OrderStatus::Cancelled,
         entities::OrderStatus::Refunded => OrderStatus::Refunded,
-    }
-}
-
-pub fn cancel_reason(reason: entities::CancelReason) -> CancelReason {
-    match reason {
-        entities::CancelReason::Buyer => CancelReason::Buyer,
-        entities::CancelReason::Expired => CancelReason::Expired,
-        entities::CancelReason::PaymentFailed => CancelReason::PaymentFailed,
-        entities::CancelReason::Banned => CancelReason::Banned,
-        entities::CancelReason::Withdrawn => CancelReason::Withdrawn,
-        entities::CancelReason::Operator => CancelReason::Operator,
-    }
-}
-
-pub fn payment_status(status: entities::PaymentStatus) -> PaymentStatus {
-    match status {
-        entities::PaymentStatus::Requested => PaymentStatus::Requested,
-        entities::PaymentStatus::Authorized => PaymentStatus::Authorized,
-        entities::PaymentStatus::Captured => PaymentStatus::Captured,
-        entities::PaymentStatus::CaptureFailed => PaymentStatus::CaptureFailed,
-        entities::PaymentStatus::Declined => PaymentStatus::Declined,
-        entities::PaymentStatus::Voided => PaymentStatus::Voided,
-        entities::PaymentStatus::Refunded => PaymentStatus::Refunded,
-    }
-}
-
-pub fn payment_step(step: entities::PaymentStep) -> PaymentStep {
-    match step {
-        entities::PaymentStep::Authorize => PaymentStep::Authorize,
-        entities::PaymentStep::Capture => PaymentStep::Capture,
-        entities::PaymentStep::Void => PaymentStep::Void,
-        entities::PaymentStep::Refund => PaymentStep::Refund,
     }
 }

@@ -1,7 +1,7 @@
 //! The journal of a charge and the provider's report about it, as nodes and the payments service exchange them.
 
 use holdfast_ledger::command::{self, ReportedState};
-use holdfast_ledger::entities::{self, Dispute, ProviderRequest};
+use holdfast_ledger::entities::{self, ProviderRequest};
 use holdfast_ledger::id::RefundId;
 use serde::{Deserialize, Serialize};
 
@@ -139,15 +139,5 @@ impl From<ListedRefund> for command::ListedRefund {
 impl From<ListedDispute> for command::ListedDispute {
     fn from(ListedDispute { id, amount_minor, status }: ListedDispute) -> command::ListedDispute {
         command::ListedDispute { id, amount_minor, status: status.into() }
-    }
-}
-
-impl From<DisputeStatus> for Dispute {
-    fn from(status: DisputeStatus) -> Dispute {
-        match status {
-            DisputeStatus::Opened => Dispute::Opened,
-            DisputeStatus::Won => Dispute::Won,
-            DisputeStatus::Lost => Dispute::Lost,
-        }
     }
 }

@@ -13,6 +13,7 @@ pub mod convert;
 pub mod definitions;
 pub mod journal;
 mod message;
+mod mirror;
 pub mod news;
 mod notices;
 pub mod payments;

@@ -6,35 +6,8 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::mirror::mirrored;
 use super::values::{CurrencyCode, IdText, Price};
-
-/// Defines an enum with the variants of one of the ledger's, and the conversions between them.
-macro_rules! mirrored {
-    ($(#[$doc:meta])* $name:ident of $ledger:ident { $($variant:ident),+ }) => {
-        $(#[$doc])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-        #[serde(rename_all = "snake_case")]
-        pub enum $name {
-            $($variant),+
-        }
-
-        impl From<entities::$ledger> for $name {
-            fn from(value: entities::$ledger) -> $name {
-                match value {
-                    $(entities::$ledger::$variant => $name::$variant),+
-                }
-            }
-        }
-
-        impl From<$name> for entities::$ledger {
-            fn from(value: $name) -> entities::$ledger {
-                match value {
-                    $($name::$variant => entities::$ledger::$variant),+
-                }
-            }
-        }
-    };
-}
 
 mirrored! {
     /// `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer.

@@ -5,15 +5,12 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::mirror::mirrored;
 use super::values::{CurrencyCode, IdText, Price, Time};
 
-/// The status of a show.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum ShowStatus {
-    Draft,
-    Published,
-    Cancelled,
+mirrored! {
+    /// The status of a show.
+    ShowStatus of ShowStatus { Draft, Published, Cancelled }
 }
 
 /// `show:*`: an organised show after the change.

@@ -7,17 +7,18 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::mirror::mirrored;
 use super::values::{CurrencyCode, IdText, Price, Time};
 
-/// Why a transfer or a resale ended without a new holder.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum OfferEnd {
-    Withdrawn,
-    Expired,
-    // By a refund, a dispute, the show's cancellation, or the holder's ban or erasure.
-    Revoked,
-    NotCaptured,
+mirrored! {
+    /// Why a transfer or a resale ended without a new holder.
+    OfferEnd of OfferEnd {
+        Withdrawn,
+        Expired,
+        // By a refund, a dispute, the show's cancellation, or the holder's ban or erasure.
+        Revoked,
+        NotCaptured
+    }
 }
 
 /// The status of a transfer.
@@ -104,15 +105,6 @@ pub struct Resale {
     pub expires_at: Time,
 }
 
-fn offer_end(reason: entities::OfferEnd) -> OfferEnd {
-    match reason {
-        entities::OfferEnd::Withdrawn => OfferEnd::Withdrawn,
-        entities::OfferEnd::Expired => OfferEnd::Expired,
-        entities::OfferEnd::Revoked => OfferEnd::Revoked,
-        entities::OfferEnd::NotCaptured => OfferEnd::NotCaptured,
-    }
-}
-
 impl Transfer {
     /// Returns the body of an event about a transfer.
     pub(super) fn of(event: &Event) -> Transfer {
@@ -122,7 +114,7 @@ impl Transfer {
         let (status, recipient_id, reason) = match status {
             entities::TransferStatus::Offered => (TransferStatus::Offered, None, None),
             entities::TransferStatus::Accepted { by } => (TransferStatus::Accepted, Some(by), None),
-            entities::TransferStatus::Cancelled(reason) => (TransferStatus::Cancelled, None, Some(offer_end(reason))),
+            entities::TransferStatus::Cancelled(reason) => (TransferStatus::Cancelled, None, Some(reason.into())),
         };
         Transfer {
             id: TransferId(event.entity),
@@ -148,7 +140,7 @@ impl Resale {
         let (status, reason, refund_minor) = match status {
             entities::ResaleStatus::Listed => (ResaleStatus::Listed, None, 0),
             entities::ResaleStatus::Sold { refund_minor } => (ResaleStatus::Sold, None, refund_minor),
-            entities::ResaleStatus::Ended(reason) => (ResaleStatus::Ended, Some(offer_end(reason)), 0),
+            entities::ResaleStatus::Ended(reason) => (ResaleStatus::Ended, Some(reason.into()), 0),
         };
         Resale {
             id: ResaleId(event.entity),

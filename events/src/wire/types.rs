@@ -8,6 +8,7 @@ use holdfast_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::mirror::mirrored;
 pub use super::notices::{Notice, NoticeKind, OwedSum};
 pub use super::refunds::Refund;
 pub use super::shows::{Category, NamedPrice, Show, ShowStatus};
@@ -86,16 +87,9 @@ pub enum OrderStatus {
     Refunded,
 }
 
-/// The reason why an order was cancelled.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum CancelReason {
-    Buyer,
-    Expired,
-    PaymentFailed,
-    Banned,
-    Withdrawn,
-    Operator,
+mirrored! {
+    /// The reason why an order was cancelled.
+    CancelReason of CancelReason { Buyer, Expired, PaymentFailed, Banned, Withdrawn, Operator }
 }
 
 /// A ticket in an order, with its locked price.
@@ -170,27 +164,14 @@ pub struct Expiration {
     pub order_id: OrderId,
 }
 
-/// The status of a payment at the provider.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum PaymentStatus {
-    Requested,
-    Authorized,
-    Captured,
-    CaptureFailed,
-    Declined,
-    Voided,
-    Refunded,
+mirrored! {
+    /// The status of a payment at the provider.
+    PaymentStatus of PaymentStatus { Requested, Authorized, Captured, CaptureFailed, Declined, Voided, Refunded }
 }
 
-/// The next step of the payments service.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum PaymentStep {
-    Authorize,
-    Capture,
-    Void,
-    Refund,
+mirrored! {
+    /// The next step of the payments service.
+    PaymentStep of PaymentStep { Authorize, Capture, Void, Refund }
 }
 
 /// The status of a requested refund that is not complete.
@@ -201,13 +182,9 @@ pub enum RefundStatus {
     Failed,
 }
 
-/// The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum DisputeStatus {
-    Opened,
-    Won,
-    Lost,
+mirrored! {
+    /// The status of a dispute (chargeback). If it is lost, the card issuer has returned the money to the buyer.
+    DisputeStatus of Dispute { Opened, Won, Lost }
 }
 
 /// `payment:*`: an attempt to pay, after the change. `payment:created` is the change that completed the order.
@@ -307,15 +284,15 @@ pub enum PlaceStatus {
     Passed,
 }
 
-/// The reason why a place ended before its buyer could lock the ticket.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum LeftReason {
-    User,
-    Banned,
-    Erased,
-    // The ticket was sold or withdrawn, or its sale has ended.
-    Closed,
+mirrored! {
+    /// The reason why a place ended before its buyer could lock the ticket.
+    LeftReason of LeftReason {
+        User,
+        Banned,
+        Erased,
+        // The ticket was sold or withdrawn, or its sale has ended.
+        Closed
+    }
 }
 
 /// `line:*`: a buyer's place in the line for a ticket, after the change.

@@ -63,7 +63,7 @@ impl<'a> OrderView<'a> {
             },
             server_time: rfc3339(now_ms),
             reason: match order.status {
-                OrderStatus::Cancelled(reason) => Some(convert::cancel_reason(reason)),
+                OrderStatus::Cancelled(reason) => Some(reason.into()),
                 _ => None,
             },
             payment_id: order.payments.last().copied(),

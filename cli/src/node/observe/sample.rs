@@ -46,7 +46,7 @@ pub async fn sample(node: &Node, serves: bool, overview: Option<&Overview>, data
         metrics::gauge!("holdfast_orders_live").set(meta.orders_live as f64);
         metrics::gauge!("holdfast_orders_complete").set(meta.orders_complete as f64);
         for (status, count) in PaymentStatus::ALL.into_iter().zip(meta.payments) {
-            let name = wire::name(wire::convert::payment_status(status));
+            let name = wire::name(wire::types::PaymentStatus::from(status));
             metrics::gauge!("holdfast_payments_by_status", "status" => name).set(count as f64);
         }
         metrics::gauge!("holdfast_payments_open").set(meta.payments_open as f64);

@@ -9,7 +9,6 @@ use utoipa::ToSchema;
 use super::row::ChargeBalance;
 use super::steps::ReportedBody;
 use crate::wire::Price;
-use crate::wire::convert::dispute_status;
 use crate::wire::journal::{ChargeReport, Journal};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::time::{Rfc3339, rfc3339};
@@ -89,7 +88,7 @@ impl LostChargeView {
             status,
             left: Price::new(account.kept_minor + account.failed_minor, currency),
             balance: Some(account.into()),
-            dispute: charge.dispute.map(dispute_status),
+            dispute: charge.dispute.map(Into::into),
             refund_failure: charge.refunds.iter().find_map(|(_, refund)| refund.failure.clone()),
             refund_id,
             awaits_provider: is_sent.then_some(true),
