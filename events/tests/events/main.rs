@@ -6,6 +6,7 @@ mod cluster;
 mod conformance;
 mod consumers;
 mod nats;
+mod payment_steps;
 mod relay;
 mod servers;
 mod support;
