@@ -136,7 +136,11 @@ async fn an_operator_sees_the_tickets_that_they_mark_as_sent() {
     let ticket = seller.post("/api/tickets", ticket).await.is(201).id();
     let order = buyer.order(&ticket).await;
     buyer.pay(&order, "tok_visa").await.is(201);
-    let sent = Client::operator().await.post(&format!("/api/orders/{order}/sent"), json!({})).await.is(200).body;
+    let (mut operator, path) = (Client::operator().await, format!("/api/orders/{order}/sent"));
+    // A delivery has no entity tag, so not even its order's version matches.
+    let version = buyer.get(&format!("/api/orders/{order}")).await.is(200).body["version"].take();
+    operator.with("if-match", format!("\"{version}\"")).post(&path, json!({})).await.is(412);
+    let sent = operator.post(&path, json!({})).await.is(200).body;
     assert_eq!(sent["tickets"][0]["id"], ticket);
     assert!(sent["tickets"][0]["sentAt"].is_string(), "{sent}");
 }

@@ -19,7 +19,6 @@ pub fn routes() -> ApiRoutes {
         .errors(&["payout_account_pending payout_account_refused payouts_off too_many_payout_accounts"])
         .route(routes!(deliveries::awaited_deliveries), Need::Read, Load::Exempt)
         .route(routes!(deliveries::mark_sent), Need::Sell, Load::Exempt)
-        .takes_if_match()
         .errors(&["delivery_missed"])
         .route(routes!(deliveries::refund_sale), Need::Sell, Load::Exempt)
         .errors(&[REFUNDS])
