@@ -99,6 +99,11 @@ pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
     Feature::TaggedFields.enabled(command.properties().needs)
 }
 
+/// Without it, the ledger does not know which emails are done.
+pub fn has_consumer_progress(version: Version) -> bool {
+    Feature::ConsumerProgress.enabled(version)
+}
+
 /// Without them, a request's language is ignored.
 pub fn has_languages(version: Version) -> bool {
     Feature::Languages.enabled(version)

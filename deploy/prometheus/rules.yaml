@@ -159,12 +159,19 @@ groups:
     rules:
       - alert: HoldfastProblem
         # The kinds that are left out need nobody, or have an alert of their own on this metric.
-        expr: holdfast_problems{kind!~"draining|disk_hangs|snapshot_fails|replication_stalls|stepped_down|second_cluster|backups_fail"} > 0
+        expr: holdfast_problems{kind!~"draining|disk_hangs|snapshot_fails|replication_stalls|stepped_down|second_cluster|backups_fail|emails_wait|mail_fails|broker_degraded|member_flaps|voters_missing"} > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The shop has a problem, which the label `kind` names.
           action: "/operator and `holdfast cluster status` say what buyers notice, and what to do."
+      - alert: HoldfastSpareMissing
+        expr: holdfast_problems{kind=~"broker_degraded|member_flaps|voters_missing"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The shop works, but a further failure may stop sales or emails.
+          action: "/operator and `holdfast cluster status` name the node or the broker's server."
       - alert: HoldfastInvariantsViolated
         expr: holdfast_invariants_violated > 0
         labels: { severity: critical }
@@ -250,11 +257,11 @@ groups:
           summary: An instance of the payments or notifications service does not respond.
           action: Check its log. Its events wait in the broker until it returns or another instance handles them.
       - alert: HoldfastMailsWait
-        expr: sum(increase(holdfast_mails_total{outcome=~"waits|later"}[15m])) > 0 unless sum(increase(holdfast_mails_total{outcome="sent"}[15m])) > 0
-        for: 15m
-        labels: { severity: warning }
+        expr: holdfast_problems{kind=~"emails_wait|mail_fails"} > 0
+        for: 1m
+        labels: { severity: critical }
         annotations:
-          summary: The mail server accepts no emails, so buyers get none.
+          summary: Emails wait and none gets through, so buyers get no tickets by email.
           action: The log of the notifications service has the server's reply. The emails are sent once the server accepts them.
       - alert: HoldfastMailsRejected
         expr: >-

@@ -137,6 +137,7 @@ tests:
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="second_cluster"}', values: '1x10 0x9' }
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="replication_stalls"}', values: '1x10 0x9' }
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="payments_down"}', values: '1x10 0x9' }
+      - { series: 'holdfast_problems{job="holdfast", instance="a", kind="voters_missing"}', values: '1x10 0x9' }
       - { series: 'holdfast_problems{job="holdfast", instance="a", kind="draining"}', values: '1x20' }
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -147,6 +148,7 @@ tests:
           - { labels: '{alertname="HoldfastSecondCluster"}', value: 1 }
           - { labels: '{alertname="HoldfastReplicationStalls"}', value: 1 }
           - { labels: '{alertname="HoldfastProblem"}', value: 1 }
+          - { labels: '{alertname="HoldfastSpareMissing"}', value: 1 }
       - expr: 'ALERTS{alertstate="firing"}'
         eval_time: 15m
         exp_samples: []
@@ -253,8 +255,7 @@ tests:
       - { series: 'up{job="holdfast", instance="a"}', values: '1x60' }
       - { series: 'up{job="holdfast-services", instance="p"}', values: '0x60' }
       - { series: 'up{job="holdfast-services", instance="n"}', values: '1x60' }
-      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="waits"}', values: '0+6x60' }
-      - { series: 'holdfast_mails_total{job="holdfast-services", template="confirmed", outcome="sent"}', values: '70x60' }
+      - { series: 'holdfast_problems{job="holdfast", instance="a", kind="mail_fails"}', values: '1x60' }
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 50m

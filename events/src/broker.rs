@@ -262,6 +262,11 @@ pub trait Connection: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(())))
     }
 
+    /// Returns the names of the servers that hold a replica of the stream, and are down. Empty on a single server.
+    fn servers_down<'a>(&'a self, _stream: &'a str) -> BoxFuture<'a, Result<Vec<String>, BrokerError>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
     /// Deletes a stream with its consumers. Returns whether it existed.
     fn remove<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>>;
 

@@ -76,8 +76,8 @@ pub fn readiness(node: &Node, serves: bool, query: Option<&str>) -> Response {
             ok: has.member,
             about: "this node was not removed, and has not begun a second cluster at a member's address",
         },
-        Check { name: "commits", ok: has.commits, about: "a quorum follows the leader, and writes are committed" },
-        Check { name: "caught_up", ok: has.caught_up, about: "this node has applied nearly all committed entries" },
+        Check { name: "commits", ok: has.commits, about: "a quorum follows the leader, and no entry is stuck" },
+        Check { name: "caught_up", ok: has.caught_up, about: "a linearizable read has completed at this node lately" },
         Check {
             name: "serving",
             ok: serves,

@@ -18,6 +18,7 @@ mod limits;
 mod line;
 mod live;
 mod matrix;
+mod member_problems;
 mod old_cluster;
 mod openapi;
 mod operator_accounts;

@@ -16,14 +16,15 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 const FREE_BYTES_ENOUGH: u64 = 5 << 30;
 /// A certificate is a problem for this long before it expires, in seconds. Those that last six days are renewed sooner.
 const CERTIFICATE_S_MIN: u64 = 86_400;
-/// The same for the node's own certificate, which an operator renews by hand.
+/// The same for the node's own certificate and its authority's, which an operator renews by hand.
 const NODE_CERTIFICATE_S_MIN: u64 = 7 * 86_400;
 
 /// Checks the disk of `data` and the certificates for peers and for the `public`, until it is dropped.
 pub async fn watch(app: App, data: PathBuf, tls: Option<Tls>, public: Option<Certificate>) {
     loop {
         let expiries = (tls.as_ref().map(Tls::not_after_s), public.as_ref().map(Certificate::not_after_s));
-        app.observe(ProblemKind::CertificateExpires, Duration::ZERO, expiring(expiries, app.now_s()));
+        let authority = tls.as_ref().and_then(|tls| authority_expiring(tls.authority_not_after_s(), app.now_s()));
+        app.observe(ProblemKind::CertificateExpires, Duration::ZERO, expiring(expiries, app.now_s()).or(authority));
         let data = data.clone();
         if let Ok(Ok(disk)) = tokio::task::spawn_blocking(move || statvfs(data)).await {
             let [free, all] = [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
@@ -55,6 +56,16 @@ fn expiring((node_s, public_s): (Option<u64>, Option<u64>), now_s: u64) -> Optio
     public.or(node)
 }
 
+fn authority_expiring(end_s: u64, now_s: u64) -> Option<String> {
+    (end_s < now_s + NODE_CERTIFICATE_S_MIN).then(|| {
+        format!(
+            "Clients may reject the nodes from {} on, when the certificate authority of --tls-ca expires. Create another \
+             one with `holdfast certs init --cluster-id`, add it to that file, and run `holdfast certs rotate`.",
+            time(end_s * 1_000)
+        )
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -71,5 +82,9 @@ mod tests {
         assert_eq!(expiring((days(8), days(2)), 1), None);
         assert!(expiring((days(7), None), 1).unwrap().contains("1970-01-08T00:00:00Z, when the node's"));
         assert!(expiring((None, days(1)), 1).unwrap().contains("--http-tls-cert"));
+        assert_eq!(authority_expiring(8 * 86_400, 1), None);
+        assert!(
+            authority_expiring(2 * 86_400, 1).unwrap().contains("1970-01-03T00:00:00Z on, when the certificate auth")
+        );
     }
 }

@@ -371,6 +371,10 @@ impl Connection for NatsConnection {
         .boxed()
     }
 
+    fn servers_down<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<Vec<String>, BrokerError>> {
+        async move { Ok(self.stream_info(stream).await?.map(stream::servers_down).unwrap_or_default()) }.boxed()
+    }
+
     fn remove<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>> {
         self.delete_stream(stream).boxed()
     }

@@ -1,5 +1,7 @@
 //! Creates streams with the right settings, and reads their state.
 
+use std::time::Duration;
+
 use async_nats::jetstream::ErrorCode;
 use async_nats::jetstream::stream::{
     Config, DiscardPolicy, Info, LastRawMessageErrorKind, RetentionPolicy, StorageType,
@@ -11,6 +13,8 @@ use crate::broker::{BrokerError, Stored, StreamSettings, StreamState, lineage_of
 
 /// The replica counts to try, highest first. A cluster allows as many replicas as it has servers.
 const REPLICAS: [usize; 3] = [5, 3, 1];
+/// A server that runs responds to the stream's leader every second.
+const SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// JetStream's response to a request that has no other result.
 #[derive(Deserialize)]
@@ -21,6 +25,14 @@ struct Success {
 pub(super) fn state(info: &Info) -> StreamState {
     // The server counts a stream that never had a message from 0.
     StreamState { first: info.state.first_sequence.max(1), last: info.state.last_sequence }
+}
+
+/// Returns the servers that do not respond to the stream's leader. NATS needs minutes to call a crashed one offline, and
+/// reports no silence for one that this leader has never heard from.
+pub(super) fn servers_down(info: Info) -> Vec<String> {
+    let replicas = info.cluster.into_iter().flat_map(|cluster| cluster.replicas);
+    let down = replicas.filter(|it| it.offline || !it.current && (it.active.is_zero() || it.active > SILENCE_MAX));
+    down.map(|replica| replica.name).collect()
 }
 
 impl NatsConnection {

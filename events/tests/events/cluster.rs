@@ -35,10 +35,13 @@ async fn events_continue_while_one_of_three_servers_is_down() {
 
     servers[2].start_again().await;
     until("the stream has three copies", || has_three_copies(&servers[0])).await;
+    let count_down = async || Some(broker.connect().await.ok()?.servers_down(&ledger_stream(0)).await.ok()?.len());
+    until("no server counts as down", async || count_down().await == Some(0)).await;
     // The relay uses the first server that responds, which is this one.
     servers[0].kill();
     ledger.emit_tickets(100);
     relay.has_published(200).await;
+    until("one server counts as down", async || count_down().await == Some(1)).await;
     is_complete(&ledger, &broker).await;
 }
 

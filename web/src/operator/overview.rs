@@ -45,13 +45,13 @@ impl OverviewPage {
     /// Returns the page on which an operator deals with a problem, if there is one.
     fn page_of(problem: &ProblemView) -> Option<&'static str> {
         match problem.kind.as_str() {
-            "payments_failed" => Some(PAYMENTS),
+            "payments_failed" | "payments_wait" => Some(PAYMENTS),
             "refunds_held" => Some(OWED),
             "lost_charges" => Some("/operator/payments#lost"),
             "payouts_stopped" => Some("/operator/payouts"),
             "shows_suspended" => Some("/operator/payments#suspended"),
-            "broker_fails" => Some("/operator/outbox"),
-            "member_down" => Some("/operator/system"),
+            "broker_fails" | "emails_wait" => Some("/operator/outbox"),
+            "member_down" | "member_flaps" | "voters_missing" => Some("/operator/system"),
             _ => None,
         }
     }

@@ -4,14 +4,18 @@
 //! to operators. Each node checks itself, and the leader also checks what all share. A condition that a restart causes
 //! too must last for a while before it is a problem.
 
+mod broker;
+mod members;
 mod money;
 mod nodes;
+mod results;
 mod services;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use futures_util::future::join;
 use holdfast_raft::node::{Problem, ProblemKind};
 use tokio::time::{Instant, sleep};
 
@@ -52,9 +56,19 @@ impl Monitor {
 impl App {
     /// Checks the shop until it is dropped.
     pub async fn run_monitor(self) {
+        if self.settings.backups.is_some() {
+            self.node.note_backup_store();
+        }
+        join(self.check_regularly(), broker::watch(&self)).await;
+    }
+
+    async fn check_regularly(&self) {
+        let (mut outages, mut waiting) = (members::Outages::default(), results::Waiting::default());
         loop {
-            nodes::check(&self).await;
-            services::check(&self).await;
+            nodes::check(self).await;
+            members::check(self, &mut outages).await;
+            results::check(self, &mut waiting);
+            services::check(self).await;
             let problems = self.problems().await;
             self.monitor.lock().has_problems = !problems.is_empty();
             sleep(CHECK_INTERVAL).await;

@@ -1,10 +1,10 @@
-//! Checks that this node serves and has the right time, and that the other voters respond.
+//! Checks that this node serves, has the right time, and has a backup store if others do.
 
 use std::time::Duration;
 
 use holdfast_raft::node::{Node, ProblemKind};
 
-use super::RESTART_MAX;
+use super::{RESTART_MAX, members};
 use crate::app::App;
 
 /// The largest difference between ledger time and the wall clock that is no problem, in seconds.
@@ -15,7 +15,7 @@ const CLOCK_DELAY: Duration = Duration::from_secs(14);
 pub(super) async fn check(app: &App) {
     app.observe(ProblemKind::ClockOff, CLOCK_DELAY, clock_off(app.node.ledger_ahead_ms() / 1_000));
     app.observe(ProblemKind::NotServing, RESTART_MAX, not_serving(&app.node));
-    app.observe(ProblemKind::MemberDown, RESTART_MAX, members_down(&app.node).await);
+    app.observe(ProblemKind::StoreMissing, RESTART_MAX, store_missing(app).await);
 }
 
 fn clock_off(ahead_s: i64) -> Option<String> {
@@ -37,7 +37,15 @@ fn not_serving(node: &Node) -> Option<String> {
     // A disk that hangs, a rollback and a second cluster are problems of their own.
     let cause = match fault {
         Some(fault) => format!("it has stopped on a fault: {fault}. Delete nothing, and run `holdfast verify`"),
-        None if readiness.leader && readiness.commits || !readiness.running => return None,
+        None if !readiness.running => return None,
+        None if readiness.leader && readiness.commits => match readiness.caught_up || !readiness.storage {
+            true => return None,
+            false => {
+                "its reads wait for entries that it lacks. If it does not catch up, check its disk and its link to \
+                the leader"
+                    .into()
+            }
+        },
         None => {
             "it reaches no quorum. Start the nodes that `holdfast cluster status` names, or repair the network".into()
         }
@@ -45,15 +53,14 @@ fn not_serving(node: &Node) -> Option<String> {
     Some(format!("Nobody can buy at this node, because {cause}."))
 }
 
-async fn members_down(node: &Node) -> Option<String> {
-    if !node.stats().leads {
+async fn store_missing(app: &App) -> Option<String> {
+    if app.settings.backups.is_some() || !members::voters(&app.node).contains(&app.node.status().node_id) {
         return None;
     }
-    let live = node.progress().await.ok()?.live;
-    let down = node.status().members.into_iter().filter(|(id, _, votes)| *votes && !live.contains(id));
-    let down = down.map(|(id, ..)| format!("node {id}")).reduce(|first, next| format!("{first} and {next}"))?;
+    let (other, _) = app.node.backup_stores().await.into_iter().find(|(_, has_store)| *has_store)?;
     Some(format!(
-        "A further failure may stop sales, because the leader does not reach {down}. Start or replace {down}."
+        "No sale is backed up whenever this node leads, because it has no --backup-to. Start it with the store of node \
+         {other}."
     ))
 }
 

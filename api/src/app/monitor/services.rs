@@ -24,7 +24,7 @@ const NOTIFICATIONS_DOWN: &str = "Buyers get no tickets by email, because the no
     Start it, or read in its log why it cannot.";
 const PROVIDER_FAILS: &str = "Nobody can pay, because the payment provider is unreachable or its key is wrong. \
     Check the provider's status page, and the log of the payments service.";
-const MAIL_FAILS: &str = "Buyers get no tickets by email, because the mail server is unreachable or rejects them. \
+const MAIL_FAILS: &str = "Buyers get no tickets by email, because the mail server is unreachable or rejects the shop. \
     Correct the cause that the log of the notifications service names, and the waiting emails are sent.";
 
 /// Something that a service needs.
@@ -70,7 +70,9 @@ pub(super) async fn check(app: &App) {
         app.observe(kind, REPORT_DELAY, app.monitor.fails(dependency).then(|| message.into()));
     }
     let unreachable = app.monitor.fails(Dependency::Nats).then_some("a service cannot reach the broker. Start NATS");
-    let cause = relay_failure(app, &deployment, emitted).filter(|_| leads).or(unreachable);
+    // A relay needs a quorum too, and one outage is one problem.
+    let relays = leads && app.node.readiness().commits;
+    let cause = relay_failure(app, &deployment, emitted).filter(|_| relays).or(unreachable);
     let message = cause.map(|cause| format!("Buyers get no tickets by email, because {cause}."));
     app.observe(ProblemKind::BrokerFails, REPORT_DELAY, message);
 }

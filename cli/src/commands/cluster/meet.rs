@@ -69,7 +69,11 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
             Ok(plan) if show::has_quorum(&plan) => {
                 match args.reach.json {
                     true => say!("{}", json!({ "nodes": all.nodes, "cluster": plan })),
-                    false => say!("{}\n{}", show::members(&plan), show::outlook(&plan, &Default::default())),
+                    false => say!(
+                        "{}\n{}",
+                        show::members(&plan),
+                        show::outlook(&plan, &Default::default(), &Default::default())
+                    ),
                 }
                 return Ok(());
             }
@@ -80,7 +84,7 @@ pub async fn run(args: &MeetArgs) -> Result<(), Failure> {
                 return Err(Failure::coded(
                     Exit::Unreachable,
                     ErrorCode::NoQuorum,
-                    show::outlook(&plan, &Default::default()),
+                    show::outlook(&plan, &Default::default(), &Default::default()),
                 ));
             }
             _ => tokio::time::sleep(POLL_INTERVAL).await,

@@ -8,6 +8,7 @@
 
 mod catch_up;
 mod claim_token;
+mod cut_off;
 mod emptied;
 mod follow;
 mod init;
@@ -18,7 +19,7 @@ mod node_name;
 mod raise;
 mod recover;
 mod rejoin;
-mod show;
+pub(super) mod show;
 mod status;
 mod token;
 

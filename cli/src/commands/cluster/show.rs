@@ -7,6 +7,7 @@ use holdfast_raft::membership_plan::{Change, MemberState, Plan, Side};
 use holdfast_raft::node::Problem;
 use holdfast_raft::types::Intent;
 
+use super::cut_off::CutOff;
 use super::emptied::Emptied;
 
 /// Returns a table of the members and their state.
@@ -72,12 +73,16 @@ pub fn has_quorum(plan: &Plan) -> bool {
 }
 
 /// Describes the effect of the next failure, or of the last one.
-pub fn outlook(plan: &Plan, emptied: &Emptied) -> String {
+pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
     let (live, voters) = voters(plan);
     let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
     let mut stopped: BTreeSet<u64> = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
-    stopped.retain(|node_id| !emptied.contains_key(node_id));
+    stopped.retain(|node_id| !emptied.contains_key(node_id) && !cut_off.contains_key(node_id));
+    let links: String = cut_off.iter().map(|(node_id, via)| link_advice(*node_id, *via)).collect();
     let (away, of) = (nodes(&stopped), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
+    if !has_quorum(plan) && stopped.is_empty() && !cut_off.is_empty() {
+        return format!("NO QUORUM: {of} respond, and nothing can be changed.{links}");
+    }
     if !has_quorum(plan) && stopped.is_empty() && !emptied.is_empty() {
         return format!(
             "NO QUORUM: {of} respond, and the others have lost their data: see `holdfast cluster recover`."
@@ -85,7 +90,7 @@ pub fn outlook(plan: &Plan, emptied: &Emptied) -> String {
     }
     if !has_quorum(plan) {
         return format!(
-            "NO QUORUM: {of} respond, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`."
+            "NO QUORUM: {of} respond, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`.{links}"
         );
     }
     let mut sentence = match plan.before.faults_tolerated_now {
@@ -108,7 +113,13 @@ pub fn outlook(plan: &Plan, emptied: &Emptied) -> String {
              `holdfast cluster add {address} --in-place-of {node_id}`."
         );
     }
-    sentence
+    sentence + &links
+}
+
+/// Returns the advice for a voter that runs, and that the leader does not reach. The voter `via` does.
+fn link_advice(node_id: u64, via: Option<u64>) -> String {
+    let transfer = via.map(|via| format!(", or run `holdfast cluster transfer {via}`")).unwrap_or_default();
+    format!(" Node {node_id} runs: repair its link to the leader{transfer}.")
 }
 
 /// Prints a plan.
@@ -190,9 +201,20 @@ mod tests {
             (5, 5, "The next 2 failures would change nothing."),
             (5, 4, "the next one would stop all changes. Start node 5 again."),
         ] {
-            let sentence = outlook(&cluster(voters, live), &Emptied::new());
+            let sentence = outlook(&cluster(voters, live), &Emptied::new(), &CutOff::new());
             assert!(sentence.contains(words), "{live} of {voters}: {sentence}");
             assert!(!sentence.contains('9'), "a learner does not count: {sentence}");
+        }
+    }
+
+    #[test]
+    fn a_voter_that_runs_needs_its_link_and_no_start() {
+        for (voters, via, advice) in [
+            (3, Some(2), "respond. Node 3 runs: repair its link to the leader, or run `holdfast cluster transfer 2`."),
+            (2, None, "nothing can be changed. Node 2 runs: repair its link to the leader."),
+        ] {
+            let sentence = outlook(&cluster(voters, voters - 1), &Emptied::new(), &[(voters, via)].into());
+            assert!(sentence.ends_with(advice), "{sentence}");
         }
     }
 }

@@ -7,10 +7,10 @@ use holdfast_raft::membership_plan::Plan;
 use holdfast_raft::node::{Health, Problem};
 use serde_json::{Value, json};
 
-use super::emptied;
 use super::leader::planned;
-use super::{leaderless, show};
+use super::{cut_off, emptied, leaderless, show};
 use crate::failure::{ErrorCode, Exit, Failure};
+use crate::node::operator::HealthView;
 use crate::operator_client::{OperatorArgs, Operators};
 
 /// Timeout for a node to collect the problems of the members.
@@ -57,7 +57,10 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
 /// Returns the effect of the next failure and what to do, or why nobody can tell.
 pub async fn outlook(reach: &OperatorArgs, standing: &Result<Plan, Failure>) -> String {
     match standing {
-        Ok(plan) => show::outlook(plan, &emptied::find(reach, plan).await),
+        Ok(plan) => {
+            let (emptied, cut_off) = tokio::join!(emptied::find(reach, plan), cut_off::find(reach, plan));
+            show::outlook(plan, &emptied, &cut_off)
+        }
         Err(failure) => failure.message.clone(),
     }
 }
@@ -74,9 +77,10 @@ pub async fn standing(reach: &OperatorArgs) -> Result<Plan, Failure> {
 /// Returns the problems that any of the nodes reports, each once. Nodes of an older build report none.
 pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
-    let query = |address| operators.request_at::<Health>(address, "/cluster/health?all", None::<&Value>);
+    let query = |address| operators.request_at::<HealthView>(address, "/cluster/health?all", None::<&Value>);
     let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
-    let mut problems: Vec<Problem> = reports.into_iter().flatten().flat_map(|health| health.problems).collect();
+    let mut problems: Vec<Problem> =
+        reports.into_iter().flatten().flat_map(|view| Health::from(view).problems).collect();
     problems.sort_by_key(|problem| (problem.node_id, problem.kind));
     problems.dedup_by_key(|problem| (problem.node_id, problem.kind));
     problems

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::finding::Finding;
 use crate::failure::Exit;
+use crate::node::operator::HealthView;
 use crate::node::reachable;
 use crate::node::settings::Resolved;
 use crate::operator_client::Operators;
@@ -36,9 +37,11 @@ pub async fn check(settings: &Resolved, runs: bool) -> Vec<Finding> {
 async fn of_running_node(operators: &Operators, address: &str) -> (Vec<(String, u64)>, Vec<Finding>) {
     let mut health = Health::default();
     for _ in 0..SAMPLES {
-        let Ok(sample) = operators.request_at::<Health>(address, "/cluster/health?all", None::<&Value>).await else {
+        let Ok(sample) = operators.request_at::<HealthView>(address, "/cluster/health?all", None::<&Value>).await
+        else {
             break;
         };
+        let sample = Health::from(sample);
         for (id, ms) in sample.round_trip_ms {
             health.round_trip_ms.entry(id).and_modify(|shortest| *shortest = ms.min(*shortest)).or_insert(ms);
         }

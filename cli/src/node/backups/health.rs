@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use holdfast_raft::archive::ArchiveStatus;
+use holdfast_raft::archive::{ArchiveStatus, Behind, FollowerCheck};
 use holdfast_raft::node::{Node, ProblemKind};
 
+use super::client::StoreClient;
+use super::job::Schedule;
 use super::steps::Survey;
 use crate::backup::catalog::time;
 use crate::failure::Failure;
@@ -18,8 +20,12 @@ const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
 const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
 /// The log archive is a problem if it is behind by this much more than its interval.
 const LAG_MAX: Duration = Duration::from_secs(10);
+/// The interval at which a follower checks that its store gets the writes. It allows for one more, and for an election.
+const FOLLOWER_INTERVAL: Duration = Duration::from_secs(10);
+/// Without a log archive, a follower gives a backup that is due this long.
+const BACKUP_MAX: Duration = Duration::from_secs(600);
 
-/// The reasons why no backups are made, the most informative first, and the lag of the archive.
+/// The reasons why no backups are made, the most informative first, and why the store is behind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Cause {
     Store,
@@ -27,6 +33,7 @@ pub enum Cause {
     Slow,
     Prune,
     Archive,
+    Leader,
 }
 
 /// The health of one node's backups. Clones share it.
@@ -49,7 +56,8 @@ impl Health {
             None => causes.remove(&cause),
         };
         let of_backups = causes.range(..Cause::Archive).next().map(|(_, message)| message);
-        let reported = of_backups.into_iter().chain(causes.get(&Cause::Archive)).cloned();
+        let reported =
+            of_backups.into_iter().chain(causes.range(Cause::Archive..).map(|(_, message)| message)).cloned();
         let reported = reported.reduce(|first, next| format!("{first}; {next}"));
         let reported = reported.map(|it| {
             format!(
@@ -143,6 +151,21 @@ impl Health {
         }
     }
 
+    /// Reports a store that does not get the cluster's writes while this node follows.
+    pub async fn watch_as_follower(self, store: StoreClient, schedule: Schedule) {
+        let interval = schedule.archive_interval.unwrap_or(schedule.interval * 2 + BACKUP_MAX);
+        let mut check = FollowerCheck::new(self.node.clone(), interval + LAG_MAX + FOLLOWER_INTERVAL);
+        loop {
+            // The survey reports a store that cannot be read.
+            let message = check.run(&store).await.ok().flatten().map(|behind| lacking(&schedule.to, behind));
+            if let Some(message) = message.as_ref().filter(|_| !self.has_failed(Cause::Leader)) {
+                tracing::warn!("{message}");
+            }
+            self.set(Cause::Leader, message);
+            tokio::time::sleep(FOLLOWER_INTERVAL).await;
+        }
+    }
+
     /// Runs `work` as the running backup, and warns while it takes longer than the `interval` between two.
     pub async fn running(&self, interval: Duration, work: impl Future<Output = ()>) {
         let (began, mut warn_after) = (Instant::now(), interval);
@@ -161,6 +184,16 @@ impl Health {
         metrics::gauge!("holdfast_backup_running_seconds").set(0.0);
         self.set(Cause::Slow, None);
     }
+}
+
+/// Describes a follower's store that is behind, and the leader's setting that causes it.
+fn lacking(place: &str, Behind { lag, leader, leader_has_store }: Behind) -> String {
+    let cause = match leader_has_store {
+        Some(false) => "has no --backup-to",
+        Some(true) => "cannot write there, or its --backup-to is another store, as a local directory is",
+        None => "cannot write there, or its --backup-to is missing or another store",
+    };
+    format!("{place} lacks the sales of at least {} s, because the leader, node {leader}, {cause}", lag.as_secs())
 }
 
 /// Describes the other running clusters in the store, if there are any.

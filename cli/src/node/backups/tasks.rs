@@ -1,4 +1,4 @@
-//! The tasks of a node that has a backup store: the schedule of backups, the log archive, and the watch over its lag.
+//! The tasks of a node that has a backup store: the schedule of backups, the log archive, and the watches over its lag.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -53,6 +53,7 @@ impl Backups {
             archiver.spawn(uploads.run(interval, async move { _ = stopped.await }));
             others.spawn(health.clone().watch_archive(archive.clone(), interval));
         }
+        others.spawn(health.clone().watch_as_follower(store.another(ARCHIVE_TIMEOUT), schedule.clone()));
         others.spawn(guard.clone().check_with_first_quorum());
         others.spawn(job::run(
             node,

@@ -13,6 +13,7 @@ mod backup;
 mod claim;
 mod error_response;
 mod events;
+mod health;
 mod inspect;
 mod join;
 mod members;
@@ -31,6 +32,7 @@ pub use backup::backup_routes;
 pub use claim::ClaimTokenView;
 pub(crate) use error_response::retry_after;
 pub use events::relay_routes;
+pub use health::HealthView;
 pub use inspect::{AuditPage, ScanView};
 pub use join::request_join;
 pub use members::{Asked, Drain, Draining};
@@ -45,12 +47,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::extract::rejection::JsonRejection;
-use axum::extract::{DefaultBodyLimit, RawQuery, State};
+use axum::extract::{DefaultBodyLimit, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use holdfast_ledger::entities::Operation;
-use holdfast_raft::node::{Health, JoinRequest, Node, ProblemKind};
+use holdfast_raft::node::{JoinRequest, Node, ProblemKind};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 
@@ -71,7 +73,8 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
     let book = sandbox.map(sandbox_server::book);
     Router::new()
         .route("/cluster/status", get(status))
-        .route("/cluster/health", get(health))
+        .route("/cluster/health", get(health::show))
+        .route("/cluster/reach/{id}", get(health::reach))
         .route("/cluster/join", post(join))
         .route("/cluster/addresses", post(addresses::learn))
         .route("/cluster/claim-token", post(claim::give))
@@ -100,14 +103,6 @@ async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>
     let peer_addr = Some(node.advertised_addr().to_string());
     let second_cluster = node.problems().iter().any(|problem| problem.kind == ProblemKind::SecondCluster);
     Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, ..status })
-}
-
-/// `GET /cluster/health`: the members' problems, and the round trip to each. Older commands drop a response with a kind
-/// that they do not know, so the later kinds need `?all`.
-async fn health(State(node): State<Node>, RawQuery(query): RawQuery) -> Json<Health> {
-    let mut health = node.health().await;
-    health.problems.retain(|problem| query.as_deref() == Some("all") || problem.kind <= ProblemKind::LAST_OF_VERSION_7);
-    Json(health)
 }
 
 async fn join(
