@@ -82,6 +82,17 @@ fn unparsed(error: serde_json::Error) -> PageError {
     PageError::ours()
 }
 
+/// Logs why a page lacks a part. An overloaded node, an ended session and an older cluster would repeat the line for
+/// every page, so only faults are warnings.
+fn omitted(path: &str, error: &PageError) {
+    let (status, code) = (error.status.as_u16(), error.code());
+    if error.status.is_server_error() && !error.is_unavailable() {
+        tracing::warn!(path, status, code, "a page is shown without a part that could not be read");
+    } else {
+        tracing::debug!(path, status, code, "a page is shown without a part that could not be read");
+    }
+}
+
 /// Rows of one page, where a list is read whole.
 const ROWS: &str = "100";
 
@@ -286,6 +297,12 @@ impl<'a> ApiCall<'a> {
     /// Sends the request and parses the body.
     pub async fn json<T: DeserializeOwned>(self) -> Result<T, PageError> {
         self.send().await?.json()
+    }
+
+    /// Reads something that a page works without. A failure is logged, and gives the default.
+    pub async fn json_or_default<T: DeserializeOwned + Default>(self) -> T {
+        let path = self.path.clone();
+        self.json().await.inspect_err(|error| omitted(&path, error)).unwrap_or_default()
     }
 }
 

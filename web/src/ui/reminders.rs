@@ -97,9 +97,8 @@ impl Reminders {
     pub async fn read(api: &Api, can_wait: bool, shows: Arc<[NextShow]>, now_ms: u64) -> Reminders {
         // A turn moves from a waiting list to an order. Read in this order, it is never missed.
         let parties = if can_wait { Waiting::all(api).await } else { Vec::new() };
-        let orders: Vec<Order> = api.get(ORDERS).uncounted().json().await.unwrap_or_default();
-        let places: Vec<Place> =
-            if can_wait { api.get(LINES).uncounted().json().await.unwrap_or_default() } else { Vec::new() };
+        let orders: Vec<Order> = api.get(ORDERS).uncounted().json_or_default().await;
+        let places: Vec<Place> = if can_wait { api.get(LINES).uncounted().json_or_default().await } else { Vec::new() };
         let mut all: Vec<Reminder> = orders.iter().filter_map(Reminder::of_order).collect();
         all.extend(places.iter().filter_map(Reminder::of_place).chain(parties.into_iter().map(Reminder::of_party)));
         all.sort_by_key(|reminder| (!reminder.is_due, reminder.left_s.unwrap_or(u64::MAX)));
