@@ -99,6 +99,18 @@ impl Browser {
         (browser, email)
     }
 
+    /// Creates a user with the sign-up form, and also signs them in to a client of the API.
+    pub async fn with_client() -> (Browser, Client) {
+        Browser::with_client_at(SHARED_URL).await
+    }
+
+    pub async fn with_client_at(url: &str) -> (Browser, Client) {
+        let (browser, email) = Browser::signed_up_at(url).await;
+        let mut client = Client::anonymous(url);
+        client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+        (browser, client)
+    }
+
     /// Signs in to an account with the form.
     pub async fn signed_in_at(url: &str, email: &str) -> Browser {
         let browser = Browser::at(url);

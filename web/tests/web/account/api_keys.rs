@@ -1,7 +1,6 @@
 //! API keys on the account page.
 
-use holdfast_testkit::client::{Client, PASSWORD};
-use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::client::PASSWORD;
 use serde_json::json;
 
 use crate::browser::Browser;
@@ -10,9 +9,7 @@ const KEYS: &str = "/api/users/me/keys";
 
 #[tokio::test(start_paused = true)]
 async fn keys_are_created_and_revoked_on_the_account_page() {
-    let (browser, email) = Browser::signed_up().await;
-    let mut user = Client::anonymous(SHARED_URL);
-    user.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+    let (browser, mut user) = Browser::with_client().await;
     user.until(KEYS, |response| response.status == 200).await;
     let nothing =
         browser.submit("/account", "/account/keys", &[("name", "Box office"), ("password", PASSWORD)]).await.is(400);

@@ -2,22 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::Client;
 use holdfast_testkit::gates::{Gate, buy, person, show_at, tonight};
-use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::shows::{START, all_pages, each};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
 
 const GREEN: &str = "gate-result full good";
-
-/// Returns one seller's browser, and their client of the API.
-async fn seller() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    (browser, client)
-}
 
 fn code(ticket: &Value) -> &str {
     ticket["code"].as_str().unwrap()
@@ -44,7 +36,7 @@ async fn staff_type_a_code_undo_it_and_let_in_a_guest_by_name() {
 
 #[tokio::test(start_paused = true)]
 async fn the_seller_adds_and_revokes_a_gate() {
-    let (browser, client) = seller().await;
+    let (browser, client) = Browser::with_client().await;
     let show = show_at(&client, START, 0).await;
     let ticket = buy(&show, &Client::new().await, 1).await.remove(0);
     let page = format!("/sell/shows/{}/gates", show.id);
@@ -66,7 +58,7 @@ async fn the_seller_adds_and_revokes_a_gate() {
 #[tokio::test(start_paused = true)]
 async fn the_lists_and_the_file_have_every_guest_beyond_one_response() {
     const ORDERS: usize = 101;
-    let (browser, client) = seller().await;
+    let (browser, client) = Browser::with_client().await;
     let (show, crowd) = (show_at(&client, &tonight(), 0).await, Client::new().await);
     for _ in 0..ORDERS {
         show.order(&crowd, json!({"quantity": 10})).await.is(201);
@@ -94,7 +86,7 @@ async fn the_lists_and_the_file_have_every_guest_beyond_one_response() {
 #[tokio::test(start_paused = true)]
 async fn a_seller_with_two_shows_tonight_names_one_before_a_scan_admits() {
     const VERDICT_GREEN: &str = "class=\"verdict good\"";
-    let ((browser, client), buyer) = (seller().await, Client::new().await);
+    let ((browser, client), buyer) = (Browser::with_client().await, Client::new().await);
     let (early, late) = (show_at(&client, &tonight(), 0).await, show_at(&client, &tonight(), 0).await);
     let ticket = buy(&late, &buyer, 1).await.remove(0);
     let scan =

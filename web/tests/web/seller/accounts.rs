@@ -1,19 +1,11 @@
 //! Receipts as pages and PDFs, the accountant's file, Sales after a move and a resale, and organisers' webhooks.
 
-use holdfast_testkit::client::{Client, PASSWORD};
-use holdfast_testkit::network::SHARED_URL;
+use holdfast_testkit::client::Client;
 use holdfast_testkit::refunds::capture;
 use holdfast_testkit::shows::Show;
 use serde_json::json;
 
 use crate::browser::Browser;
-
-/// One account, in a browser and as a program.
-async fn person() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    (browser, client)
-}
 
 /// Publishes a show with two tax rates, whose organiser has a profile. Returns it with its categories.
 async fn taxed_show(organiser: &mut Client, name: &str) -> (Show, [String; 2]) {
@@ -31,7 +23,7 @@ async fn taxed_show(organiser: &mut Client, name: &str) -> (Show, [String; 2]) {
 
 #[tokio::test(start_paused = true)]
 async fn a_receipt_with_two_rates_is_on_the_order_as_a_page_and_as_a_pdf() {
-    let ((staff, mut organiser), (browser, mut buyer)) = (person().await, person().await);
+    let ((staff, mut organiser), (browser, mut buyer)) = (Browser::with_client().await, Browser::with_client().await);
     let (show, [floor, dinner]) = taxed_show(&mut organiser, "Two Rates").await;
     let parties = json!([{"categoryId": floor, "quantity": 1}, {"categoryId": dinner, "quantity": 1}]);
     let order = show.order(&buyer, json!({ "parties": parties })).await.is(201).id();
@@ -53,7 +45,7 @@ async fn a_receipt_with_two_rates_is_on_the_order_as_a_page_and_as_a_pdf() {
 #[tokio::test(start_paused = true)]
 async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
     let ((browser, mut organiser), mut reseller, mut buyer) =
-        (person().await, Client::new().await, Client::new().await);
+        (Browser::with_client().await, Client::new().await, Client::new().await);
     let (mut show, [floor, _]) = taxed_show(&mut organiser, "=Moved Night").await;
     let order = show.order(&reseller, json!({"categoryId": floor, "quantity": 2})).await.is(201).body;
     capture(&mut reseller, order["id"].as_str().unwrap()).await;
@@ -113,7 +105,7 @@ async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
 #[tokio::test(start_paused = true)]
 async fn an_organiser_adds_and_removes_a_webhook() {
     const PAGE: &str = "/sell/webhooks";
-    let (browser, mut organiser) = person().await;
+    let (browser, mut organiser) = Browser::with_client().await;
     let url = format!("https://{}.example/", organiser.user_id().await);
     let payments = [("url", url.as_str()), ("eventTypes", "payment:created")];
     browser.submit(PAGE, PAGE, &payments).await.is(400).has("and not payment:created");
@@ -127,7 +119,7 @@ async fn an_organiser_adds_and_removes_a_webhook() {
 
 #[tokio::test(start_paused = true)]
 async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
-    let (browser, mut organiser) = person().await;
+    let (browser, mut organiser) = Browser::with_client().await;
     let (mut show, _) = taxed_show(&mut organiser, "School Play").await;
     let page = format!("/sell/shows/{}", show.id);
     browser.get(&page).await.has("your receipts need your address.");
@@ -148,7 +140,8 @@ async fn receipts_name_an_invoices_customer_and_the_reason_for_no_tax() {
 
 #[tokio::test(start_paused = true)]
 async fn a_resold_ticket_keeps_the_name_of_its_price() {
-    let ((_, mut organiser), mut reseller, mut buyer) = (person().await, Client::new().await, Client::new().await);
+    let ((_, mut organiser), mut reseller, mut buyer) =
+        (Browser::with_client().await, Client::new().await, Client::new().await);
     let (show, [floor, _]) = taxed_show(&mut organiser, "Reduced Night").await;
     let order = show
         .order(&reseller, json!({"categoryId": floor, "quantity": 1, "priceNames": ["-Reduced"]}))
@@ -165,7 +158,7 @@ async fn a_resold_ticket_keeps_the_name_of_its_price() {
 
 #[tokio::test(start_paused = true)]
 async fn one_show_abroad_does_not_change_the_zone_of_the_accounts() {
-    let (browser, organiser) = person().await;
+    let (browser, organiser) = Browser::with_client().await;
     for zone in ["Europe/Zurich", "Asia/Tokyo"] {
         let mut show = Show::draft(&organiser, json!({"name": zone, "timeZone": zone})).await;
         let floor = show.category(json!({"name": "Floor", "price": 5, "capacity": 9})).await;

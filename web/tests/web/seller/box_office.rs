@@ -1,9 +1,8 @@
 //! The box office's pages without JavaScript, and what they change for buyers and at the door.
 
 use holdfast_ledger::entities::Policy;
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::Client;
 use holdfast_testkit::gates::{Gate, person, tonight};
-use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::refunds::capture;
 use holdfast_testkit::shows::{Show, each, segment};
 use holdfast_testkit::world::World;
@@ -22,8 +21,7 @@ struct Theatre {
 
 impl Theatre {
     async fn open() -> Theatre {
-        let ((organiser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
-        client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+        let (organiser, client) = Browser::with_client().await;
         let mut show = Show::draft(&client, json!({"startsAt": tonight(), "asksName": true})).await;
         let prices =
             json!([{"name": "Child", "price": 10}, {"name": "Early", "price": 5, "until": "2020-01-01T00:00:00Z"}]);
@@ -190,9 +188,7 @@ async fn a_declined_card_leaves_the_name_in_the_form() {
 #[tokio::test(start_paused = true)]
 async fn the_checkout_asks_for_a_name_and_the_door_says_each_fact_once() {
     let mut theatre = Theatre::open().await;
-    let (buyer, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(SHARED_URL);
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+    let (buyer, mut client) = Browser::with_client().await;
     let here = format!("/orders/{}", client.order(&theatre.seats[0]).await);
     let pay = async |name: &str, token: &str| {
         buyer.submit(&here, &format!("{here}/pay"), &[("name", name), ("token", token)]).await

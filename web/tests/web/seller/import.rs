@@ -1,6 +1,6 @@
 //! The import pages, and the route for seating plans that one of them uses.
 
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::Client;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
@@ -31,14 +31,6 @@ async fn categories(organiser: &mut Client, show: &str) -> Vec<Value> {
     let show = organiser.get(&format!("/api/shows/{show}")).await.is(200).body;
     let all = show["categories"].as_array().cloned().unwrap_or_default();
     all.iter().map(|category| json!([category["name"], category["free"]])).collect()
-}
-
-/// Returns a new account in a browser and in a client of the API.
-async fn organiser() -> (Browser, Client) {
-    let (browser, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(&browser.url);
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    (browser, client)
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,7 +86,7 @@ async fn a_plan_with_a_fault_names_the_line_and_changes_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn a_plan_is_copied_to_a_further_date_with_its_categories() {
-    let (browser, mut organiser) = organiser().await;
+    let (browser, mut organiser) = Browser::with_client().await;
     let (first, second) = (draft(&mut organiser, 1).await, draft(&mut organiser, 2).await);
     organiser.post(&format!("/api/shows/{first}/plan"), json!({"text": HALL, "createCategories": true})).await.is(200);
     let standing = json!({"name": "Gallery", "price": 10, "capacity": 50});
@@ -119,7 +111,7 @@ async fn a_plan_is_copied_to_a_further_date_with_its_categories() {
 
 #[tokio::test(start_paused = true)]
 async fn the_plan_page_asks_about_ambiguous_numbering() {
-    let (browser, mut organiser) = organiser().await;
+    let (browser, mut organiser) = Browser::with_client().await;
     let show = draft(&mut organiser, 1).await;
     let page = format!("/sell/shows/{show}/plan");
     let wrong = browser.upload(&page, b"row,seat,category\nA,1,<b>\n").await.is(400);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::Start;
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::Client;
 use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::old_cluster::start;
@@ -41,9 +41,7 @@ fn drawn(page: &Page) -> String {
 
 /// Returns a draft of a new account, and that account's browser.
 async fn draft(url: &str) -> (Browser, Show) {
-    let (browser, email) = Browser::signed_up_at(url).await;
-    let mut client = Client::anonymous(url);
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+    let (browser, client) = Browser::with_client_at(url).await;
     (browser, Show::draft(&client, json!({})).await)
 }
 

@@ -47,12 +47,8 @@ async fn totals_and_file_have_all_of_5_100_sales() {
 
     let policy = Policy { tickets_per_order_max: 100, locks_per_user_max: 100, ..Policy::default() };
     let world = World::new(policy).await;
-    let (page, email) = Browser::signed_up_at(&world.url).await;
-    let (mut seller, mut buyer) = (Client::anonymous(&world.url), Client::signed_up(&world.url).await);
-    seller
-        .post("/api/users/signin", json!({ "email": email, "password": holdfast_testkit::client::PASSWORD }))
-        .await
-        .is(200);
+    let (page, mut seller) = Browser::with_client_at(&world.url).await;
+    let mut buyer = Client::signed_up(&world.url).await;
     for _ in 0..51 {
         let made = seller.post("/api/tickets/bulk", json!(vec![json!({ "title": "x", "price": 2 }); 100])).await;
         let wanted: Vec<Value> =

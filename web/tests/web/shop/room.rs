@@ -1,7 +1,7 @@
 //! The room's pages without JavaScript.
 
 use holdfast_api::{App, Quota, RateLimits, Settings, SigningKey};
-use holdfast_testkit::client::{Client, PASSWORD};
+use holdfast_testkit::client::Client;
 use holdfast_testkit::network;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::old_cluster::at_version;
@@ -122,9 +122,7 @@ async fn a_new_show_has_links_and_the_price_of_an_ordinary_seat() {
 
 #[tokio::test(start_paused = true)]
 async fn organisers_and_operators_set_up_and_watch_rooms() {
-    let (organiser, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(SHARED_URL);
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
+    let (organiser, mut client) = Browser::with_client().await;
     let mut show = Show::draft(&client, json!({})).await;
     show.publish().await;
     let here = format!("/sell/shows/{}/room", show.id);

@@ -71,12 +71,7 @@ async fn a_poll_has_one_character_for_each_seat_of_the_page() {
 
 #[tokio::test(start_paused = true)]
 async fn only_its_organiser_sees_the_map_of_a_draft() {
-    let (organiser, email) = Browser::signed_up().await;
-    let mut client = Client::anonymous(&organiser.url);
-    client
-        .post("/api/users/signin", json!({"email": email, "password": holdfast_testkit::client::PASSWORD}))
-        .await
-        .is(200);
+    let (organiser, client) = Browser::with_client().await;
     let mut show = Show::draft(&client, json!({})).await;
     for (name, row) in [("Stalls", "A"), ("Side, restricted view", "B"), ("Wheelchair space", "C")] {
         let category = show.category(json!({"name": name, "price": 20})).await;

@@ -2,7 +2,7 @@
 
 use holdfast_ledger::command::Service;
 use holdfast_services::key::ServiceKey;
-use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_testkit::client::{Client, new_email};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::shows::{Show, segment};
@@ -10,13 +10,6 @@ use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
-
-/// One account, in a browser and as a program.
-async fn person() -> (Browser, Client) {
-    let ((browser, email), mut client) = (Browser::signed_up().await, Client::anonymous(SHARED_URL));
-    client.post("/api/users/signin", json!({"email": email, "password": PASSWORD})).await.is(200);
-    (browser, client)
-}
 
 async fn notifications() -> Client {
     let (world, key) = (World::shared().await, ServiceKey::from_seed(Service::Notifications, &[42; 32]));
@@ -67,7 +60,7 @@ fn in_hours(hours: u64) -> String {
 
 #[tokio::test(start_paused = true)]
 async fn the_ticket_opens_with_its_code_and_every_address_leads_to_it() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let mut bought = Purchase::of(&mut buyer, 2, json!({"name": "שלום <b>"})).await;
     let (here, order) = (bought.page(), bought.order.clone());
     browser.get("/my/tickets").await.is(200).has(&format!("class=\"show-row\" href=\"{here}\"")).has("2 tickets");
@@ -97,7 +90,7 @@ async fn the_ticket_opens_with_its_code_and_every_address_leads_to_it() {
 
 #[tokio::test(start_paused = true)]
 async fn many_tickets_of_one_show_have_several_pages() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let mut show = Show::draft(&Client::new().await, json!({"ticketsPerBuyerMax": 30})).await;
     show.category(json!({"name": "Standing", "price": 20, "capacity": 21})).await;
     show.publish().await;
@@ -112,7 +105,7 @@ async fn many_tickets_of_one_show_have_several_pages() {
 
 #[tokio::test(start_paused = true)]
 async fn every_page_leads_to_the_ticket_on_the_day_of_its_show_only() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let later = Purchase::of(&mut buyer, 1, json!({ "startsAt": in_hours(72) })).await;
     browser.get("/verify").await.is(200).has_not("class=\"today\"");
     let tonight = Purchase::of(&mut buyer, 2, json!({ "startsAt": in_hours(2) })).await;
@@ -145,7 +138,8 @@ async fn the_page_of_a_guests_order_has_the_bars_of_all_their_orders() {
 
 #[tokio::test(start_paused = true)]
 async fn pages_and_emails_have_the_code_of_the_holder_only() {
-    let ((payer_pages, mut payer), (friend_pages, mut friend)) = (person().await, person().await);
+    let ((payer_pages, mut payer), (friend_pages, mut friend)) =
+        (Browser::with_client().await, Browser::with_client().await);
     let bought = Purchase::of(&mut payer, 2, json!({})).await;
     let (service, ids) = (notifications().await, format!("{},{}", bought.ticket(0), bought.ticket(1)));
     let emailed = async |holder: &mut Client| {
@@ -177,7 +171,7 @@ async fn pages_and_emails_have_the_code_of_the_holder_only() {
 
 #[tokio::test(start_paused = true)]
 async fn the_calendar_entries_of_page_and_email_agree_and_follow_a_move() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let mut bought = Purchase::of(&mut buyer, 1, json!({})).await;
     let (service, here) = (notifications().await, bought.page());
     let path = format!("/api/services/users/{}/tickets?ids={}", buyer.user_id().await, bought.ticket(0));
@@ -197,7 +191,7 @@ async fn the_calendar_entries_of_page_and_email_agree_and_follow_a_move() {
 
 #[tokio::test(start_paused = true)]
 async fn a_cancelled_show_has_no_code_and_says_so() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let mut bought = Purchase::of(&mut buyer, 1, json!({})).await;
     bought.show.send("POST", "/cancel", Value::Null).await.is(202);
     browser.get(&bought.page()).await.is(404).has("This event is cancelled").has_not("class=\"qr\"");
@@ -207,7 +201,7 @@ async fn a_cancelled_show_has_no_code_and_says_so() {
 
 #[tokio::test(start_paused = true)]
 async fn the_receipt_names_the_seller_and_the_refund() {
-    let (browser, mut buyer) = person().await;
+    let (browser, mut buyer) = Browser::with_client().await;
     let bought = Purchase::of(&mut buyer, 2, json!({"organiserName": "Riverside Players"})).await;
     let (order, receipt) = (format!("/api/orders/{}", bought.order), format!("/orders/{}/receipt", bought.order));
     browser.get(&format!("/orders/{}", bought.order)).await.is(200).has(&format!("href=\"{receipt}\""));
@@ -224,7 +218,7 @@ async fn the_receipt_names_the_seller_and_the_refund() {
 
 #[tokio::test(start_paused = true)]
 async fn a_seller_chooses_one_summary_a_day() {
-    let ((browser, mut seller), mut service) = (person().await, notifications().await);
+    let ((browser, mut seller), mut service) = (Browser::with_client().await, notifications().await);
     let user = format!("/api/services/users/{}", seller.user_id().await);
     let choose = async |choice| browser.submit("/account/emails", "/account/emails/save", &[("sales", choice)]).await;
     assert!(service.get(&format!("{user}/contact")).await.is(200).body["salesSummarySince"].is_null());
@@ -245,7 +239,7 @@ async fn a_seller_chooses_one_summary_a_day() {
 async fn one_stream_tells_every_page_of_a_turn() {
     let (show, mut holder) = (Show::standing(SHARED_URL, 20, 1).await, Client::new().await);
     let order = show.order(&holder, json!({"quantity": 1})).await.is(201).id();
-    let (browser, mut waiter) = person().await;
+    let (browser, mut waiter) = Browser::with_client().await;
     waiter.post(&show.path("/waiting-list"), json!({"quantity": 1})).await.is(201);
     browser.get("/verify").await.is(200).has("data-turn=\"1\"").has("Waiting for tickets to");
     browser.get(&format!("/shows/{}", show.id)).await.is(200).has("data-turn=\"1\"");
