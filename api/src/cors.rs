@@ -20,7 +20,7 @@ pub fn listed_origin(app: &App, parts: &Parts) -> Option<HeaderValue> {
     let path = parts.uri.path();
     let origin = parts.headers.get(header::ORIGIN)?;
     let is_open = path.starts_with("/api/") || path.starts_with("/.well-known/");
-    let is_listed = || app.settings.cors_origins.iter().any(|listed| origin.as_bytes() == listed.as_bytes());
+    let is_listed = || app.shop().cors_origins.iter().any(|listed| origin.as_bytes() == listed.as_bytes());
     (is_open && is_listed()).then(|| origin.clone())
 }
 

@@ -275,7 +275,7 @@ async fn run(app: &App, charged: Option<Client>, request: Request, next: Next) -
 fn complete(app: &App, headers: &mut HeaderMap, request_id: HeaderValue, origin: Option<HeaderValue>) {
     headers.insert(REQUEST_ID, request_id);
     secure(app, headers);
-    if !app.settings.cors_origins.is_empty() {
+    if !app.shop().cors_origins.is_empty() {
         headers.append(header::VARY, HeaderValue::from_static("Origin"));
     }
     if let Some(origin) = origin {

@@ -99,6 +99,11 @@ pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
     Feature::TaggedFields.enabled(command.properties().needs)
 }
 
+/// Without them, each node has only its own flags.
+pub fn has_shop_settings(version: Version) -> bool {
+    Feature::ShopSettings.enabled(version)
+}
+
 /// Without it, the ledger does not know which emails are done.
 pub fn has_consumer_progress(version: Version) -> bool {
     Feature::ConsumerProgress.enabled(version)

@@ -6,6 +6,7 @@
 //!
 //! This server sends nothing to the provider for it, and never receives a card number.
 
+use holdfast_ledger::entities::ShopSetting;
 use http::HeaderValue;
 
 /// The URL of Stripe's script, in the release of the API that the payments service uses
@@ -32,8 +33,7 @@ impl CardForm {
     /// # Errors
     /// An error is one line with the reason.
     pub fn new(key: &str, script: &str) -> Result<CardForm, String> {
-        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
-        if !key.starts_with("pk_") || key.len() > 256 || !key.bytes().all(is_plain) {
+        if !ShopSetting::PublishableKey.accepts(key) {
             // The value may be a secret key by mistake, so the message does not repeat it.
             return Err("not a publishable key: one begins with pk_".into());
         }

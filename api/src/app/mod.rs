@@ -23,6 +23,7 @@ pub mod route_rules;
 pub mod scans;
 pub mod sections;
 pub mod service_token;
+pub mod shop;
 pub mod signing_key;
 pub mod stream_slots;
 pub mod ticket_code;
@@ -36,7 +37,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, IdempotencyKey, Submitted};
-use holdfast_ledger::entities::{Session, SignedIn};
+use holdfast_ledger::entities::{Session, ShopSettings, SignedIn};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::storage::store::StoreError;
@@ -52,7 +53,6 @@ use tokio::time::{sleep, timeout};
 
 use self::address_locks::AddressLocks;
 use self::arrivals::Arrivals;
-use self::card_form::CardForm;
 use self::clock::{LedgerClock, WallClock};
 use self::ended_sales::EndedSales;
 use self::fair_share::FairShares;
@@ -86,8 +86,10 @@ const PROLONGED_MAX: usize = 64;
 /// The operator's settings. The defaults are for development on one machine.
 #[derive(Clone)]
 pub struct Settings {
-    /// The URL at which browsers reach this cluster, without a path. With `https`, cookies are `Secure`.
-    pub public_url: String,
+    /// The URL of this node. It is the public one if neither a flag nor the ledger has another.
+    pub own_url: String,
+    /// The values that apply on this node in place of the shop's. [`App::shop`] has the result.
+    pub flags: ShopSettings,
     /// The `iss` and `aud` of tokens.
     pub issuer: String,
     /// How long other services may trust a token offline, in seconds. This service checks the session, not the token's
@@ -99,43 +101,32 @@ pub struct Settings {
     pub trusted_proxies: TrustedProxies,
     /// How long `POST /api/payments` waits for the result before it returns 202.
     pub payment_wait: Duration,
-    /// Origins of other sites whose scripts may use the API with the caller's cookie, such as `https://shop.example`.
-    pub cors_origins: Vec<String>,
-    /// An email address, or the `https://` URL of a page, where buyers reach a person.
-    pub help_address: Option<String>,
-    /// The `https://` URL of the terms of sale.
-    pub terms_url: Option<String>,
-    /// The `https://` URL of the privacy notice.
-    pub privacy_url: Option<String>,
     /// `None` if this node has no schedule of backups.
     pub backups: Option<Arc<backup_status::BackupStatus>>,
     pub wall_clock: WallClock,
     /// The state of the event relay, for operators; `None` if this node relays to no broker.
     pub events: Option<Arc<Overview>>,
-    /// The provider's own card form, on the order's page; `None`: the sandbox's cards.
-    pub card_form: Option<CardForm>,
-    /// Whether tickets are paid by card with Stripe. Then a price that Stripe cannot charge is rejected.
+    /// The URL of the script of the provider's card form.
+    pub card_script: String,
+    /// Whether tickets are paid with Stripe even without a card form. Then a price that it cannot charge is rejected.
     pub charges_cards: bool,
 }
 
 impl Default for Settings {
     fn default() -> Settings {
         Settings {
-            public_url: "http://127.0.0.1:3000".into(),
+            own_url: "http://127.0.0.1:3000".into(),
+            flags: ShopSettings::default(),
             issuer: "holdfast".into(),
             token_ttl_s: 15 * 60,
             password_cost: PasswordCost::default(),
             rate_limits: RateLimits::default(),
             trusted_proxies: TrustedProxies::default(),
             payment_wait: Duration::from_secs(10),
-            cors_origins: Vec::new(),
-            help_address: None,
-            terms_url: None,
-            privacy_url: None,
             backups: None,
             wall_clock: clock::system(),
             events: None,
-            card_form: None,
+            card_script: card_form::STRIPE_SCRIPT.into(),
             charges_cards: false,
         }
     }
@@ -173,6 +164,7 @@ pub struct Shared {
     pub leader_contact: leader_contact::LeaderContact,
     /// Limits the refresh check of each session to once a minute.
     pub renewals: EachOnceAMinute,
+    current_shop: shop::CurrentShop,
     prolonging: Arc<Semaphore>,
     request_prefix: u32,
     requests: AtomicU64,
@@ -247,7 +239,7 @@ impl App {
     pub fn new(node: Node, signing_key: SigningKey, settings: Settings) -> App {
         let limiter = Arc::new(Limiter::new(settings.rate_limits.clone()));
         let priority = priority::Priority::default();
-        App(Arc::new(Shared {
+        let app = App(Arc::new(Shared {
             node,
             tokens: Tokens::new(signing_key, &settings.issuer),
             service_tokens: ServiceTokens::default(),
@@ -271,11 +263,14 @@ impl App {
             rooms: rooms::Rooms::default(),
             visitor_addresses: Default::default(),
             renewals: EachOnceAMinute::default(),
+            current_shop: shop::CurrentShop::new(&settings),
             settings,
             prolonging: Arc::new(Semaphore::new(PROLONGED_MAX)),
             request_prefix: rand::random(),
             requests: AtomicU64::new(0),
-        }))
+        }));
+        app.refresh_shop();
+        app
     }
 
     /// Returns a request id that no other request to this process has.
@@ -294,7 +289,7 @@ impl App {
 
     /// Returns whether cookies are for HTTPS only.
     pub fn is_https(&self) -> bool {
-        self.settings.public_url.starts_with("https://")
+        self.shop().public_url.starts_with("https://")
     }
 
     /// Returns the cluster's version, as far as this node knows.

@@ -86,13 +86,13 @@ pub async fn check(app: &App, identity: &Identity, headers: &HeaderMap, token: &
         true => Ok(()),
         // The browser has dropped the cookie, because it is for HTTPS only. No form can work at this address.
         false if nonce(app, headers).is_none() && is_elsewhere(app, headers) => {
-            let address = &app.settings.public_url;
+            let address = &app.shop().public_url;
             if REFUSED.is_due(app.now_s()) {
                 let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
                 tracing::warn!(
                     host,
                     public_url = address,
-                    "rejected a form: the client's host differs from --public-url"
+                    "rejected a form: the client's host differs from the public URL, which --public-url overrides"
                 );
             }
             Err(ApiError::forbidden("wrong_address", format!("This service is to be reached at {address}")))
@@ -118,20 +118,21 @@ pub fn same_site(app: &App, parts: &Parts) -> Result<(), ApiError> {
     };
     let origin = origin.to_str().unwrap_or_default();
     let host = host(&parts.headers, &parts.uri);
-    let is_ours = origin == app.settings.public_url.trim_end_matches('/')
+    let shop = app.shop();
+    let is_ours = origin == shop.public_url
         || origin.split_once("://").is_some_and(|(_, authority)| Some(authority) == host)
-        || app.settings.cors_origins.iter().any(|allowed| allowed == origin);
+        || shop.cors_origins.iter().any(|allowed| allowed == origin);
     if is_ours {
         return Ok(());
     }
     if REFUSED.is_due(app.now_s()) {
-        let (host, public_url) = (host.unwrap_or_default(), &app.settings.public_url);
+        let (host, public_url) = (host.unwrap_or_default(), &shop.public_url);
         tracing::warn!(
             origin,
             host,
             public_url,
             "rejected a cross-site write; if visitors reach this service at that origin, \
-             start the node with --public-url"
+             make it the public URL at /operator/settings, or start the node with --public-url"
         );
     }
     refused()
@@ -139,7 +140,8 @@ pub fn same_site(app: &App, parts: &Parts) -> Result<(), ApiError> {
 
 /// Returns whether the public URL is HTTPS and the browser used a different host.
 fn is_elsewhere(app: &App, headers: &HeaderMap) -> bool {
-    let own = app.settings.public_url.strip_prefix("https://").map(|own| own.trim_end_matches('/'));
+    let shop = app.shop();
+    let own = shop.public_url.strip_prefix("https://");
     let asked = headers.get(header::HOST).and_then(|host| host.to_str().ok());
     own.is_some_and(|own| asked.is_some_and(|asked| !asked.eq_ignore_ascii_case(own)))
 }

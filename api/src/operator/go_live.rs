@@ -32,11 +32,9 @@ fn test_email_view(test: TestEmail) -> TestEmailView {
 
 fn facts(app: &App, state: &Ledger) -> Result<GoLiveView, StoreError> {
     let settings = &app.settings;
-    let links = [
-        ("help-address", &settings.help_address),
-        ("terms-url", &settings.terms_url),
-        ("privacy-url", &settings.privacy_url),
-    ];
+    let shop = app.shop();
+    let links =
+        [("help-address", &shop.help_address), ("terms-url", &shop.terms_url), ("privacy-url", &shop.privacy_url)];
     let provider = match state.deployment()?.provider {
         Provider::Sandbox => "sandbox",
         Provider::StripeTest => "stripe_test",

@@ -17,6 +17,7 @@ mod outbox;
 mod payments;
 mod refunds;
 mod rooms;
+mod settings;
 mod shows;
 mod users;
 mod webhooks;
@@ -92,6 +93,8 @@ pub fn routes() -> ApiRoutes {
         .errors(&["dispute_open payment_conflict payment_not_found refund_not_failed"])
         .route(routes!(deployment::show), Need::SignIn, Load::Exempt)
         .route(routes!(deployment::change), Need::SignIn, Load::Exempt)
+        .route(routes!(settings::show), Need::SignIn, Load::Exempt)
+        .route(routes!(settings::change), Need::SignIn, Load::Exempt)
         .route(routes!(shows::duplicate_seats), Need::SignIn, Load::Exempt)
         .route(routes!(go_live::go_live), Need::SignIn, Load::Exempt)
         .route(routes!(go_live::send_test_email), Need::SignIn, Load::Exempt)

@@ -63,7 +63,7 @@ async fn link(
         return Err(ApiError::not_found("ticket_not_found").log_index(seen.index));
     }
     let token = app.tokens.sign(Purpose::Unsubscribe, Watch { sub, ticket }, app.now_s(), None);
-    let url = format!("{}/unsubscribe?token={token}", app.settings.public_url.trim_end_matches('/'));
+    let url = format!("{}/unsubscribe?token={token}", app.shop().public_url);
     Ok(json(StatusCode::OK, &UnsubscribeLink { url }, seen.index))
 }
 

@@ -56,7 +56,7 @@ fn open_link(app: &App, state: &Ledger, claims: Claims) -> Result<Option<Organis
         return Ok(None);
     }
     let (page, purpose) = if role.is_some() { ("join", Purpose::Invitation) } else { ("contact", Purpose::Contact) };
-    let site = app.settings.public_url.trim_end_matches('/');
+    let site = &app.shop().public_url;
     let url = format!("{site}/organiser/{page}?token={}", claims.token(app, purpose));
     Ok(Some(OrganiserLink { email, url, organiser_name: name_of(state, organiser)?, role }))
 }

@@ -44,7 +44,7 @@ fn work(app: &App, state: &Ledger, after: Option<&Cursor>) -> Result<Work, Store
         paused: control.policy.paused,
         may_transfer: control.may_transfer(),
         compare_since: control.compare_since_ms().map(|since_ms| since_ms / 1_000),
-        return_url: format!("{}/sell/payouts?returned=true", app.settings.public_url),
+        return_url: format!("{}/sell/payouts?returned=true", app.shop().public_url),
         accounts,
         transfers: requested.rows.into_iter().filter_map(request).collect(),
         next: requested.next.map(|next| next.to_string()),

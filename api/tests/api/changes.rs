@@ -61,6 +61,10 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
             json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true})
         }
         "/api/operator/room-ceiling" => json!({"passesPerSecond": 25}),
+        "/api/operator/settings" => json!({
+            "publicUrl": "http://tickets.example", "stripePublishableKey": "pk_test_1", "helpAddress": "help@example.org",
+            "termsUrl": "https://example.org/t", "privacyUrl": "https://example.org/p", "corsOrigins": ["https://a.example"],
+        }),
         "/api/operator/show-policy" => {
             json!({"approvalRequired": true, "showsPerOrganiserMax": 7, "sellers": "approved"})
         }

@@ -1,9 +1,9 @@
 //! Tests of cross-site protection: CSRF, forms, CORS, and the security headers of every response.
 
-use holdfast_api::Settings;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, with_flags};
 use serde_json::json;
 
 const SHOP: &str = "https://shop.example";
@@ -14,7 +14,7 @@ fn nobody() -> Client {
 
 /// Starts a server that trusts the scripts of [`SHOP`].
 async fn open_to_the_shop() -> String {
-    World::shared().await.with(Settings { cors_origins: vec![SHOP.into()], ..settings() })
+    World::shared().await.with(with_flags([(ShopSetting::CorsOrigins, SHOP)]))
 }
 
 #[tokio::test(start_paused = true)]
@@ -107,7 +107,7 @@ async fn every_answer_tells_browsers_to_be_careful() {
         assert!(response.headers.get("strict-transport-security").is_none(), "there is no HTTPS here");
         assert!(!response.header("x-request-id").is_empty());
     }
-    let https = World::shared().await.with(Settings { public_url: "https://tickets.example".into(), ..settings() });
+    let https = World::shared().await.with(with_flags([(ShopSetting::PublicUrl, "https://tickets.example")]));
     let response = Client::anonymous(&https).get("/api/tickets").await;
     assert_eq!(response.header("strict-transport-security"), "max-age=31536000");
 }

@@ -36,6 +36,7 @@ mod relisting;
 mod rights;
 mod room;
 mod search;
+mod shop_settings;
 mod shows;
 mod signed_tickets;
 mod tickets;

@@ -1,10 +1,11 @@
 //! Rows A1 to A13, X9 and X10 of `docs/reference/COMPATIBILITY.md`: accounts and sessions.
 
 use holdfast_api::Settings;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, PASSWORD, a_ticket_and_a_buyer, new_email};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, settings, with_flags};
 use serde_json::{Value, json};
 
 fn nobody() -> Client {
@@ -234,7 +235,7 @@ async fn d13_cookies_are_httponly_samesite_and_secure_under_https() {
     let cookie = plain.header("set-cookie");
     assert!(cookie.contains("HttpOnly") && cookie.contains("SameSite=Lax") && cookie.contains("Path=/"), "{cookie}");
     assert!(!cookie.contains("Secure"), "{cookie}");
-    let https = world.with(Settings { public_url: "https://tickets.example".into(), ..settings() });
+    let https = world.with(with_flags([(ShopSetting::PublicUrl, "https://tickets.example")]));
     let body = json!({"email": new_email(), "password": PASSWORD});
     let secure = Client::anonymous(&https).post("/api/users/signup", body).await.is(201);
     let cookie = secure.header("set-cookie");

@@ -7,7 +7,6 @@
 
 pub mod backups;
 pub(crate) mod bootstrap;
-pub(crate) mod contacts;
 pub(crate) mod event_broker;
 pub(crate) mod keys;
 mod leader;
@@ -33,6 +32,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_api::server::Certificate;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_raft::node::{Consistency, Node};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
@@ -163,7 +163,7 @@ impl Listeners {
         let certificate = settings.http_tls.clone().map(Certificate::load).transpose();
         let certificate = certificate.map_err(|error| Failure::cannot_start(format!("--http-tls-cert {error}")))?;
         let scheme = if certificate.is_some() { "https" } else { "http" };
-        let url = settings.public_url.clone().unwrap_or(format!("{scheme}://{http_addr}"));
+        let url = settings.shop.get(ShopSetting::PublicUrl).map_or(format!("{scheme}://{http_addr}"), String::from);
         let limits = files.for_visitors(settings.idle_timeout);
         let public = PublicListener { listener: http, certificate, limits, proxies: settings.trusted_proxies.clone() };
         let addresses = Addresses { url, operator: operator_bound };

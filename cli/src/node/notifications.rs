@@ -45,7 +45,7 @@ impl Inside {
         let post = Arc::new(directory_transport(&data.join(MAIL))?);
         let sent = sent_log(Some(&data.join(MAIL)))?;
         let settings = Settings {
-            public_url: app.settings.public_url.trim_end_matches('/').to_string(),
+            public_url: app.shop().public_url.clone(),
             sender: "Tickets <tickets@localhost>".parse().expect("an address"),
             // Developers try webhooks on their own machine.
             allow_private: true,

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use clap::ValueEnum;
 use holdfast_api::server::CertificateFiles;
-use holdfast_api::{CardForm, PasswordCost, RateLimits, TrustedProxies};
+use holdfast_api::{PasswordCost, RateLimits, TrustedProxies};
+use holdfast_ledger::entities::ShopSettings;
 use holdfast_raft::caches::CacheBudget;
 use holdfast_raft::transport::tls::TlsFiles;
 use holdfast_raft::types::Intent;
@@ -20,8 +21,6 @@ use crate::node::timing::Timing;
 
 /// Maximum number of addresses in `--join`.
 pub const JOIN_ADDRESSES_MAX: usize = 16;
-/// Maximum number of origins in `--cors-origins`.
-const CORS_ORIGINS_MAX: usize = 64;
 
 /// Where payments are processed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Deserialize)]
@@ -45,7 +44,6 @@ pub struct Resolved {
     pub metrics: Option<SocketAddr>,
     pub http_advertise: Option<String>,
     pub peer_advertise: Option<String>,
-    pub public_url: Option<String>,
     /// The certificate for clients. `None`: no TLS at the public listener.
     pub http_tls: Option<CertificateFiles>,
     pub trusted_proxies: TrustedProxies,
@@ -55,11 +53,8 @@ pub struct Resolved {
     /// How long the node keeps serving after it fails readiness, before it stops or is removed.
     pub drain: Duration,
     pub caches: CacheBudget,
-    pub cors_origins: Vec<String>,
-    /// Where buyers reach a person: an email address or a page.
-    pub help_address: Option<String>,
-    pub terms_url: Option<String>,
-    pub privacy_url: Option<String>,
+    /// The flags that apply in place of the shop's settings.
+    pub shop: ShopSettings,
     /// Files and directories with further fonts for PDFs.
     pub fonts: Vec<PathBuf>,
     /// The directory with the operator's catalogues.
@@ -78,8 +73,8 @@ pub struct Resolved {
     /// The certificate between nodes and on the operator listener. `None`: no TLS there.
     pub tls: Option<TlsFiles>,
     pub backups: Option<Schedule>,
-    /// The provider's card form on the order's page.
-    pub card_form: Option<CardForm>,
+    /// The URL of the script of the provider's card form.
+    pub card_script: String,
 }
 
 impl Resolved {
@@ -113,21 +108,11 @@ impl Resolved {
             return Err(Failure::usage(format!("--join: more than {JOIN_ADDRESSES_MAX} addresses")));
         }
         self.join.iter().try_for_each(|address| host_and_port("--join", address))?;
-        if self.cors_origins.len() > CORS_ORIGINS_MAX {
-            return Err(Failure::usage(format!("--cors-origins: more than {CORS_ORIGINS_MAX} origins")));
-        }
-        self.cors_origins.iter().try_for_each(|origin| is_origin("--cors-origins", origin))?;
         // clap checks flags and variables, but these values may come from the file.
         within("--voters-target", self.voters_target, 1..=9)?;
         within("--cache-mib", self.caches.0, 8..=1 << 16)?;
         within("--password-memory-kib", self.password_cost.memory_kib, 8..=1 << 20)?;
-        within("--password-passes", self.password_cost.passes, 1..=100)?;
-        match &self.public_url {
-            Some(url) if !url.starts_with("http://") && !url.starts_with("https://") => {
-                Err(Failure::usage(format!("--public-url {url}: not an http:// or https:// URL")))
-            }
-            _ => Ok(()),
-        }
+        within("--password-passes", self.password_cost.passes, 1..=100)
     }
 }
 
@@ -135,17 +120,6 @@ fn within(flag: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), Fail
     match range.contains(&value) {
         true => Ok(()),
         false => Err(Failure::usage(format!("{flag} {value}: not in {}..={}", range.start(), range.end()))),
-    }
-}
-
-/// Rejects a string that no browser sends as `Origin`. An origin has a scheme and a host in lower case, and a port if
-/// that is not the scheme's own.
-fn is_origin(flag: &str, text: &str) -> Result<(), Failure> {
-    let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-    let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-:[]".contains(&byte);
-    match host {
-        Some(host) if !host.is_empty() && host.bytes().all(is_plain) => Ok(()),
-        _ => Err(Failure::usage(format!("{flag} {text}: not an origin, such as https://shop.example"))),
     }
 }
 

@@ -213,6 +213,11 @@ impl Running {
         let mut tasks = vec![tokio::spawn(relay_task.run())];
         tasks.push(tokio::spawn(app.clone().run_rooms()));
         tasks.push(tokio::spawn(app.clone().run_monitor()));
+        tasks.push(tokio::spawn(app.clone().follow_shop()));
+        // The address of `holdfast dev` changes from one start to the next, so it is not stored.
+        if settings.bus != EventBroker::Inside {
+            tasks.push(tokio::spawn(app.clone().fill_shop()));
+        }
         if let Some(sandbox) = self.sandbox.clone() {
             let service = payments::run(app.clone(), routes.clone(), payments, sandbox);
             tasks.push(tokio::spawn(service));
@@ -233,18 +238,15 @@ impl Running {
     fn app(&self, key: SigningKey, events: Option<Arc<Overview>>) -> App {
         let settings = &self.settings;
         let settings = holdfast_api::Settings {
-            public_url: self.addresses.url.clone(),
+            own_url: self.addresses.url.clone(),
+            flags: settings.shop.clone(),
             password_cost: settings.password_cost,
-            cors_origins: settings.cors_origins.clone(),
-            help_address: settings.help_address.clone(),
-            terms_url: settings.terms_url.clone(),
-            privacy_url: settings.privacy_url.clone(),
             backups: settings.backups.as_ref().map(|schedule| Arc::new(BackupStatus::new(schedule.interval))),
             trusted_proxies: settings.trusted_proxies.clone(),
             rate_limits: settings.rate_limits.clone(),
             events,
-            card_form: settings.card_form.clone(),
-            charges_cards: settings.payments == Payments::Stripe || settings.card_form.is_some(),
+            card_script: settings.card_script.clone(),
+            charges_cards: settings.payments == Payments::Stripe,
             ..holdfast_api::Settings::default()
         };
         App::new(self.node.clone(), key, settings)

@@ -13,6 +13,8 @@ use std::time::Duration;
 use clap::Args;
 use holdfast_api::server::{CertificateFiles, Limits};
 use holdfast_api::{CardForm, PasswordCost, Quota, RateLimits, STRIPE_SCRIPT, TrustedProxies};
+use holdfast_intake::shop;
+use holdfast_ledger::entities::{ShopSetting, ShopSettings};
 use holdfast_raft::caches::CacheBudget;
 use holdfast_raft::types::Intent;
 use serde::Deserialize;
@@ -20,7 +22,6 @@ use serde::Deserialize;
 use crate::addresses::{LISTEN, ListenAddress};
 use crate::failure::Failure;
 use crate::node::backups::Schedule;
-use crate::node::contacts;
 use crate::node::event_broker::EventBroker;
 use crate::node::timing::Timing;
 use crate::tls::TlsArgs;
@@ -60,7 +61,8 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_PEER_ADVERTISE", value_name = "HOST:PORT")]
     pub peer_advertise: Option<String>,
 
-    /// Public URL of the service: decides whether cookies are Secure [default: http:// and the address of --http]
+    /// Public URL of the service: decides whether cookies are Secure [default: the shop's setting, or else http:// and the
+    /// address of --http]
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
 
@@ -112,19 +114,19 @@ pub struct Settings {
     pub drain_s: Option<u16>,
 
     /// Origins of other sites whose scripts may use the API with their visitors' sessions, such as
-    /// `https://shop.example`
+    /// `https://shop.example` [default: the shop's setting]
     #[arg(long, env = "HOLDFAST_CORS_ORIGINS", value_delimiter = ',', value_name = "ORIGIN")]
     pub cors_origins: Option<Vec<String>>,
 
-    /// Email address or https:// page where buyers reach a person; all pages name it
+    /// Email address or https:// page where buyers reach a person; all pages name it [default: the shop's setting]
     #[arg(long, env = "HOLDFAST_HELP_ADDRESS", value_name = "ADDRESS")]
     pub help_address: Option<String>,
 
-    /// Page with the terms of the sale; all pages link to it
+    /// Page with the terms of the sale; all pages link to it [default: the shop's setting]
     #[arg(long, env = "HOLDFAST_TERMS_URL", value_name = "URL")]
     pub terms_url: Option<String>,
 
-    /// Page with the shop's privacy notice; all pages link to it
+    /// Page with the shop's privacy notice; all pages link to it [default: the shop's setting]
     #[arg(long, env = "HOLDFAST_PRIVACY_URL", value_name = "URL")]
     pub privacy_url: Option<String>,
 
@@ -227,18 +229,13 @@ pub struct Settings {
     pub payments: Option<Payments>,
 
     /// Publishable key of Stripe, if `holdfast payments` uses it: the order's page then has Stripe's card form, not the
-    /// sandbox's cards
+    /// sandbox's cards [default: the shop's setting]
     #[arg(long, env = "HOLDFAST_STRIPE_PUBLISHABLE_KEY", value_name = "pk_…")]
     pub stripe_publishable_key: Option<String>,
 
     /// URL of the script of that form
     #[arg(long, env = "HOLDFAST_STRIPE_SCRIPT", hide = true, value_name = "URL")]
     pub stripe_script: Option<String>,
-}
-
-/// Returns a parser that names the flag in its error.
-fn contact(flag: &'static str, read: fn(&str) -> Result<String, String>) -> impl Fn(String) -> Result<String, Failure> {
-    move |typed| read(&typed).map_err(|error| Failure::usage(format!("{flag} {typed}: {error}")))
 }
 
 /// Returns the files of the certificate for clients: both are named, or none.
@@ -248,13 +245,6 @@ fn public_certificate(cert: Option<PathBuf>, key: Option<PathBuf>) -> Result<Opt
         (None, None) => Ok(None),
         _ => Err(Failure::usage("--http-tls-cert and --http-tls-key: both are needed, or none of them")),
     }
-}
-
-/// Returns the provider's card form, if there is a key for it.
-fn card_form(key: Option<String>, script: Option<String>) -> Result<Option<CardForm>, Failure> {
-    let script = script.as_deref().unwrap_or(STRIPE_SCRIPT);
-    let form = key.map(|key| CardForm::new(&key, script)).transpose();
-    form.map_err(|error| Failure::usage(format!("--stripe-publishable-key: {error}")))
 }
 
 /// The default drain time behind a load balancer. HAProxy's default checks take up to 6 s to notice.
@@ -340,6 +330,7 @@ impl Settings {
     /// Fills in the defaults and checks the settings, also against each other.
     pub fn resolve(self) -> Result<Resolved, Failure> {
         let rate_limits = self.rate_limits();
+        let shop = self.shop()?;
         let listen = |flag: &str, typed: &Option<ListenAddress>, port: u16| match typed {
             Some(typed) => typed.resolve(flag),
             None => Ok(SocketAddr::from(([127, 0, 0, 1], port))),
@@ -356,7 +347,6 @@ impl Settings {
         };
         let payments = if bus == EventBroker::Nowhere { Payments::Beside } else { Payments::Stripe };
         let tls = TlsArgs { tls_cert: self.tls_cert, tls_key: self.tls_key, tls_ca: self.tls_ca }.files()?;
-        let card_form = card_form(self.stripe_publishable_key, self.stripe_script)?;
         let interval_s = self.backup_interval_s.unwrap_or(3_600).max(1);
         let keep = self.backup_keep.map(|keep| keep.max(1));
         let archive_ms = Some(self.archive_interval_ms.unwrap_or(2_000)).filter(|ms| *ms > 0);
@@ -369,17 +359,13 @@ impl Settings {
             metrics: self.metrics.map(|typed| typed.resolve("--metrics")).transpose()?,
             http_advertise: self.http_advertise.or(name(&self.http)),
             peer_advertise: self.peer_advertise.or(name(&self.peer)),
-            public_url: self.public_url,
             http_tls,
             trusted_proxies: trusted_proxies.map_err(|error| Failure::usage(format!("--trusted-proxies {error}")))?,
             rate_limits,
             caches: self.cache_mib.map_or(CacheBudget::DEFAULT, CacheBudget),
             drain: Duration::from_secs(drain_s.into()),
             idle_timeout: self.idle_timeout_s.map_or(Limits::default().head_wait, |s| Duration::from_secs(s.into())),
-            cors_origins: self.cors_origins.unwrap_or_default(),
-            help_address: self.help_address.map(contact("--help-address", contacts::help_address)).transpose()?,
-            terms_url: self.terms_url.map(contact("--terms-url", contacts::page)).transpose()?,
-            privacy_url: self.privacy_url.map(contact("--privacy-url", contacts::page)).transpose()?,
+            shop,
             fonts: self.fonts.unwrap_or_default(),
             languages: self.languages,
             bootstrap: self.bootstrap.unwrap_or(false),
@@ -397,7 +383,7 @@ impl Settings {
                 archive_interval: archive_ms.map(|ms| Duration::from_millis(ms.into())),
             }),
             bus,
-            card_form,
+            card_script: self.stripe_script.unwrap_or(STRIPE_SCRIPT.into()),
             password_cost: PasswordCost {
                 memory_kib: self.password_memory_kib.unwrap_or(cost.memory_kib),
                 passes: self.password_passes.unwrap_or(cost.passes),
@@ -405,6 +391,34 @@ impl Settings {
         };
         resolved.check(self.insecure.unwrap_or(false))?;
         Ok(resolved)
+    }
+
+    /// Returns the flags that apply in place of the shop's settings, in the form that the ledger stores.
+    fn shop(&self) -> Result<ShopSettings, Failure> {
+        let origins = self.cors_origins.as_ref().filter(|origins| !origins.is_empty()).map(|origins| origins.join(","));
+        let mut flags = ShopSettings::default();
+        for (setting, typed) in [
+            (ShopSetting::PublicUrl, &self.public_url),
+            (ShopSetting::PublishableKey, &self.stripe_publishable_key),
+            (ShopSetting::HelpAddress, &self.help_address),
+            (ShopSetting::TermsUrl, &self.terms_url),
+            (ShopSetting::PrivacyUrl, &self.privacy_url),
+            (ShopSetting::CorsOrigins, &origins),
+        ] {
+            let Some(typed) = typed else { continue };
+            let is_url = typed.starts_with("http://") || typed.starts_with("https://");
+            let value = match shop::read(setting, typed) {
+                Ok(value) => value,
+                // The flag takes more than the ledger does, such as a container's name with an underscore.
+                Err(_) if setting == ShopSetting::PublicUrl && is_url => typed.clone(),
+                Err(error) => return Err(Failure::usage(format!("--{}: {error}", setting.flag()))),
+            };
+            flags.0.insert(setting, value);
+        }
+        if let (Some(key), Some(script)) = (flags.get(ShopSetting::PublishableKey), &self.stripe_script) {
+            CardForm::new(key, script).map_err(|error| Failure::usage(format!("--stripe-script {error}")))?;
+        }
+        Ok(flags)
     }
 
     fn rate_limits(&self) -> RateLimits {
@@ -476,7 +490,7 @@ mod tests {
             ("help-address = 'help'", "--help-address"),
             ("terms-url = 'http://tickets.example/terms'", "--terms-url"),
             ("stripe-publishable-key = 'sk_live_7'", "--stripe-publishable-key"),
-            ("cors-origins = ['https://shop.example/']", "--cors-origins"),
+            ("cors-origins = ['https://shop.example/cart']", "--cors-origins"),
         ] {
             let error = settings(text).unwrap_err();
             assert!(error.message.contains(flag), "{text}: {error}");

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use holdfast_api::{App, PasswordCost, Quota, RateLimits, Settings, SigningKey};
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::Policy;
+use holdfast_ledger::entities::{Policy, ShopSetting};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::version::Versions;
 use holdfast_raft::node::Node;
@@ -108,6 +108,11 @@ pub fn short_locks(policy: Policy, grace_ms: u64) -> Policy {
 /// Returns the default settings with the test's clock and the cheapest password hashes.
 pub fn settings() -> Settings {
     Settings { password_cost: PasswordCost::LOWEST, wall_clock: clock::wall(), ..Settings::default() }
+}
+
+/// Returns the settings of a node with these flags.
+pub fn with_flags<const N: usize>(flags: [(ShopSetting, &str); N]) -> Settings {
+    Settings { flags: flags.into(), ..settings() }
 }
 
 /// Returns settings that limit each address to `requests` requests and as many sign-ups.

@@ -16,6 +16,7 @@ pub mod password;
 pub mod plan;
 pub mod price;
 pub mod seats;
+pub mod shop;
 pub mod spelled;
 pub mod text;
 pub mod yes_no;

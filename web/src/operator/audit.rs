@@ -14,7 +14,7 @@ use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
 /// The actions whose names do not say what was done.
-const VERBS: [(&str, &str); 36] = [
+const VERBS: [(&str, &str); 37] = [
     ("admit_ticket", "Let a holder in"),
     ("ban_user", "Banned"),
     ("cancel_show", "Cancelled the event"),
@@ -47,6 +47,7 @@ const VERBS: [(&str, &str); 36] = [
     ("set_organiser", "Changed the approval or limit"),
     ("set_policy", "Changed the rules of the sale"),
     ("set_roles", "Set the roles"),
+    ("set_shop_settings", "Changed the shop’s settings"),
     ("set_show_policy", "Changed who may sell"),
     ("settle_lost_charge", "Settled a lost charge"),
     ("unban_user", "Lifted the ban"),

@@ -40,6 +40,7 @@ const TABS: [(&str, &[Entry]); 4] = [
         "System",
         &[
             ("cluster", "Cluster", "/operator/system"),
+            ("settings", "Shop settings", "/operator/settings"),
             ("branding", "Name and logo", "/operator/branding"),
             ("webhooks", "Webhooks", "/operator/webhooks"),
             ("outbox", "Outbox", "/operator/outbox"),

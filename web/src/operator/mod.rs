@@ -19,6 +19,7 @@ mod refunds;
 mod rooms;
 mod search;
 mod sellers;
+mod settings;
 mod users;
 mod webhooks;
 
@@ -52,6 +53,8 @@ pub fn routes() -> PageRoutes {
         .page("/operator/branding", Load::Exempt, branding::show)
         .form("/operator/branding", "/save", Load::Exempt, branding::save)
         .form("/operator/branding", "/remove-logo", Load::Exempt, branding::remove_logo)
+        .page("/operator/settings", Load::Exempt, settings::show)
+        .form("/operator/settings", "/save", Load::Exempt, settings::save)
         .page("/operator/rooms", Load::Exempt, rooms::show)
         .form("/operator/rooms", "/ceiling", Load::Exempt, rooms::set_ceiling)
         .page("/operator/outbox", Load::Exempt, health::outbox)

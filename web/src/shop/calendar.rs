@@ -63,9 +63,9 @@ pub fn calendar_file(visit: &Visit, entries: &[Entry]) -> Result<Response, PageE
     if entries.is_empty() {
         return Err(PageError::no_page());
     }
-    let settings = &visit.pages.app.settings;
-    let email = settings.help_address.as_deref().filter(|address| !address.starts_with("https://"));
-    let publisher = calendar::Publisher { name: &visit.brand.name, site: &settings.public_url, email };
+    let shop = visit.pages.app.shop();
+    let email = shop.help_address.as_deref().filter(|address| !address.starts_with("https://"));
+    let publisher = calendar::Publisher { name: &visit.brand.name, site: &shop.public_url, email };
     let file = calendar::file(publisher, visit.now_ms(), entries);
     Ok(([(header::CONTENT_TYPE, file.content_type)], file.text).into_response())
 }

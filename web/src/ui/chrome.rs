@@ -69,7 +69,7 @@ impl Chrome {
 
     /// Returns the absolute URL of a path of this site.
     pub fn absolute(&self, path: &str) -> String {
-        format!("{}{path}", self.visit.pages.app.settings.public_url.trim_end_matches('/'))
+        format!("{}{path}", self.visit.pages.app.shop().public_url)
     }
 
     pub fn version(&self) -> ClusterVersion {

@@ -1,6 +1,6 @@
 //! The people behind the site: where buyers get help, and the terms of the sale. Operators set both.
 
-use holdfast_api::Settings;
+use holdfast_api::app::shop::Shop;
 use holdfast_intake::email;
 use holdfast_language::t;
 
@@ -16,11 +16,11 @@ pub struct Contacts {
 }
 
 impl Contacts {
-    pub fn of(settings: &Settings) -> Contacts {
+    pub fn of(shop: &Shop) -> Contacts {
         Contacts {
-            help_address: settings.help_address.clone(),
-            terms_url: settings.terms_url.clone(),
-            privacy_url: settings.privacy_url.clone(),
+            help_address: shop.help_address.clone(),
+            terms_url: shop.terms_url.clone(),
+            privacy_url: shop.privacy_url.clone(),
         }
     }
 

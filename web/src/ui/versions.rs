@@ -107,6 +107,10 @@ impl ClusterVersion {
         Feature::Exchanges.enabled(self.0)
     }
 
+    pub fn has_shop_settings(self) -> bool {
+        Feature::ShopSettings.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

@@ -107,7 +107,7 @@ pub struct Inner {
     pub form_token: Option<FormToken>,
     /// The form that was sent, once it has been read.
     pub sent: OnceLock<Fields>,
-    /// The provider's card form, if this node has a key for it.
+    /// The provider's card form, if the shop has a key for it.
     pub card_form: Option<CardForm>,
     /// The people behind the site.
     pub contacts: Contacts,
@@ -132,7 +132,7 @@ impl Inner {
             form_token: None,
             sent: OnceLock::new(),
             card_form: None,
-            contacts: Contacts::of(&pages.app.settings),
+            contacts: Contacts::of(&pages.app.shop()),
             brand: pages.cache::<Cached<Brand>>().peek().unwrap_or_default(),
             reminders: Reminders::default(),
             version: FIRST.into(),
@@ -198,7 +198,7 @@ impl Visit {
             unsure,
             form_token: Some(form),
             brand: parts.extensions.get::<Arc<Brand>>().cloned().expect("the outermost layer has read the brand"),
-            card_form: pages.app.settings.card_form.clone(),
+            card_form: pages.app.shop().card_form.clone(),
             reminders,
             version,
             ..Inner::of_stranger(pages, api, parts.method.clone(), &parts.uri, form_page)

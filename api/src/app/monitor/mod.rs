@@ -10,6 +10,7 @@ mod money;
 mod nodes;
 mod results;
 mod services;
+pub(super) mod settings;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};

@@ -6,4 +6,5 @@ pub mod cluster;
 pub mod events;
 pub mod go_live;
 pub mod rooms;
+pub mod settings;
 pub mod webhooks;

@@ -63,7 +63,7 @@ struct GateView<'a> {
 impl<'a> GateView<'a> {
     fn new(app: &App, id: GateId, gate: &'a Gate) -> GateView<'a> {
         let token = gate.revoked_ms.is_none().then(|| gate_token::token(id, gate));
-        let site = app.settings.public_url.trim_end_matches('/');
+        let site = &app.shop().public_url;
         GateView {
             id,
             name: &gate.name,

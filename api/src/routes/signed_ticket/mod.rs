@@ -164,7 +164,7 @@ async fn file(
 /// Returns the image of a ticket's QR code.
 #[cfg(not(madsim))]
 fn svg(app: &App, code: &str) -> Result<String, ApiError> {
-    let qr = QrCode::of_ticket(&app.settings.public_url, code)
+    let qr = QrCode::of_ticket(&app.shop().public_url, code)
         .map_err(|_| ApiError::undone("qr_too_long", "The address of this server is too long for a QR code"))?;
     Ok(qr.svg_file(QR_PIXELS_MIN))
 }

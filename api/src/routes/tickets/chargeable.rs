@@ -27,7 +27,8 @@ pub(super) fn new_price(app: &App, price: Option<Decimal>, currency: Option<Curr
 
 pub fn field_error(app: &App, price: Decimal, currency: Currency) -> Option<FieldError> {
     // The ledger rejects a price that its currency cannot represent.
-    let minor = price.to_minor(currency).ok().filter(|_| app.settings.charges_cards)?;
+    let minor =
+        price.to_minor(currency).ok().filter(|_| app.settings.charges_cards || app.shop().card_form.is_some())?;
     let reason = card_amounts::check(currency, minor).err()?;
     let field = if matches!(reason, card_amounts::NotChargeable::Currency(_)) { "currency" } else { "price" };
     Some(FieldError::on(field, reason.code(), reason.to_string()))

@@ -35,7 +35,7 @@ fn token(app: &App, id: TransferId, transfer: &Transfer) -> String {
 
 /// Returns the URL at which a transfer is accepted.
 pub fn link(app: &App, id: TransferId, transfer: &Transfer) -> String {
-    format!("{}/transfers/accept?token={}", app.settings.public_url.trim_end_matches('/'), token(app, id, transfer))
+    format!("{}/transfers/accept?token={}", app.shop().public_url, token(app, id, transfer))
 }
 
 /// Returns the transfer that a token, or the whole link, names. 404 unless a node of this cluster has signed it.

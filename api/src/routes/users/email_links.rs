@@ -62,7 +62,7 @@ pub async fn mailed_link(app: &App, user: UserId, request: RequestId) -> Result<
     };
     let link = Link { sub: user, request };
     let token = app.tokens.sign(purpose, link, app.now_s(), Some(row.expires_ms.div_ceil(1_000)));
-    let url = format!("{}/auth/{name}?token={token}", app.settings.public_url.trim_end_matches('/'));
+    let url = format!("{}/auth/{name}?token={token}", app.shop().public_url);
     Ok(Some(MailedLink { purpose: name, url, expires_ms: row.expires_ms }))
 }
 

@@ -56,7 +56,7 @@ pub fn guest_link(app: &App, user: UserId, email: &str) -> String {
     let mailbox = if is_folded { mailbox(user, &email.to_lowercase()) } else { mailbox(user, email) };
     let (link, now_s) = (GuestLink { sub: user, mailbox }, app.now_s());
     let token = app.tokens.sign(Purpose::Guest, link, now_s, Some(now_s + LINK_TTL_S));
-    format!("{}/auth/guest?token={token}", app.settings.public_url.trim_end_matches('/'))
+    format!("{}/auth/guest?token={token}", app.shop().public_url)
 }
 
 /// Returns the address that was sent with a payment or a transfer, if the caller is a guest. An account's tickets

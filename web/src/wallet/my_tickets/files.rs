@@ -69,7 +69,7 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
     };
     let shows = Shows::of(visit, &tickets).await?;
     let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
-    let (site, brand) = (visit.pages.app.settings.public_url.clone(), visit.brand.clone());
+    let (site, brand) = (visit.pages.app.shop().public_url.clone(), visit.brand.clone());
     let logo = match &brand.logo {
         // The codes do not wait for a logo.
         Some(logo) => visit.api.get(&logo.url).uncounted().send().await.ok().map(|file| pdf::Logo {
@@ -187,7 +187,7 @@ struct DoorFile {
 pub async fn door(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let mut passes = Vec::new();
     for ticket in of_order(&visit, &id).await? {
-        let code = ticket.qr_code(&visit.pages.app.settings.public_url)?;
+        let code = ticket.qr_code(&visit.pages.app.shop().public_url)?;
         passes.extend(code.map(|code| (ticket, code.svg())));
     }
     let number = order_number(&id);

@@ -104,7 +104,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
     let skipped = (page.clamp(1, tickets.len().div_ceil(PAGE_TICKETS_MAX)) - 1) * PAGE_TICKETS_MAX;
     let mut passes = Vec::new();
     for (ticket, number) in tickets.iter().zip(1..).skip(skipped).take(PAGE_TICKETS_MAX) {
-        let code = ticket.qr_code(&visit.pages.app.settings.public_url)?.map(|code| code.svg());
+        let code = ticket.qr_code(&visit.pages.app.shop().public_url)?.map(|code| code.svg());
         passes.push(Pass { number, ticket: (*ticket).clone(), code });
     }
     let show = match &first.seat.show_id {

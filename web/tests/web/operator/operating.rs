@@ -81,6 +81,28 @@ async fn the_shop_gets_a_name_a_colour_and_a_logo_on_every_page() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn saved_settings_give_a_node_without_flags_its_card_form_and_links() {
+    let world = World::fresh().await;
+    let (mut api, operator) = operator_of(&world).await;
+    let (page, save) = ("/operator/settings", "/operator/settings/save");
+    let mut fields = [
+        ("stripePublishableKey", "sk_test_1"),
+        ("termsUrl", "https://tickets.example/terms"),
+        ("corsOrigins", "https://b.example/, https://a.example"),
+    ];
+    operator.submit(page, save, &fields).await.is(400).has("id=\"stripePublishableKey-error\"").has("/terms\"");
+    fields[0].1 = "pk_test_1";
+    operator.submit(page, save, &fields).await.is(303);
+    operator.get(page).await.is(200).has("value=\"https://a.example, https://b.example\"");
+
+    let added = operator.at_another(&world.with(holdfast_testkit::world::settings()));
+    let mut seller = Client::signed_up(&world.url).await;
+    let ticket = seller.post("/api/tickets", json!({"title": "Gala", "price": 9})).await.is(201).id();
+    let checkout = added.get(&format!("/orders/{}", api.order(&ticket).await)).await.is(200);
+    checkout.has("data-card=\"pk_test_1\"").has_not("test-cards").has("href=\"https://tickets.example/terms\"");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_overview_has_the_sales_of_today_and_one_search_finds_a_guest_and_a_show() {
     let world = World::fresh().await;
     let (mut api, operator) = operator_of(&world).await;

@@ -1,10 +1,10 @@
 //! A shop in which only approved accounts sell, and the operator's checklist.
 
-use holdfast_api::Settings;
+use holdfast_ledger::entities::ShopSetting::{HelpAddress, PrivacyUrl, TermsUrl};
 use holdfast_testkit::client::Client;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::{self, Show, rejected};
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, with_flags};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
@@ -117,8 +117,8 @@ async fn the_checklist_shows_the_state_of_each_line() {
     }
     operator.submit(SELLERS, &format!("{SELLERS}/policy"), &[("policy", "approved")]).await.is(303);
     operator.submit("/operator/go-live", "/operator/go-live/test-email", &[]).await.is(303);
-    let page = || Some("https://tickets.example/page".to_string());
-    let linked = world.with(Settings { help_address: page(), terms_url: page(), privacy_url: page(), ..settings() });
+    let linked =
+        world.with(with_flags([HelpAddress, TermsUrl, PrivacyUrl].map(|link| (link, "https://tickets.example/page"))));
     let later = operator.at_another(&linked).get("/operator").await.is(200).has("waits for the notifications service");
     assert_eq!(later.has(">Privacy</a>").html.matches(">Ready<").count(), 2, "who may sell, and the links");
 }

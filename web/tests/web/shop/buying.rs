@@ -1,12 +1,13 @@
 //! The pages of a buyer, from the ticket to its print.
 
 use futures_util::future::join;
-use holdfast_api::{CardForm, Settings};
+use holdfast_api::Settings;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, PASSWORD, new_email};
 use holdfast_testkit::clock;
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, with_flags};
 use serde_json::json;
 
 use crate::browser::{Browser, a_ticket, filled};
@@ -206,10 +207,10 @@ async fn a_price_that_no_card_can_pay_is_told_at_once() {
 
 #[tokio::test(start_paused = true)]
 async fn only_the_card_form_may_keep_a_wallets_pop_up() {
-    let card_form = CardForm::new("pk_test_1", "https://provider.example/v3/").ok();
+    let with_key = with_flags([(ShopSetting::PublishableKey, "pk_test_1")]);
+    let with_form = Settings { card_script: "https://provider.example/v3/".into(), ..with_key };
     let here = format!("/tickets/{}", a_ticket("Wallet").await);
-    let browser =
-        Browser::signed_up().await.0.at_another(&World::shared().await.with(Settings { card_form, ..settings() }));
+    let browser = Browser::signed_up().await.0.at_another(&World::shared().await.with(with_form));
     let order = browser.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;
     for (page, policy) in [(&order, "same-origin-allow-popups"), (&here, "same-origin")] {
         assert_eq!(browser.get(page).await.is(200).headers["cross-origin-opener-policy"], policy, "{page}");

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use holdfast_api::{CardForm, STRIPE_SCRIPT, Settings};
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::Policy;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::version::Versions;
 use holdfast_services::payments::provider::PaymentProvider;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::node;
-use holdfast_testkit::world::{World, app, carry_payments, settings};
+use holdfast_testkit::world::{World, app, carry_payments, settings, with_flags};
 use holdfast_testkit::{network, read_until};
 use serde_json::{Value, json};
 use tokio::time::Instant;
@@ -70,8 +70,7 @@ async fn a_declined_buyer_is_told_the_attempts_that_are_left() {
 
 #[tokio::test(start_paused = true)]
 async fn the_card_form_has_the_price_in_stripes_units() {
-    let card_form = CardForm::new("pk_test_1", STRIPE_SCRIPT).expect("a publishable key");
-    let url = World::shared().await.with(Settings { card_form: Some(card_form), ..settings() });
+    let url = World::shared().await.with(with_flags([(ShopSetting::PublishableKey, "pk_test_1")]));
     for (price, currency, units) in
         [("20", "USD", 2_000), ("5000", "ISK", 500_000), ("4500", "MGA", 4_500), ("5.12", "KWD", 5_120)]
     {

@@ -1,14 +1,14 @@
 //! The people behind the site, as pages name them.
 
-use holdfast_api::Settings;
-use holdfast_testkit::world::{World, settings};
+use holdfast_ledger::entities::ShopSetting;
+use holdfast_testkit::world::{World, with_flags};
 
 use crate::browser::{Browser, a_ticket};
 
 #[tokio::test(start_paused = true)]
 async fn every_page_leads_to_help_and_terms() {
     let (help, terms) = ("help@tickets.example", "https://tickets.example/terms");
-    let named = Settings { help_address: Some(help.into()), terms_url: Some(terms.into()), ..settings() };
+    let named = with_flags([(ShopSetting::HelpAddress, help), (ShopSetting::TermsUrl, terms)]);
     let (buyer, _) = Browser::signed_up().await;
     let here = format!("/tickets/{}", a_ticket("Helped").await);
     let order = buyer.submit(&here, &format!("{here}/buy"), &[]).await.is(303).location;

@@ -1,9 +1,9 @@
 //! The rules of all forms: they keep what was typed, and are accepted only with their CSRF token.
 
-use holdfast_api::Settings;
+use holdfast_ledger::entities::ShopSetting;
 use holdfast_testkit::client::{Client, PASSWORD};
 use holdfast_testkit::network;
-use holdfast_testkit::world::{World, settings};
+use holdfast_testkit::world::{World, with_flags};
 
 use crate::browser::{Browser, a_ticket, filled};
 
@@ -100,7 +100,7 @@ async fn a_form_without_its_token_or_with_anothers_does_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn a_form_at_another_address_than_the_public_one_names_it() {
-    let settings = Settings { public_url: "https://tickets.example".into(), ..settings() };
+    let settings = with_flags([(ShopSetting::PublicUrl, "https://tickets.example")]);
     let mut browser = Client::anonymous(&World::shared().await.with(settings)).with("accept", "text/html");
     let form = Some(("application/x-www-form-urlencoded", b"email=a%40b.de&password=passw0rd&csrf=x".to_vec()));
     let response = browser.send_raw("POST", "/auth/signin", form).await;

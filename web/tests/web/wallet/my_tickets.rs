@@ -50,7 +50,7 @@ impl Purchase {
 
 /// Returns the image of a ticket's code.
 fn svg(ticket: &Value) -> String {
-    let site = holdfast_testkit::world::settings().public_url;
+    let site = holdfast_testkit::world::settings().own_url;
     holdfast_printing::Code::of_ticket(&site, ticket["code"].as_str().unwrap()).unwrap().svg()
 }
 

@@ -180,13 +180,14 @@ pub async fn pay(browser: &Browser, card: &str) {
 }
 
 /// The operators' pages.
-const OPERATOR: [&str; 15] = [
+const OPERATOR: [&str; 16] = [
     "/operator",
     "/operator/go-live",
     "/operator/sellers",
     "/operator/payouts",
     "/operator/system",
     "/operator/branding",
+    "/operator/settings",
     "/operator/locks",
     "/operator/orders",
     "/operator/refunds",

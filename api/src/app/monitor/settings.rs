@@ -1,0 +1,50 @@
+//! Finds out whether this node shows buyers something else than the shop's settings and its payment provider require.
+
+use std::time::Duration;
+
+use holdfast_ledger::entities::{Provider, ShopSetting};
+use holdfast_raft::node::ProblemKind;
+
+use crate::app::{App, Ledger};
+use crate::versions;
+
+/// Time for which a difference may last, because an operator changes the flag and the setting one after the other.
+const CHANGE_MAX: Duration = Duration::from_secs(10);
+
+pub(in crate::app) fn check(app: &App) {
+    let message = wrong_checkout(app).or_else(|| differing_flags(app));
+    app.observe(ProblemKind::SettingsDiffer, CHANGE_MAX, message);
+}
+
+fn differing_flags(app: &App) -> Option<String> {
+    let flags: Vec<String> = app.differing_flags().iter().map(|flag| format!("--{flag}")).collect();
+    (!flags.is_empty()).then(|| {
+        format!(
+            "Node {} does not show what the shop's settings say, because it was started with {}. Restart it without \
+             that, or change the settings at /operator/settings.",
+            app.node.status().node_id,
+            flags.join(" and ")
+        )
+    })
+}
+
+/// A shop that is still being tested may sell through the API alone, and needs no card form.
+fn wrong_checkout(app: &App) -> Option<String> {
+    let provider = app.node.read_now(Ledger::deployment).ok()?.provider;
+    let shown = match &app.shop().card_form {
+        _ if provider != Provider::StripeLive => return None,
+        None => "test cards",
+        Some(form) if form.key().starts_with("pk_test_") => "a card form in test mode",
+        Some(_) => return None,
+    };
+    let remedy = match app.settings.flags.get(ShopSetting::PublishableKey) {
+        None if versions::has_shop_settings(app.cluster_version()) => {
+            "Enter the live publishable key at /operator/settings."
+        }
+        _ => "Give it the live key in --stripe-publishable-key.",
+    };
+    let node = app.node.status().node_id;
+    Some(format!(
+        "The shop takes real payments, but the checkout at node {node} shows {shown}, so nobody can pay there. {remedy}"
+    ))
+}

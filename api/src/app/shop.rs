@@ -1,0 +1,114 @@
+//! The settings of the shop as they apply on this node: its own flags, and the ledger's values for the rest.
+//!
+//! Every request needs them, so the node keeps a copy, which is at most a second behind its state.
+
+use std::sync::{Arc, RwLock};
+use std::time::Duration;
+
+use holdfast_ledger::command::{Actor, Command};
+use holdfast_ledger::entities::{ShopSetting, ShopSettings};
+use tokio::time::sleep;
+
+use super::card_form::CardForm;
+use super::{App, Settings};
+use crate::versions;
+
+const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The settings that buyers see.
+pub struct Shop {
+    /// The URL at which browsers reach this cluster, without a slash at its end. With `https`, cookies are `Secure`.
+    pub public_url: String,
+    /// Origins of other sites whose scripts may use the API with the caller's cookie, such as `https://shop.example`.
+    pub cors_origins: Vec<String>,
+    /// An email address, or the `https://` URL of a page, where buyers reach a person.
+    pub help_address: Option<String>,
+    pub terms_url: Option<String>,
+    pub privacy_url: Option<String>,
+    /// The provider's own card form, on the order's page; `None`: the sandbox's cards.
+    pub card_form: Option<CardForm>,
+    /// The ledger's values, and the log index at which they were read.
+    stored: ShopSettings,
+    index: u64,
+}
+
+impl Shop {
+    fn new(settings: &Settings, stored: ShopSettings, index: u64) -> Shop {
+        let value = |setting| settings.flags.get(setting).or(stored.get(setting));
+        let origins = value(ShopSetting::CorsOrigins).into_iter().flat_map(|origins| origins.split(','));
+        Shop {
+            public_url: value(ShopSetting::PublicUrl).unwrap_or(&settings.own_url).trim_end_matches('/').into(),
+            cors_origins: origins.map(Into::into).collect(),
+            help_address: value(ShopSetting::HelpAddress).map(Into::into),
+            terms_url: value(ShopSetting::TermsUrl).map(Into::into),
+            privacy_url: value(ShopSetting::PrivacyUrl).map(Into::into),
+            card_form: value(ShopSetting::PublishableKey)
+                .and_then(|key| CardForm::new(key, &settings.card_script).ok()),
+            stored,
+            index,
+        }
+    }
+}
+
+/// The node's copy of the settings.
+pub struct CurrentShop(RwLock<Arc<Shop>>);
+
+impl CurrentShop {
+    pub(super) fn new(settings: &Settings) -> CurrentShop {
+        CurrentShop(RwLock::new(Arc::new(Shop::new(settings, ShopSettings::default(), 0))))
+    }
+}
+
+impl App {
+    /// Returns the settings of the shop. It does not read the state, so a query may call it.
+    pub fn shop(&self) -> Arc<Shop> {
+        self.current_shop.0.read().expect("nothing panics while it holds the settings").clone()
+    }
+
+    /// Takes the settings from this node's state. A node that is stopping keeps those that it has.
+    pub(crate) fn refresh_shop(&self) {
+        let Ok((stored, index)) = self.node.read_now(|state| Ok((state.shop_settings()?, state.meta().index))) else {
+            return;
+        };
+        let mut current = self.current_shop.0.write().expect("nothing panics while it holds the settings");
+        if index >= current.index {
+            *current = Arc::new(Shop::new(&self.settings, stored, index));
+        }
+    }
+
+    /// Returns the names of this node's flags that differ from the shop's settings.
+    pub(crate) fn differing_flags(&self) -> Vec<&'static str> {
+        let shop = self.shop();
+        let differs =
+            |(setting, flag): &(&ShopSetting, &String)| shop.stored.0.get(*setting).is_some_and(|it| it != *flag);
+        self.settings.flags.0.iter().filter(differs).map(|(setting, _)| setting.flag()).collect()
+    }
+
+    /// Follows the ledger's settings until it is dropped, and reports a node that shows buyers something else.
+    pub async fn follow_shop(self) {
+        loop {
+            self.refresh_shop();
+            super::monitor::settings::check(&self);
+            sleep(REFRESH_INTERVAL).await;
+        }
+    }
+
+    /// Fills the settings that were never set from this node's flags. It waits for the cluster's version to allow that.
+    pub async fn fill_shop(self) {
+        let mut changes = self.settings.flags.clone();
+        changes.0.retain(|setting, value| setting.accepts(value));
+        loop {
+            let shop = self.shop();
+            changes.0.retain(|setting, _| !shop.stored.0.contains_key(setting));
+            if changes.0.is_empty() {
+                return;
+            }
+            if versions::has_shop_settings(self.cluster_version()) {
+                let command = Command::SetShopSettings { changes: changes.clone(), tagged: Default::default() };
+                // Without a quorum, the next round retries.
+                let _ = self.propose(Actor::System, None, command).await;
+            }
+            sleep(REFRESH_INTERVAL).await;
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The settings that buyers see: how flags fill them, and when a node is a problem. The story "flags fill the settings
+//! of the shop" has the ledger's rules.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_api::{App, Settings};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::Provider;
+use holdfast_ledger::entities::ShopSetting::{PublishableKey, TermsUrl};
+use holdfast_ledger::version::Feature;
+use holdfast_raft::disk::SimDisk;
+use holdfast_raft::node::{Node, Options, ProblemKind, Start};
+use holdfast_testkit::people::Person;
+use holdfast_testkit::world::{self, World, settings, with_flags};
+use holdfast_testkit::{network, node};
+use serde_json::json;
+use tokio::time::sleep;
+
+const PATH: &str = "/api/operator/settings";
+const TERMS: &str = "https://tickets.example/terms";
+
+/// Starts a server that fills and follows the settings, as a node does.
+fn start(node: &Node, settings: Settings) -> App {
+    let app = world::app(node, settings);
+    tokio::spawn(app.clone().follow_shop());
+    tokio::spawn(app.clone().fill_shop());
+    app
+}
+
+/// Waits for longer than a difference may last, and returns the message about it.
+async fn problem(node: &Node) -> Option<String> {
+    sleep(Duration::from_secs(15)).await;
+    node.problems().into_iter().find(|it| it.kind == ProblemKind::SettingsDiffer).map(|it| it.message)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_flag_fills_its_setting_after_the_raise_and_a_later_difference_is_a_problem() {
+    let version = Feature::ShopSettings.since();
+    let disk = Arc::new(SimDisk::new(1));
+    node::start(Options { disk: disk.clone(), ..node::options(version - 1) }).await.shutdown().await;
+    let node = node::start(Options { disk, start: Start::Continue, ..node::options(version) }).await;
+    let flagged = start(&node, with_flags([(TermsUrl, TERMS)]));
+    let world = World { node, sandbox: Default::default(), url: network::serve(flagged.clone()) };
+    let mut operator = Person::operator(&world).await.client;
+    assert_eq!(problem(&world.node).await, None);
+    assert_eq!(operator.get(PATH).await.is(200).body, json!({"corsOrigins": [], "nodeFlags": ["terms-url"]}));
+
+    world.node.raise(Some(version), None).await.expect("the only node knows that version");
+    assert_eq!(problem(&world.node).await, None);
+    assert_eq!(world::app(&world.node, settings()).shop().terms_url.as_deref(), Some(TERMS), "at an added node");
+
+    operator.put(PATH, json!({"termsUrl": null})).await.is(200);
+    assert!(problem(&world.node).await.unwrap().contains("--terms-url"));
+    assert_eq!(flagged.shop().terms_url.as_deref(), Some(TERMS), "the flag still applies on its node");
+    operator.put(PATH, json!({"termsUrl": TERMS})).await.is(200);
+    assert_eq!(problem(&world.node).await, None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_live_shop_without_a_live_card_form_is_a_problem() {
+    let world = World::fresh().await;
+    let other = start(&world.node, settings());
+    let mut operator = Person::operator(&world).await.client;
+    world.as_system(Command::SetDeployment { provider: Some(Provider::StripeLive), relays_events: None }).await;
+    assert!(problem(&world.node).await.unwrap().contains("shows test cards"));
+    operator.put(PATH, json!({"stripePublishableKey": "pk_test_1"})).await.is(200);
+    assert!(problem(&world.node).await.unwrap().contains("in test mode"));
+    operator.put(PATH, json!({"stripePublishableKey": "pk_live_1"})).await.is(200);
+    assert_eq!(problem(&world.node).await, None);
+    assert_eq!(other.shop().card_form.as_ref().map(|form| form.key()), Some("pk_live_1"));
+    let flagged = world::app(&world.node, with_flags([(PublishableKey, "pk_live_2")]));
+    assert_eq!(flagged.shop().card_form.as_ref().map(|form| form.key()), Some("pk_live_2"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn invalid_settings_are_named_together_and_change_nothing() {
+    let world = World::fresh().await;
+    let mut operator = Person::operator(&world).await.client;
+    let body = json!({
+        "publicUrl": "https://tickets.example/shop", "stripePublishableKey": "sk_live_7", "termsUrl": TERMS,
+        "corsOrigins": "https://shop.example",
+    });
+    let errors = operator.put(PATH, body).await.is(400).body["errors"].clone();
+    let fields: Vec<_> = errors.as_array().unwrap().iter().map(|error| error["field"].clone()).collect();
+    assert_eq!(fields, ["publicUrl", "stripePublishableKey", "corsOrigins"]);
+    assert!(!errors.to_string().contains("sk_live"));
+    assert_eq!(operator.get(PATH).await.is(200).body, json!({"corsOrigins": [], "nodeFlags": []}));
+}
