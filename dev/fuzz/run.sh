@@ -24,13 +24,15 @@ fuzz() (
     HOLDFAST_FUZZ_TARGET=$target "$program" -timeout=10 -artifact_prefix="$PWD/$target/" "$@"
 )
 
+# By default, libFuzzer spends its first minutes on inputs that are hardly longer than the seeds.
+lengths=(-len_control=0 -max_len=$((256 * 1024)))
 code=0
 TIMEFORMAT='  CPU seconds: %0U user, %0S system'
 for target in ${only:-$targets}; do
     echo "$target"
     if [[ -n $input ]]; then
         fuzz "$input"
-    elif time fuzz -max_total_time="$seconds" -max_len=$((256 * 1024)) -dict="$target/dictionary" "$target/corpus" 2>"$target/log"; then
+    elif time fuzz -max_total_time="$seconds" "${lengths[@]}" -dict="$target/dictionary" "$target/corpus" 2>"$target/log"; then
         sed -n 's/^#\([0-9]*\).*DONE *cov: \([0-9]*\).*/  inputs: \1, covered counters: \2/p' "$target/log"
     else
         tail -n 30 "$target/log"
