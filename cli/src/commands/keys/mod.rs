@@ -1,10 +1,11 @@
 //! `holdfast keys`: lists and rotates the signing keys of nodes through an operator listener.
 
+mod list;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use comfy_table::{Table, presets};
 use serde_json::{Value, json};
 
 use crate::commands::service;
@@ -18,7 +19,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// The keys that nodes sign sessions and tickets with
 #[derive(Debug, Subcommand)]
 pub enum KeysCommand {
-    /// Show the keys of all nodes
+    /// Show the keys of all nodes, and which belong to no member; name every member in --operator
     List(ListArgs),
     /// Replace the signing key of one node: the first reachable address
     ///
@@ -72,7 +73,7 @@ pub struct ServiceArgs {
 
 pub async fn run(command: KeysCommand) -> Result<(), Failure> {
     let (json, done) = match command {
-        KeysCommand::List(args) => (args.reach.json, list(&args.reach).await),
+        KeysCommand::List(args) => (args.reach.json, list::run(&args.reach).await),
         KeysCommand::Rotate(args) => (args.reach.json, rotate(&args).await),
         KeysCommand::Retire(args) => (args.reach.json, retire(&args).await),
         KeysCommand::Service(args) => (args.reach.json, register(&args).await),
@@ -84,17 +85,8 @@ pub async fn run(command: KeysCommand) -> Result<(), Failure> {
     })
 }
 
-async fn list(reach: &OperatorArgs) -> Result<(), Failure> {
-    let (_, view) = request(reach, "/keys", None).await?;
-    match reach.json {
-        true => say!("{}", json!(view)),
-        false => show(&view),
-    }
-    Ok(())
-}
-
 async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
-    let (address, view) = request(&args.reach, "/keys/rotate", Some(json!({ "now": args.now }))).await?;
+    let (address, view) = request(&args.reach, "/keys/rotate", json!({ "now": args.now })).await?;
     match &view.next {
         _ if args.reach.json => say!("{}", json!(view)),
         Some(next) => say!("{} is published and signs in {} s at {address}", next.key_id, next.signs_in_s),
@@ -104,7 +96,7 @@ async fn rotate(args: &RotateArgs) -> Result<(), Failure> {
 }
 
 async fn retire(args: &RetireArgs) -> Result<(), Failure> {
-    let (_, view) = request(&args.reach, "/keys/retire", Some(json!({ "key_id": args.key_id }))).await?;
+    let (_, view) = request(&args.reach, "/keys/retire", json!({ "key_id": args.key_id })).await?;
     match args.reach.json {
         true => say!("{}", json!(view)),
         false => say!("{} is retired", args.key_id),
@@ -129,29 +121,9 @@ async fn register(args: &ServiceArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-fn show(view: &KeysView) {
-    let mut table = Table::new();
-    table.load_style(presets::UTF8_FULL_CONDENSED).set_header(["key", "state"]);
-    for key in &view.keys {
-        let state = if key.retired_ms.is_some() {
-            "retired: only tickets that it has signed stay valid".to_string()
-        } else if key.key_id == view.signing {
-            "signs here".to_string()
-        } else if let Some(next) = view.next.as_ref().filter(|next| next.key_id == key.key_id) {
-            format!("signs here in {} s", next.signs_in_s)
-        } else if let Some(old) = view.replaced.iter().find(|old| old.key_id == key.key_id) {
-            format!("signed here; retires in {} min", old.retires_in_s.div_ceil(60))
-        } else {
-            "of another node".to_string()
-        };
-        table.add_row([key.key_id.as_str(), &state]);
-    }
-    say!("{table}");
-}
-
-/// Sends a request to the first reachable node: a POST with `body`, or a GET without. Returns its address as well.
-async fn request(reach: &OperatorArgs, path: &str, body: Option<Value>) -> Result<(String, KeysView), Failure> {
+/// Posts `body` to the first reachable node. Returns its address as well.
+async fn request(reach: &OperatorArgs, path: &str, body: Value) -> Result<(String, KeysView), Failure> {
     let operators = Operators::at(&reach.at.operator, RESPONSE_TIMEOUT)?;
-    let (address, view) = operators.request_first(path, body.as_ref()).await?;
+    let (address, view) = operators.request_first(path, Some(&body)).await?;
     Ok((address.to_string(), view))
 }
