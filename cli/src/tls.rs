@@ -94,7 +94,12 @@ pub fn check(tls: &Tls, data: &Path) -> Result<(), Failure> {
     let (principal, instance) = (tls.principal(), identity.instance);
     let found = match identity.member_id {
         Some(member_id) if member_id.cluster_id != principal.cluster_id => {
-            format!("belongs to cluster {:032x}", member_id.cluster_id)
+            format!(
+                "belongs to cluster {:032x}. For a cluster that exists already, create the CA with `holdfast certs \
+                 init --authority DIRECTORY --data {}`, and issue the certificates again",
+                member_id.cluster_id,
+                data.display()
+            )
         }
         Some(member_id) if !principal.may_be(member_id.node_id, instance) => {
             format!("is node {} with instance {instance:032x}", member_id.node_id)

@@ -198,11 +198,8 @@ async fn a_node_with_another_nodes_certificate_does_not_start() {
     assert!(output.status.code() == Some(2) && text(&output.stderr).contains("is node 1"), "{}", text(&output.stderr));
     let other = Authority::new(&dir.path().join("others"));
     let output = start(&other.flags("node.pem"));
-    assert!(
-        output.status.code() == Some(2) && text(&output.stderr).contains("belongs to cluster"),
-        "{}",
-        text(&output.stderr)
-    );
+    let advice = format!("certs init --authority DIRECTORY --data {data}");
+    assert!(output.status.code() == Some(2) && text(&output.stderr).contains(&advice), "{}", text(&output.stderr));
     let output = start(&authority.flags("own.pem"));
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     let output = start(&authority.flags("own.pem")[..4]);
