@@ -78,23 +78,7 @@ impl RoleName {
     }
 }
 
-impl From<StaffRole> for RoleName {
-    fn from(role: StaffRole) -> RoleName {
-        match role {
-            StaffRole::Manager => RoleName::Manager,
-            StaffRole::BoxOffice => RoleName::BoxOffice,
-        }
-    }
-}
-
-impl From<RoleName> for StaffRole {
-    fn from(name: RoleName) -> StaffRole {
-        match name {
-            RoleName::Manager => StaffRole::Manager,
-            RoleName::BoxOffice => StaffRole::BoxOffice,
-        }
-    }
-}
+holdfast_events::same_variants!(RoleName, StaffRole: Manager, BoxOffice);
 
 /// Whether an invitation was accepted.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -171,20 +155,4 @@ pub enum SellersName {
     Approved,
 }
 
-impl From<Sellers> for SellersName {
-    fn from(sellers: Sellers) -> SellersName {
-        match sellers {
-            Sellers::Anybody => SellersName::Anybody,
-            Sellers::Approved => SellersName::Approved,
-        }
-    }
-}
-
-impl From<SellersName> for Sellers {
-    fn from(name: SellersName) -> Sellers {
-        match name {
-            SellersName::Anybody => Sellers::Anybody,
-            SellersName::Approved => Sellers::Approved,
-        }
-    }
-}
+holdfast_events::same_variants!(SellersName, Sellers: Anybody, Approved);

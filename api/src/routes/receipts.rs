@@ -34,19 +34,7 @@ pub fn routes() -> ApiRoutes {
     )
 }
 
-impl From<BookingMethod> for MethodView {
-    fn from(method: BookingMethod) -> MethodView {
-        match method {
-            BookingMethod::Card => MethodView::Card,
-            BookingMethod::Cash => MethodView::Cash,
-            BookingMethod::Terminal => MethodView::Terminal,
-            BookingMethod::Invoice => MethodView::Invoice,
-            BookingMethod::Complimentary => MethodView::Complimentary,
-            BookingMethod::Free => MethodView::Free,
-            BookingMethod::Manual => MethodView::Manual,
-        }
-    }
-}
+holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual);
 
 /// Returns the net amount, the tax and the gross amount.
 fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {

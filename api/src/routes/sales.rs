@@ -31,18 +31,7 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default().route(routes!(list), Need::Read, Load::Exempt)
 }
 
-impl From<RefundCause> for CauseView {
-    fn from(cause: RefundCause) -> CauseView {
-        match cause {
-            RefundCause::Refund => CauseView::Refund,
-            RefundCause::Chargeback => CauseView::Chargeback,
-            RefundCause::NotCaptured => CauseView::NotCaptured,
-            RefundCause::Reversal => CauseView::Reversal,
-            RefundCause::Resale => CauseView::Resale,
-            RefundCause::Overpayment => CauseView::Overpayment,
-        }
-    }
-}
+holdfast_events::same_variants!(RefundCause => CauseView: Refund, Chargeback, NotCaptured, Reversal, Resale, Overpayment);
 
 impl RefundView {
     fn new(refund: &SaleRefund, currency: Currency) -> RefundView {

@@ -1,5 +1,24 @@
 //! Enums that have the same variants on the wire as in the ledger.
 
+/// Implements the conversions between two enums with the same variants.
+#[macro_export]
+macro_rules! same_variants {
+    ($wire:ty, $ledger:ty: $($variant:ident),+) => {
+        $crate::same_variants!($wire => $ledger: $($variant),+);
+        $crate::same_variants!($ledger => $wire: $($variant),+);
+    };
+    ($from:ty => $to:ty: $($variant:ident),+) => {
+        impl From<$from> for $to {
+            fn from(value: $from) -> $to {
+                type Source = $from;
+                match value {
+                    $(Source::$variant => Self::$variant),+
+                }
+            }
+        }
+    };
+}
+
 /// Defines an enum with the variants of one of the ledger's, and the conversions between them.
 macro_rules! mirrored {
     ($(#[$doc:meta])* $name:ident of $ledger:ident { $($variant:ident),+ }) => {
@@ -10,21 +29,7 @@ macro_rules! mirrored {
             $($variant),+
         }
 
-        impl From<holdfast_ledger::entities::$ledger> for $name {
-            fn from(value: holdfast_ledger::entities::$ledger) -> $name {
-                match value {
-                    $(holdfast_ledger::entities::$ledger::$variant => $name::$variant),+
-                }
-            }
-        }
-
-        impl From<$name> for holdfast_ledger::entities::$ledger {
-            fn from(value: $name) -> holdfast_ledger::entities::$ledger {
-                match value {
-                    $($name::$variant => holdfast_ledger::entities::$ledger::$variant),+
-                }
-            }
-        }
+        $crate::same_variants!($name, holdfast_ledger::entities::$ledger: $($variant),+);
     };
 }
 

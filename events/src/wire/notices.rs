@@ -57,16 +57,7 @@ pub struct Notice {
     pub refunds: Vec<OwedSum>,
 }
 
-impl From<JobKind> for NoticeKind {
-    fn from(kind: JobKind) -> NoticeKind {
-        match kind {
-            JobKind::Cancellation => NoticeKind::Cancellation,
-            JobKind::Move => NoticeKind::Move,
-            JobKind::Message => NoticeKind::Message,
-            JobKind::Reminder => NoticeKind::Reminder,
-        }
-    }
-}
+crate::same_variants!(JobKind => NoticeKind: Cancellation, Move, Message, Reminder);
 
 impl Notice {
     pub(super) fn new(

@@ -16,25 +16,7 @@ pub enum ProviderKind {
     StripeLive,
 }
 
-impl From<Provider> for ProviderKind {
-    fn from(provider: Provider) -> ProviderKind {
-        match provider {
-            Provider::Sandbox => ProviderKind::Sandbox,
-            Provider::StripeTest => ProviderKind::StripeTest,
-            Provider::StripeLive => ProviderKind::StripeLive,
-        }
-    }
-}
-
-impl From<ProviderKind> for Provider {
-    fn from(name: ProviderKind) -> Provider {
-        match name {
-            ProviderKind::Sandbox => Provider::Sandbox,
-            ProviderKind::StripeTest => Provider::StripeTest,
-            ProviderKind::StripeLive => Provider::StripeLive,
-        }
-    }
-}
+crate::same_variants!(ProviderKind, Provider: Sandbox, StripeTest, StripeLive);
 
 impl std::fmt::Display for ProviderKind {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
