@@ -50,11 +50,9 @@ struct AdmitBody<'a> {
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
     /// The name of the gate, up to 40 characters. A later check of the ticket shows it.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     gate: Raw<'a>,
     /// The issue in the signed ticket. Without it, a transferred ticket is rejected.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
 }

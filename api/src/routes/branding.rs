@@ -154,11 +154,9 @@ struct BrandingBody<'a> {
     #[schema(value_type = Option<String>, max_length = 60)]
     name: Raw<'a>,
     /// `#rrggbb` or `#rgb`.
-    #[serde(borrow, default)]
     #[schema(value_type = Option<String>)]
     colour: Raw<'a>,
     /// Language tags, such as `["de", "en"]`. The first is the default. Requires cluster version 8.
-    #[serde(borrow, default)]
     #[schema(value_type = Option<Vec<String>>)]
     languages: Raw<'a>,
 }

@@ -58,7 +58,6 @@ struct PayBody<'a> {
     #[schema(value_type = Option<String>)]
     token: Raw<'a>,
     /// The email address to which a guest's tickets are sent. A guest must give it with their first payment.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
     #[serde(borrow, rename = "orderId")]

@@ -29,22 +29,17 @@ pub(super) struct RecordBody<'a> {
     #[serde(borrow, rename = "intentId")]
     #[schema(value_type = Option<String>)]
     intent_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     url: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     fence: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     failure: Raw<'a>,
     #[serde(borrow, rename = "refundedMinor")]
     #[schema(value_type = Option<u64>)]
     refunded_minor: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     status: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     reason: Raw<'a>,
 }

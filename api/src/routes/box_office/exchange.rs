@@ -29,7 +29,6 @@ pub struct ExchangeBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Vec<EntityId>)]
     ticket_ids: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = TargetBody)]
     to: Raw<'a>,
 }
@@ -46,11 +45,9 @@ struct TargetBody<'a> {
     #[schema(value_type = EntityId)]
     show_id: Raw<'a>,
     /// One seat for each old ticket, in the same order.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
     /// The best adjacent seats of this category, or standing tickets.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
 }

@@ -34,35 +34,27 @@ pub struct IssueBody<'a> {
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     quantity: Raw<'a>,
     /// With `quantity`. Without it, the best category that has room.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
     /// Seats that are free or kept back.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
     /// A named price. Its period and its limit apply, and it needs no code.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     price_name: Raw<'a>,
     /// The price of one ticket as the member of staff saw it. Another one is rejected.
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
     /// In place of the five members above. Either all parts have `ticketIds`, or none has.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<PartBody>>)]
     parts: Raw<'a>,
     /// `complimentary`, `cash`, `terminal` or `invoice`. Complimentary tickets cost 0.
-    #[serde(borrow)]
     #[schema(value_type = String)]
     method: Raw<'a>,
     /// The buyer's name, of up to 100 characters.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     name: Raw<'a>,
     /// The address to which the tickets are sent.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
 }
@@ -77,16 +69,12 @@ struct PartBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 100)]
     quantity: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     price_name: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
 }

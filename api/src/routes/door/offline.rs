@@ -48,16 +48,12 @@ struct OfflineScanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     scan_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = EntityId)]
     ticket_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Time)]
     scanned_at: Raw<'a>,
 }

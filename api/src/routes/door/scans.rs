@@ -55,21 +55,16 @@ pub struct ScanBody<'a> {
     #[schema(value_type = String)]
     scan_id: Raw<'a>,
     /// The text of the QR code, the code, or the signed ticket.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// With `orderId` and `issue`, in place of `code`: a row of the guest list.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     order_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     issue: Raw<'a>,
     /// Admits the holder although the show is on another day.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     any_day: Raw<'a>,
 }
@@ -215,7 +210,6 @@ pub struct UndoBody<'a> {
     #[schema(value_type = EntityId)]
     ticket_id: Raw<'a>,
     /// Undoes only the admission by this scan, so that a retry cannot undo a later one.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     scan_id: Raw<'a>,
 }

@@ -25,13 +25,11 @@ pub struct PlaceBody<'a> {
     #[serde(borrow, rename = "ticketId")]
     #[schema(value_type = Option<EntityId>)]
     ticket_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
     #[serde(borrow, alias = "maxPrice")]
     #[schema(value_type = Option<Amount>)]
     max_price: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<u64>)]
     version: Raw<'a>,
     /// One of the named prices of the seat's category, in an organised show.
@@ -42,7 +40,6 @@ pub struct PlaceBody<'a> {
     #[schema(value_type = Option<Vec<PlaceLine>>)]
     tickets: Option<Vec<&'a RawValue>>,
     /// The code of the named prices that need one.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
 }
@@ -55,13 +52,11 @@ struct PlaceLine<'a> {
     #[serde(borrow, rename = "ticketId")]
     #[schema(value_type = EntityId)]
     ticket_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
     #[serde(borrow, alias = "maxPrice")]
     #[schema(value_type = Option<Amount>)]
     max_price: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<u64>)]
     version: Raw<'a>,
     /// One of the named prices of the seat's category, in an organised show.

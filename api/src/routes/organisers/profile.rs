@@ -36,32 +36,24 @@ struct ProfileBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     name: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     legal_name: Raw<'a>,
     /// The postal address. It may have several lines.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     address: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_number: Raw<'a>,
     /// A line for receipts, such as the reason for an exemption from tax. Requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
     /// The language of receipts, such as `de`. Requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     language: Raw<'a>,
     /// Gets a link that confirms it, unless it is the caller's own verified address.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     contact_email: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     terms_url: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     privacy_url: Raw<'a>,
 }

@@ -34,7 +34,6 @@ struct InvitationBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     email: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = RoleName)]
     role: Raw<'a>,
 }

@@ -141,19 +141,15 @@ struct PayoutBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = EntityId)]
     seller_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = CurrencyCode)]
     currency: Raw<'a>,
     /// For a payout by hand, like `reference`.
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     amount: Raw<'a>,
     /// The reference of the bank transfer. A seller has each only once.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     reference: Raw<'a>,
     /// `provider` transfers all that is due.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     channel: Raw<'a>,
 }
@@ -216,15 +212,12 @@ struct AdjustmentBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = EntityId)]
     seller_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = CurrencyCode)]
     currency: Raw<'a>,
     /// What the seller gets. A negative amount is taken from them.
-    #[serde(borrow)]
     #[schema(value_type = f64)]
     amount: Raw<'a>,
     /// The seller reads it in their statement.
-    #[serde(borrow)]
     #[schema(value_type = String)]
     reason: Raw<'a>,
 }

@@ -53,19 +53,15 @@ struct PolicyBody<'a> {
     #[schema(value_type = Option<bool>)]
     enabled: Raw<'a>,
     /// The operator's share, from 0 to 100 with at most three decimals.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     fee_percent: Raw<'a>,
     /// The days after its show at which a sale becomes due.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     delay_days: Raw<'a>,
     /// The accounts whose sales are the operator's own.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<EntityId>>)]
     own_sellers: Raw<'a>,
     /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     paused: Raw<'a>,
 }

@@ -40,7 +40,6 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<String>)]
     address: Raw<'a>,
     /// One of the organiser's productions. Without it, a new show begins its own.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     production_id: Raw<'a>,
     /// Tickets admit until then, and once a day if the show lasts more than 24 hours.
@@ -52,11 +51,9 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<bool>)]
     asks_name: Raw<'a>,
     /// With a new name. `true`: buyers get something else, so the show is moved. Otherwise the name is a correction.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
     /// `true`: a new venue, city or address names the same place, so the show is not moved. Requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     is_correction: Raw<'a>,
     /// The tax rate of new categories, in percent. Categories that have the old rate follow a change. Requires cluster
@@ -78,7 +75,6 @@ pub struct ShowBody<'a> {
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
     /// It cannot be changed.
-    #[serde(borrow)]
     #[schema(value_type = Option<CurrencyCode>)]
     currency: Raw<'a>,
     #[serde(borrow, default, deserialize_with = "fields::given")]

@@ -45,11 +45,9 @@ pub struct CategoryBody<'a> {
     #[schema(value_type = String)]
     name: Raw<'a>,
     /// The standard price. It may be 0.
-    #[serde(borrow)]
     #[schema(value_type = Amount)]
     price: Raw<'a>,
     /// With a capacity the category is standing; without one it is seated. The kind cannot change later.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     capacity: Raw<'a>,
     /// Up to 8 additional prices, which share the category's stock.
@@ -58,15 +56,12 @@ pub struct CategoryBody<'a> {
     prices: Option<Vec<&'a RawValue>>,
     /// `true`: only buyers who name the category get its tickets, as for wheelchair spaces. That is the default for a
     /// name with "wheelchair" or "accessible".
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     by_name_only: Raw<'a>,
     /// The tax that all its prices include, in percent, such as `"7.7"`. The default is the show's rate.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     tax_rate: Raw<'a>,
     /// `true`: the category is hidden, and sells only at its prices with codes.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     code_only: Raw<'a>,
 }
@@ -81,36 +76,28 @@ struct NamedPriceBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     name: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Amount)]
     price: Raw<'a>,
     /// It can be locked from then on. With a code, this may be before the show's sale starts.
-    #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     from: Raw<'a>,
     /// It can be locked before then. A lock keeps its price afterwards.
-    #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     until: Raw<'a>,
     /// `true`: `until` keeps its distance to the show's start, in a move and on other dates. `false`: it is a fixed time.
     /// By default, an end from two days before the start follows it. Requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     follows_start: Raw<'a>,
     /// `true`: a concession, which only a buyer who chooses it gets. Requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     by_name_only: Raw<'a>,
     /// The maximum number of tickets that are locked or sold at it.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>, maximum = 1_000_000)]
     limit: Raw<'a>,
     /// Only buyers who give this code see the price or get it; up to 40 characters. Letter case is ignored.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// Renames a price, which keeps its count of tickets. A price with a new name otherwise counts from 0.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     previous_name: Raw<'a>,
 }

@@ -52,7 +52,6 @@ pub struct CancelBody<'a> {
     #[schema(value_type = Option<String>)]
     message: Raw<'a>,
     /// `true`: returns the affected orders and the total, and changes nothing.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     dry_run: Raw<'a>,
 }
@@ -69,36 +68,27 @@ pub struct MoveBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     starts_at: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     doors_at: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     venue: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     city: Raw<'a>,
     /// The street address. A new venue or city removes the old one.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     address: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     ends_at: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     time_zone: Raw<'a>,
     /// Until then, payers are refunded on request. By default for 14 days, or until the start if that is sooner. At
     /// least for 2 days, or until the start.
-    #[serde(borrow)]
     #[schema(value_type = Option<Time>)]
     refunds_until: Raw<'a>,
     /// Up to 2,000 characters for the email to the buyers.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     message: Raw<'a>,
     /// `true`: returns the affected orders and the total that their payers could reclaim, and changes nothing.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     dry_run: Raw<'a>,
 }

@@ -38,11 +38,9 @@ pub struct SeatMoveBody<'a> {
     #[schema(value_type = EntityId)]
     category_id: Raw<'a>,
     /// Empty for the seats without a section.
-    #[serde(borrow)]
     #[schema(value_type = String)]
     section: Raw<'a>,
     /// Without it, all rows of the section.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<String>>)]
     rows: Raw<'a>,
 }

@@ -31,35 +31,27 @@ pub struct PartyBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = Option<u32>, minimum = 1, maximum = 10)]
     quantity: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
     /// Up to 8 categories, which are tried in this order.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<EntityId>>)]
     category_ids: Raw<'a>,
     /// `best` (default) or `cheapest`.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     prefer: Raw<'a>,
     /// The maximum price of one ticket. Send the price that the buyer saw, so that a higher one is never locked.
-    #[serde(borrow)]
     #[schema(value_type = Option<Amount>)]
     max_price: Raw<'a>,
     /// The named price of all tickets.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     price_name: Raw<'a>,
     /// One name for each ticket that is to have a named price. The others have the standard price.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<String>>)]
     price_names: Raw<'a>,
     /// The code of the named prices that need one.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// Up to 10 objects with the members above, except `code`. Each gets a category of its own, and all become one order.
-    #[serde(borrow)]
     #[schema(value_type = Option<Vec<Object>>)]
     parties: Raw<'a>,
 }

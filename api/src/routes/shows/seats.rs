@@ -54,22 +54,17 @@ struct SegmentBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = EntityId)]
     category_id: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     section: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     row: Raw<'a>,
     /// 1 to 128 labels, in physical order.
-    #[serde(borrow)]
     #[schema(value_type = Vec<String>)]
     seats: Raw<'a>,
     /// The lowest rank is the best. By default, earlier segments are better.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     rank: Raw<'a>,
     /// The index in `seats` of the best seat. By default, the middle.
-    #[serde(borrow)]
     #[schema(value_type = Option<u32>)]
     best: Raw<'a>,
 }

@@ -35,7 +35,6 @@ pub struct WaitBody<'a> {
     #[schema(value_type = u32, minimum = 1, maximum = 10)]
     quantity: Raw<'a>,
     /// May be omitted if the show has one category.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     category_id: Raw<'a>,
 }

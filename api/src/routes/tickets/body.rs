@@ -24,14 +24,11 @@ pub struct TicketBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     title: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Amount)]
     pub price: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = Option<CurrencyCode>)]
     currency: Raw<'a>,
     /// The seller's own id of the ticket, up to 100 characters.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     external_id: Raw<'a>,
     #[serde(borrow, default, deserialize_with = "fields::given")]
@@ -66,7 +63,6 @@ pub struct TicketBody<'a> {
     #[schema(value_type = Option<bool>)]
     sells_after_start: Raw<'a>,
     /// Default: `code`. It is fixed while a buyer has the ticket. `seller` requires cluster version 8.
-    #[serde(borrow)]
     #[schema(value_type = Option<DeliveryName>)]
     delivery: Raw<'a>,
 }

@@ -54,7 +54,6 @@ struct NewTransfer<'a> {
     #[schema(value_type = Vec<EntityId>)]
     ticket_ids: Raw<'a>,
     /// The address to which the link is sent, within the daily limits of the sender and of that address.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
 }
@@ -198,7 +197,6 @@ struct TransferAcceptance<'a> {
     #[schema(value_type = String)]
     token: Raw<'a>,
     /// A guest's address, unless they have given one before. The tickets and a link back to them are sent there.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
 }

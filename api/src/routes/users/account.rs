@@ -96,7 +96,6 @@ pub(super) struct EmailChange<'a> {
     #[schema(value_type = String)]
     email: Raw<'a>,
     /// The current password. A guest omits it.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     password: Raw<'a>,
 }
@@ -148,7 +147,6 @@ pub(super) struct PasswordChange<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = String)]
     new_password: Raw<'a>,
 }

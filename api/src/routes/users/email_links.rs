@@ -108,7 +108,6 @@ pub(super) struct NewPassword<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     token: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
 }

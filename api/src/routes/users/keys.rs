@@ -59,7 +59,6 @@ pub(super) struct NewKey<'a> {
     #[serde(default)]
     scopes: Vec<String>,
     /// The caller's password. It is checked if it is sent.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     password: Raw<'a>,
 }

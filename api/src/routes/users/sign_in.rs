@@ -34,7 +34,6 @@ pub(super) struct Credentials<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     email: Raw<'a>,
-    #[serde(borrow)]
     #[schema(value_type = String)]
     password: Raw<'a>,
     /// `true`: the token is in the response's body, and no cookie is set. For API clients, and for cross-site scripts,

@@ -30,43 +30,33 @@ pub struct PlanBody<'a> {
     #[schema(value_type = Option<String>)]
     text: Raw<'a>,
     /// A file of up to 5 MB, which may be an Excel workbook, in standard or URL-safe base64.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     base64: Raw<'a>,
     /// Another show of the caller, whose categories, seats, kept seats and map are copied.
-    #[serde(borrow)]
     #[schema(value_type = Option<EntityId>)]
     from_show_id: Raw<'a>,
     /// With `fromShowId`. `true`: that show is another event, so all periods of its prices move to this one.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
     /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     numbering: Raw<'a>,
     /// The side of a plan with coordinates on which the stage is: `top`, `bottom`, `left`, `right` or `middle`.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     front: Raw<'a>,
     /// Whether a row's only number in the column `seats` is their count, and not the label of one seat.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     seat_counts: Raw<'a>,
     /// `true`: accepts the readings in `questions`.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     confirm_numbering: Raw<'a>,
     /// `true`: adds a category that the show lacks, if the plan has its price.
-    #[serde(borrow)]
     #[schema(value_type = Option<bool>)]
     create_categories: Raw<'a>,
     /// Such as `windows-1250`, for a text file whose encoding cannot be recognised.
-    #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     encoding: Raw<'a>,
     /// The headers of columns that do not have their usual names, such as `{"seat": "Chair"}`.
-    #[serde(borrow)]
     #[schema(value_type = Option<BTreeMap<String, String>>)]
     columns: Raw<'a>,
 }
