@@ -30,7 +30,8 @@ CARGO_FLAGS := --workspace --all-targets --locked
 WRAPPED := RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/dev/scripts/compile.sh"
 QUICK_ENV = env $(QUICK_ROCKSDB) $(WRAPPED)
 # Incremental compilation slows a first build down, so only the commands for the time between two edits have it.
-EDITING_ENV = $(QUICK_ENV) HOLDFAST_INCREMENTAL="$(CARGO_TARGET_DIR)/incremental"
+INCREMENTAL := HOLDFAST_INCREMENTAL="$(CARGO_TARGET_DIR)/incremental"
+EDITING_ENV = $(QUICK_ENV) $(INCREMENTAL)
 # Line tables would only slow the build down: a panic names its place without them.
 MADSIM := CARGO_PROFILE_SIM_DEBUG=0 RUSTFLAGS="--cfg madsim"
 # The simulator is built separately: under cfg(madsim), without RocksDB, with openraft's own validation on.
@@ -59,7 +60,7 @@ SUITES := cluster payments browser manuals seeds
 .NOTPARALLEL:
 unexport MAKEFLAGS
 # A shell with the variables of `make env` must get the same builds as any other.
-unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH RUST_TEST_THREADS
+unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_INCREMENTAL RUST_TEST_THREADS
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build models fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
@@ -76,7 +77,7 @@ build: setup
 # `cargo test` runs one test at a time, because those in one process would share its limits on uploads and PDFs.
 env:
 	@$(SETUP) >&2
-	@printf '%s\n' CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)" $(QUICK_ROCKSDB) $(WRAPPED) RUST_TEST_THREADS=1 | \
+	@printf '%s\n' CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)" $(QUICK_ROCKSDB) $(WRAPPED) $(INCREMENTAL) RUST_TEST_THREADS=1 | \
 		sed 's/^\([^=]*\)=\(.*\)/export \1="\2"/'
 
 # Formatting, lints, and the tests that need no browser, broker, simulator or other program.
