@@ -15,7 +15,7 @@ use crate::walk::NOON_MS;
 use crate::{arbitrary, assert_golden};
 
 /// Enough to draw the rarest command.
-const DRAWS: usize = 20_000;
+const DRAWS: usize = 50_000;
 /// The number of values of each command that are sent. An invalid one may be rejected before its caller is.
 const SAMPLES: usize = 5;
 
