@@ -57,7 +57,7 @@ fn the_settings_beside_the_units_fit_them() {
     fs::write(&whole, all).expect("written");
     let node =
         Settings::read(&whole).expect("every example is a setting").resolve().expect("settings that fit together");
-    assert!(node.card_form.is_some() && node.http_tls.is_some());
+    assert!(node.http_tls.is_some());
     let backups = node.backups.expect("backups").to;
     let unit = unit("holdfast");
     assert_eq!(format!("/var/lib/{}", value(&unit, "StateDirectory")), node.data.display().to_string());

@@ -1,5 +1,5 @@
 # What surrounds the commands of docs/selling/FIRST-SALE.md: test doubles for Debian's packages, and the steps that an organiser
-# takes in a browser. The working directory has the package, nginx, nats-server, the shop's certificate, and `mails/`.
+# takes in a browser. /desk has the package, nginx, nats-server, the shop's certificate, and `mails/`.
 
 # Installs the packages of the page, with the files and users that Debian 13 gives them, and starts nginx as Debian does.
 apt-get() {
@@ -10,13 +10,13 @@ apt-get() {
         ./holdfast_*.deb) PATH=/usr/local/bin:$PATH dpkg --install "$package" ;;
         nats-server)
             id nats || useradd --system --user-group nats
-            install nats-server /usr/sbin/
+            install /desk/nats-server /usr/sbin/
             printf 'host: 127.0.0.1\nport: 4222\n' >/etc/nats-server.conf
             ;;
         nginx)
             rm -rf /etc/nginx
             mkdir -p /etc/nginx/conf.d /var/www/html /var/lib/nginx /var/log/nginx
-            install nginx /usr/sbin/
+            install /desk/nginx /usr/sbin/
             printf '%s\n' 'user www-data;' 'pid /run/nginx.pid;' 'error_log /var/log/nginx/error.log;' \
                 'events { worker_connections 768; }' \
                 'http { include /etc/nginx/conf.d/*.conf; server { listen 80 default_server; root /var/www/html; } }' \
@@ -32,8 +32,10 @@ apt-get() {
 # Debian's two services run by the commands of their units. Ours are left to systemctl.py.
 systemctl() {
     case $* in
-    'restart nats-server')
+    'start nats-server' | 'restart nats-server')
+        : >/var/log/nats.log
         setpriv --reuid nats --regid nats --clear-groups /usr/sbin/nats-server -c /etc/nats-server.conf >/var/log/nats.log 2>&1 &
+        echo $! >/run/nats-server.pid
         until grep -q 'Server is ready' /var/log/nats.log; do kill -0 $!; sleep 0.1; done
         ;;
     'enable systemd-time-wait-sync') ;;
@@ -53,7 +55,7 @@ certbot() {
     local domain webroot
     while [ $# -gt 0 ]; do
         case $1 in
-        certonly | --non-interactive | --agree-tos | --webroot) ;;
+        certonly | --non-interactive | --keep-until-expiring | --agree-tos | --webroot) ;;
         --email | --deploy-hook) shift ;;
         --domain) domain=$2 && shift ;;
         --webroot-path) webroot=$2 && shift ;;
@@ -62,14 +64,14 @@ certbot() {
         shift
     done
     passes_challenge "$domain" "$webroot"
-    install -D -m 0600 public.pem "/etc/letsencrypt/live/$domain/privkey.pem"
-    install -D -m 0644 public.pem "/etc/letsencrypt/live/$domain/fullchain.pem"
+    install -D -m 0600 /desk/public.pem "/etc/letsencrypt/live/$domain/privkey.pem"
+    install -D -m 0644 /desk/public.pem "/etc/letsencrypt/live/$domain/fullchain.pem"
 }
 
-# request WHO METHOD PATH [BODY]: calls the API through nginx, with the cookies of WHO.
+# request WHO METHOD PATH [BODY]: calls the API through nginx, or at $SHOP, with the cookies of WHO.
 request() {
-    curl -sS --fail-with-body -b "$1.cookies" -c "$1.cookies" -H 'content-type: application/json' -X "$2" \
-        "https://$DOMAIN/api$3" ${4:+-d "$4"} | tee -a /var/log/responses.log
+    curl -sS --fail-with-body --connect-timeout 10 --max-time 40 -b "$1.cookies" -c "$1.cookies" \
+        -H 'content-type: application/json' -X "$2" "${SHOP-https://$DOMAIN}/api$3" ${4:+-d "$4"} | tee -a /var/log/responses.log
 }
 
 # member NAME: prints a member of a JSON object.
@@ -102,12 +104,15 @@ sell_a_ticket() {
     request owner POST /users/claim-operator "{\"token\":\"$(holdfast cluster claim-token --json | member token)\"}"
     request owner PUT /operator/show-policy '{"sellers":"approved","approvalRequired":false,"showsPerOrganiserMax":2000}'
     request owner PUT "/operator/users/$owner/organiser" '{"approved":true}'
+    request owner PUT /operator/settings \
+        '{"helpAddress":"help@example.org","termsUrl":"https://example.org/terms","privacyUrl":"https://example.org/privacy"}'
     request owner PUT /organisers/me '{"name":"Example Theatre","legalName":"Example Theatre Ltd","address":"1 Stage Road"}'
     request owner POST /operator/test-email '{}'
     show='{"name":"Hamlet","venue":"Example Theatre","startsAt":"2099-06-26T19:00","timeZone":"Europe/London","currency":"GBP"}'
     show=$(request owner POST /shows "$show" | member id)
-    request owner POST "/shows/$show/categories" '{"name":"Entry","price":"12.00","capacity":100,"taxRate":"20"}'
+    request owner POST "/shows/$show/categories" '{"name":"Entry","price":"12.00","capacity":1000,"taxRate":"20"}'
     request owner POST "/shows/$show/publish" '{}'
+    echo "$show" >/desk/show
 
     request buyer POST /users/guest '{}'
     order=$(request buyer POST "/shows/$show/orders" '{"quantity":1}' | member id)

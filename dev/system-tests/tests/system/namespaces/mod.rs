@@ -2,8 +2,8 @@
 //!
 //! One test runs every container of the production manifests with its arguments, variables and volumes. The commands of
 //! `deploy/README.md` make a cluster of them, which is then treated as Kubernetes treats it. Another test loses all
-//! claims and restores them. The others run the guides for Docker and systemd, the organiser's page, and the
-//! operators' manual on machines that speak TLS with each other.
+//! claims and restores them. The others run the guides for Docker and systemd, the organiser's page, the page
+//! about growing, and the operators' manual on machines that speak TLS with each other.
 
 mod bank;
 mod controllers;
@@ -11,6 +11,8 @@ mod deployed;
 mod docker;
 mod first_sale;
 mod front;
+mod growing;
+mod hosting;
 mod inside;
 mod kubectl;
 mod machines;

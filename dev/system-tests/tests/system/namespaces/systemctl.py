@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Stands in for systemctl on a machine without systemd: starts services as their units demand.
 
-It knows `daemon-reload`, `enable --now NAME…` and `try-restart NAME`, and the settings that Holdfast's units have.
-By the rules of systemd.exec(5) and
+It knows `daemon-reload`, `enable [--now] NAME…`, `restart NAME…`, `try-restart NAME` and `stop NAME`, and the settings that Holdfast's
+units have. By the rules of systemd.exec(5) and
 systemd.service(5), a start fails if the user does not exist, if a file of variables is missing whose name has no dash before it, and
 if a service of `Type=notify` does not report that it is ready. With `ProtectSystem=strict`, a service may write to its
 `StateDirectory` only.
@@ -81,14 +81,17 @@ def start(name: str) -> None:
         sys.exit(f"{name} does not report that it is ready: {Path(log.name).read_text()}")
 
 
-def try_restart(name: str) -> None:
-    """Stops a service that was started, and starts it again."""
+def stop(name: str) -> bool:
+    """Stops a service, and returns whether it had been started."""
     record = Path(f"/run/{name}.pid")
-    if record.exists():
-        process = os.pidfd_open(int(record.read_text()))
-        signal.pidfd_send_signal(process, signal.SIGTERM)
-        select.select([process], [], [], START_S)
-        start(name)
+    if not record.exists():
+        return False
+    process = os.pidfd_open(int(record.read_text()))
+    signal.pidfd_send_signal(process, signal.SIGTERM)
+    if not select.select([process], [], [], START_S)[0]:
+        sys.exit(f"{name} does not stop")
+    record.unlink()
+    return True
 
 
 match sys.argv[1:]:
@@ -97,7 +100,17 @@ match sys.argv[1:]:
     case ["enable", "--now", *services] if services:
         for service in services:
             start(service)
+    case ["enable", *services] if services:
+        for service in services:
+            settings(service)
+    case ["restart", *services] if services:
+        for service in services:
+            stop(service)
+            start(service)
     case ["try-restart", service]:
-        try_restart(service)
+        if stop(service):
+            start(service)
+    case ["stop", service]:
+        stop(service)
     case other:
         sys.exit(f"not known here: {other}")
