@@ -13,6 +13,7 @@ pub mod leader_contact;
 pub mod limits;
 pub mod metering;
 pub mod monitor;
+pub mod observations;
 pub mod once_a_minute;
 pub mod password;
 pub mod priority;
@@ -156,7 +157,7 @@ pub struct Shared {
     pub arrivals: Arrivals,
     pub priority: priority::Priority,
     pub checks: Checks,
-    pub monitor: monitor::Monitor,
+    pub monitor: observations::Monitor,
     pub request_metrics: RequestMetrics,
     pub ended_sales: EndedSales,
     pub rooms: rooms::Rooms,
@@ -257,7 +258,7 @@ impl App {
             arrivals: Arrivals::default(),
             priority,
             checks: Checks::default(),
-            monitor: monitor::Monitor::default(),
+            monitor: observations::Monitor::default(),
             request_metrics: RequestMetrics::default(),
             ended_sales: EndedSales::default(),
             rooms: rooms::Rooms::default(),

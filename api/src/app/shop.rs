@@ -13,7 +13,7 @@ use super::card_form::CardForm;
 use super::{App, Settings};
 use crate::versions;
 
-const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The settings that buyers see.
 pub struct Shop {
@@ -82,15 +82,6 @@ impl App {
         let differs =
             |(setting, flag): &(&ShopSetting, &String)| shop.stored.0.get(*setting).is_some_and(|it| it != *flag);
         self.settings.flags.0.iter().filter(differs).map(|(setting, _)| setting.flag()).collect()
-    }
-
-    /// Follows the ledger's settings until it is dropped, and reports a node that shows buyers something else.
-    pub async fn follow_shop(self) {
-        loop {
-            self.refresh_shop();
-            super::monitor::settings::check(&self);
-            sleep(REFRESH_INTERVAL).await;
-        }
     }
 
     /// Fills the settings that were never set from this node's flags. It waits for the cluster's version to allow that.

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::app::App;
-use crate::app::monitor::Dependency;
+use crate::app::observations::Dependency;
 use crate::extract::body::JsonBody;
 use crate::extract::precondition;
 use crate::extract::roles::ServiceCaller;

@@ -8,8 +8,9 @@ use std::time::Duration;
 use holdfast_events::broker::ledger_stream;
 use holdfast_raft::node::ProblemKind;
 
-use super::{RESTART_MAX, members};
+use super::members;
 use crate::app::App;
+use crate::app::observations::RESTART_MAX;
 
 /// Each check opens a connection.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);

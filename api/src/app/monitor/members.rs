@@ -8,8 +8,8 @@ use holdfast_raft::node::{Node, ProblemKind};
 use holdfast_raft::types::NodeId;
 use tokio::time::Instant;
 
-use super::RESTART_MAX;
 use crate::app::App;
+use crate::app::observations::RESTART_MAX;
 
 /// A voter is unreliable after this many outages within [`OUTAGES_WINDOW`].
 const OUTAGES_MAX: usize = 3;

@@ -10,10 +10,8 @@ mod money;
 mod nodes;
 mod results;
 mod services;
-pub(super) mod settings;
+mod settings;
 
-use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures_util::future::join;
@@ -21,38 +19,8 @@ use holdfast_raft::node::{Problem, ProblemKind};
 use tokio::time::{Instant, sleep};
 
 use super::App;
-pub use services::Dependency;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(3);
-/// A restart of any part ends within this time.
-const RESTART_MAX: Duration = Duration::from_secs(30);
-
-/// What a node remembers between two checks.
-#[derive(Default)]
-pub struct Monitor(Mutex<Observations>);
-
-#[derive(Default)]
-struct Observations {
-    /// Since when each condition has held, and whether it is a problem by now.
-    conditions: BTreeMap<ProblemKind, (Instant, bool)>,
-    /// When a service has last reported that a dependency fails.
-    failures: BTreeMap<Dependency, Instant>,
-    /// The last published event at the previous check, if others were waiting.
-    waiting_after: Option<u64>,
-    /// Whether any member had a problem at the last check.
-    has_problems: bool,
-}
-
-impl Monitor {
-    fn lock(&self) -> MutexGuard<'_, Observations> {
-        self.0.lock().expect("nothing panics while it holds the observations")
-    }
-
-    /// Returns the result of the last check. It costs no request to other members.
-    pub fn has_problems(&self) -> bool {
-        self.lock().has_problems
-    }
-}
 
 impl App {
     /// Checks the shop until it is dropped.

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use holdfast_raft::node::{Node, ProblemKind};
 
-use super::{RESTART_MAX, members};
+use super::members;
 use crate::app::App;
+use crate::app::observations::RESTART_MAX;
 
 /// The largest difference between ledger time and the wall clock that is no problem, in seconds.
 const CLOCK_OFF_S_MAX: u64 = 5;

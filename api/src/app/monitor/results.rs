@@ -15,7 +15,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::ProblemKind;
 
-use super::RESTART_MAX;
+use crate::app::observations::RESTART_MAX;
 use crate::app::{App, Ledger};
 use crate::versions;
 

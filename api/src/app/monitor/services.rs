@@ -6,15 +6,10 @@ use holdfast_ledger::command::Service;
 use holdfast_ledger::entities::{Deployment, Provider};
 use holdfast_ledger::query;
 use holdfast_raft::node::ProblemKind;
-use serde::Deserialize;
-use tokio::time::Instant;
-use utoipa::ToSchema;
 
-use super::{Monitor, RESTART_MAX};
 use crate::app::App;
+use crate::app::observations::{Dependency, REPORT_TTL, RESTART_MAX};
 
-/// A service repeats the report of a failure every five seconds. One report counts for this long.
-const REPORT_TTL: Duration = Duration::from_secs(12);
 /// A reported failure is a problem after this time, which includes that of its last report.
 const REPORT_DELAY: Duration = Duration::from_secs(40);
 
@@ -26,26 +21,6 @@ const PROVIDER_FAILS: &str = "Nobody can pay, because the payment provider is un
     Check the provider's status page, and the log of the payments service.";
 const MAIL_FAILS: &str = "Buyers get no tickets by email, because the mail server is unreachable or rejects the shop. \
     Correct the cause that the log of the notifications service names, and the waiting emails are sent.";
-
-/// Something that a service needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Dependency {
-    Nats,
-    Mail,
-    Provider,
-}
-
-impl Monitor {
-    /// Records a service's report that a dependency fails.
-    pub fn note_failure(&self, dependency: Dependency) {
-        self.lock().failures.insert(dependency, Instant::now());
-    }
-
-    fn fails(&self, dependency: Dependency) -> bool {
-        self.lock().failures.get(&dependency).is_some_and(|reported| reported.elapsed() < REPORT_TTL)
-    }
-}
 
 pub(super) async fn check(app: &App) {
     app.node.learn_service_calls().await;

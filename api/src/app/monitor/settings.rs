@@ -5,15 +5,23 @@ use std::time::Duration;
 use holdfast_ledger::entities::{Provider, ShopSetting};
 use holdfast_raft::node::ProblemKind;
 
+use crate::app::shop::REFRESH_INTERVAL;
 use crate::app::{App, Ledger};
 use crate::versions;
 
 /// Time for which a difference may last, because an operator changes the flag and the setting one after the other.
 const CHANGE_MAX: Duration = Duration::from_secs(10);
 
-pub(in crate::app) fn check(app: &App) {
-    let message = wrong_checkout(app).or_else(|| differing_flags(app));
-    app.observe(ProblemKind::SettingsDiffer, CHANGE_MAX, message);
+impl App {
+    /// Follows the ledger's settings until it is dropped, and reports a node that shows buyers something else.
+    pub async fn follow_shop(self) {
+        loop {
+            self.refresh_shop();
+            let message = wrong_checkout(&self).or_else(|| differing_flags(&self));
+            self.observe(ProblemKind::SettingsDiffer, CHANGE_MAX, message);
+            tokio::time::sleep(REFRESH_INTERVAL).await;
+        }
+    }
 }
 
 fn differing_flags(app: &App) -> Option<String> {
