@@ -12,7 +12,8 @@ use rustix::process::{Pid, setpriority_process};
 use tokio::io::AsyncReadExt as _;
 use tokio::process::{Child, Command};
 
-use super::{PROGRAM, turns};
+use super::turns;
+use super::worker::PROGRAM;
 use crate::failure::{Exit, Failure};
 
 /// How long a drill may take.

@@ -17,6 +17,3 @@ mod worker;
 pub use job::{Schedule, known_store};
 pub use tasks::Backups;
 pub use worker::serve_steps;
-
-/// This process's binary. An upgrade may have replaced its file since it started.
-const PROGRAM: &str = "/proc/self/exe";

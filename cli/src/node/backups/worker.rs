@@ -17,10 +17,11 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::time::timeout;
 
-use super::PROGRAM;
 use super::steps::{self, Cache, Step, Target};
 use crate::failure::Failure;
 
+/// This process's binary. An upgrade may have replaced its file since it started.
+pub(super) const PROGRAM: &str = "/proc/self/exe";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a killed worker may take to exit before it is treated as stuck.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
