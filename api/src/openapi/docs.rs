@@ -19,6 +19,22 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
                       base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 /// Maximum depth of an example of a schema.
 const EXAMPLE_DEPTH_MAX: usize = 5;
+/// The operations of a purchase, in the order in which a storefront sends them.
+const PURCHASE: [(&str, &str); 11] = [
+    ("get", "/api/shows"),
+    ("get", "/api/shows/{id}"),
+    ("post", "/api/users/guest"),
+    ("post", "/api/shows/{id}/room/tokens"),
+    ("get", "/api/shows/{id}/room/turn"),
+    ("post", "/api/shows/{id}/room/passes"),
+    ("post", "/api/shows/{id}/orders"),
+    ("get", "/api/branding"),
+    ("post", "/api/payments"),
+    ("get", "/api/payments/{id}"),
+    ("get", "/api/orders/{id}/tickets"),
+];
+/// The tags that end the page, in this order, because few clients may use their operations.
+const LAST_TAGS: [&str; 2] = ["operators", "services"];
 
 /// `GET /api/docs`: returns the interactive documentation of this API.
 #[utoipa::path(
@@ -61,7 +77,7 @@ struct Docs {
     groups: Vec<Group>,
 }
 
-/// The operations of one tag.
+/// The operations of a purchase, or the other operations of one tag.
 struct Group {
     name: String,
     operations: Vec<Operation>,
@@ -100,6 +116,9 @@ impl Docs {
         for (path, item) in document["paths"].as_object().into_iter().flatten() {
             for method in METHODS {
                 let Some(operation) = item.get(method) else { continue };
+                if PURCHASE.contains(&(method, path.as_str())) {
+                    continue;
+                }
                 let name = text(&operation["tags"][0]);
                 let operation = Operation::new(document, method, path, operation);
                 match groups.iter_mut().find(|group| group.name == name) {
@@ -108,6 +127,10 @@ impl Docs {
                 }
             }
         }
+        groups.sort_by_key(|group| LAST_TAGS.iter().position(|tag| *tag == group.name));
+        let step =
+            |&(method, path): &(&str, &str)| Operation::new(document, method, path, &document["paths"][path][method]);
+        groups.insert(0, Group { name: "purchase".into(), operations: PURCHASE.iter().map(step).collect() });
         Docs { version: text(&document["info"]["version"]), groups }
     }
 }

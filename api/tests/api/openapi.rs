@@ -189,6 +189,33 @@ async fn the_api_page_has_every_operation_and_one_script() {
     nobody.get("/api/docs/docs.exe").await.is(404);
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_api_page_begins_with_a_purchase_and_ends_with_the_services() {
+    let (document, _) = document().await;
+    let page = Client::anonymous(SHARED_URL).get("/api/docs").await.is(200);
+    let mut shown = operations(&document);
+    assert_eq!(page.text.matches("<details ").count(), shown.len(), "each operation is shown once");
+    shown.sort_by_cached_key(|(_, _, operation)| page.text.find(&format!("<details id={}>", operation["operationId"])));
+    let routes: Vec<String> = shown.iter().map(|(method, path, _)| format!("{method} {path}")).collect();
+    let purchase = [
+        "get /api/shows",
+        "get /api/shows/{id}",
+        "post /api/users/guest",
+        "post /api/shows/{id}/room/tokens",
+        "get /api/shows/{id}/room/turn",
+        "post /api/shows/{id}/room/passes",
+        "post /api/shows/{id}/orders",
+        "get /api/branding",
+        "post /api/payments",
+        "get /api/payments/{id}",
+        "get /api/orders/{id}/tickets",
+    ];
+    assert_eq!(routes[..purchase.len()], purchase);
+    let is_for_services = |route: &String| route.contains(" /api/services/");
+    let first = routes.iter().position(is_for_services).expect("a route of the services");
+    assert!(routes[first..].iter().all(is_for_services), "{:?}", &routes[first..]);
+}
+
 /// Checks that each operation of the document has a route. Unknown paths and methods have their own codes.
 #[tokio::test(start_paused = true)]
 async fn every_operation_is_served() {
