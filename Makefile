@@ -152,6 +152,7 @@ clippy: setup
 scripts: tools-test
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/biome" lint
 	"$(CARGO_TARGET_DIR)/tools/javascript/node_modules/.bin/tsc" -p web/assets/jsconfig.json
+	dev/scripts/check-storefront.sh "$(CARGO_TARGET_DIR)/tools"
 	dev/scripts/lint.sh "$(CARGO_TARGET_DIR)/tools"
 
 # Three nodes under mixed load, with a fault every minute. MINUTES=N changes the 30 minutes.

@@ -4,13 +4,14 @@
 # Usage: tools.sh DIR PURPOSE
 #   run       nats-server, for `holdfast demo`
 #   check     cargo-nextest
-#   test      both, an SMTP server, Chromium with its driver, and the linters of JavaScript, Python and shell
+#   test      both, an SMTP server, Chromium with its driver, the linters of JavaScript, Python and shell, and the libraries
+#             of the example in api/examples/
 #   models    Spin, and a C compiler for the verifiers that it generates
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, and strace
 #   payments  an older nats-server, Postfix, fonts, pdftotext, and the libraries of the example in events/examples/
-#   browser   Chromium with its driver, fonts and axe-core
+#   browser   Chromium with its driver, fonts, axe-core, and the libraries of the example in api/examples/
 #   manuals   the S3 server, promtool, HAProxy, nginx, QEMU, PostgreSQL, etcd, the schemas of Kubernetes, a generator of clients
 #             and schemathesis
 set -eu
@@ -164,15 +165,24 @@ mail_server() {
     can_run || install $(dpkg -f "$work"/postfix_*.deb Depends | tr , '\n' | awk '$1 ~ /^lib/ { print $1 }')
 }
 
+# node_tools NAME DIR: installs the packages that the lock file in the clone's DIR names, outside the clone.
+node_tools() {
+    project="$here/../../$2"
+    fresh "$1" "$project/package-lock.json" && return
+    echo "setup: installing the packages of $2"
+    mkdir -p "$tools/$1"
+    cp "$project/package.json" "$project/package-lock.json" "$tools/$1"
+    (cd "$tools/$1" && quietly npm ci --silent --no-audit --no-fund)
+    installed "$1" "$project/package-lock.json"
+}
+
 # Installs the linter and the type checker of the pages' scripts.
 script_linters() {
-    assets="$here/../../web/assets"
-    fresh javascript "$assets/package-lock.json" && return
-    echo "setup: installing biome and typescript"
-    mkdir -p "$tools/javascript"
-    cp "$assets/package.json" "$assets/package-lock.json" "$tools/javascript"
-    (cd "$tools/javascript" && quietly npm ci --silent --no-audit --no-fund)
-    installed javascript "$assets/package-lock.json"
+    node_tools javascript web/assets
+}
+
+storefront() {
+    node_tools storefront api/examples/storefront
 }
 
 python_linters() {
@@ -326,10 +336,11 @@ case $purpose in
     test)
         beside script_linters manifests
         beside python_linters shell_linter
+        beside storefront
         ;;
     cluster) beside s3_server ;;
     payments) beside old_broker mail_server mirror ;;
-    browser) beside axe ;;
+    browser) beside axe storefront ;;
     manuals)
         beside etcd_server alert_checker balancers manifests client_generator
         beside s3_server contract_tester

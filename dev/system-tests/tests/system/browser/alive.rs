@@ -90,24 +90,6 @@ async fn a_tab_in_the_background_is_up_to_date() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_price_that_changed_on_the_open_page_is_asked_about() {
-    let shop = Storefront::open(1).await;
-    let ticket = shop.ticket("Row N, seat 1", "20.00").await;
-    let (browser, _) = shop.buyer(DESK).await;
-    browser.go(&format!("/tickets/{ticket}")).await;
-    browser.wait_for("$20.00").await;
-    let raised = json!({ "title": "Row N, seat 1", "price": "25.00" });
-    shop.ask(ApiRequest::put(format!("/api/tickets/{ticket}"), raised).by(&shop.seller), 200).await;
-    browser.wait_for("$25.00").await;
-    browser.css("#buy").await.click().await.expect("a click");
-    browser.wait_for("The price has changed").await;
-    browser.css("#buy-anyway").await.click().await.expect("a click");
-    browser.wait_for("Time left to pay").await;
-    browser.wait_for("Pay $25.00").await;
-    browser.close().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn focus_choice_and_opened_details_outlive_a_change() {
     let shop = Storefront::open(1).await;
     let ticket = shop.ticket("Row J, seat 1", "20.00").await;

@@ -49,7 +49,7 @@ async fn a_price_that_changes_on_the_open_page_is_confirmed() {
     browser.css("#buy").await.click().await.expect("a click");
     browser.css("#buy-anyway").await.click().await.expect("a click");
     browser.wait_for("Time left to pay").await;
-    browser.wait_for("$25.00").await;
+    browser.wait_for("Pay $25.00").await;
     browser.close().await;
 }
 

@@ -52,7 +52,7 @@ parent.postMessage("the frame is there", "*");
 </script>"#;
 
 /// Starts the provider's site. Returns its origin.
-async fn provider() -> String {
+pub(super) async fn provider() -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let origin = format!("http://{}", listener.local_addr().expect("its address"));
     let script = get(|| async { ([(header::CONTENT_TYPE, "text/javascript")], SCRIPT) });
@@ -85,7 +85,7 @@ async fn shop_with_provider() -> (Storefront, String) {
 }
 
 /// Waits until the provider's frame is in the page, and returns the values that the page has passed to the provider.
-async fn frame_is_there(browser: &Browser, origin: &str) -> Value {
+pub(super) async fn frame_is_there(browser: &Browser, origin: &str) -> Value {
     let started = Instant::now();
     loop {
         let told = browser.run("return window.told ?? {}").await;

@@ -7,6 +7,7 @@ mod card;
 mod changes;
 mod club_night;
 mod devices;
+mod example;
 pub mod gates;
 mod office_jobs;
 mod prices;

@@ -1,0 +1,40 @@
+// The card form. Holdfast gets only a token, and never the card's number.
+
+import type { StripeConstructor } from "@stripe/stripe-js";
+import { api, type Schemas, send } from "./api";
+import { h } from "./ui";
+
+declare const STRIPE_SCRIPT: string;
+declare const Stripe: StripeConstructor;
+const TEST_CARDS = { tok_visa: "Pays", tok_chargeDeclined: "Is declined", tok_3ds: "Asks for 3-D Secure" };
+
+/** Puts Stripe's card form into `place`, or else the sandbox's test cards. Returns a function that gets the token. */
+export async function mountCard(place: HTMLElement, { total, currency }: Schemas["Order"]): Promise<() => Promise<string>> {
+  const { stripePublishableKey } = await send(() => api.GET("/api/branding"));
+  if (!stripePublishableKey) {
+    const cards = h("select", {}, ...Object.entries(TEST_CARDS).map(([value, name]) => h("option", { value }, name)));
+    place.append(h("label", {}, "Test card", cards));
+    return async () => cards.value;
+  }
+  await new Promise((onload, reject) => {
+    const onerror = () => reject(new Error("The card form could not be loaded. Reload this page."));
+    document.head.append(h("script", { src: STRIPE_SCRIPT, onload, onerror }));
+  });
+  const stripe = Stripe(stripePublishableKey);
+  const { maximumFractionDigits = 2 } = new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions();
+  const elements = stripe.elements({
+    mode: "payment",
+    amount: Math.round(total * 10 ** maximumFractionDigits),
+    currency: currency.toLowerCase(),
+    captureMethod: "manual",
+    paymentMethodCreation: "manual",
+    paymentMethodTypes: ["card"],
+  });
+  elements.create("payment").mount(place);
+  return async () => {
+    const submitted = await elements.submit();
+    const created = submitted.error ? { error: submitted.error } : await stripe.createPaymentMethod({ elements });
+    if (created.error) throw new Error(created.error.message);
+    return created.paymentMethod.id;
+  };
+}
