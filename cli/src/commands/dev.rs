@@ -37,6 +37,10 @@ pub struct DevArgs {
     /// URL at which visitors reach the pages, if that is not --http
     #[arg(long, env = "HOLDFAST_PUBLIC_URL", value_name = "URL")]
     pub public_url: Option<String>,
+    /// Origins of other sites and apps whose scripts may use the API, such as `http://localhost:5173` [default: the
+    /// shop's setting]
+    #[arg(long, env = "HOLDFAST_CORS_ORIGINS", value_delimiter = ',', value_name = "ORIGIN")]
+    pub cors_origins: Option<Vec<String>>,
     /// Directory with Fluent files, such as fr.ftl, that add languages or change texts
     #[arg(long, env = "HOLDFAST_LANGUAGES", value_name = "DIR")]
     pub languages: Option<PathBuf>,
@@ -51,6 +55,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         operator: Some(args.operator.or_else(addresses::free_by_old_variable).unwrap_or(any_port.clone())),
         peer: Some(any_port),
         public_url: args.public_url,
+        cors_origins: args.cors_origins,
         languages: args.languages,
         bootstrap: Some(true),
         voters_target: Some(1),
