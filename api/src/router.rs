@@ -1,12 +1,13 @@
 //! The routes of the API, and the layers around them.
 
 use axum::Router;
-use axum::middleware::from_fn_with_state;
+use axum::middleware::{from_fn, from_fn_with_state};
 use tower::Layer;
 use tower_http::normalize_path::NormalizePathLayer;
 
 use crate::app::App;
 use crate::app::request_metrics::RequestMetrics;
+use crate::extract::api_version;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::no_body::{self, Bodiless};
 use crate::routes::{
@@ -81,6 +82,7 @@ fn api(app: &App) -> Router {
     }
     routes
         .into_router()
+        .route_layer(from_fn(api_version::translate))
         .route_layer(from_fn_with_state(bodiless, no_body::reject))
         .fallback(no_route)
         .method_not_allowed_fallback(no_method)

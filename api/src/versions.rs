@@ -55,11 +55,6 @@ pub fn has_deployment(version: Version) -> bool {
     Feature::Deployment.enabled(version)
 }
 
-/// Without them, the policy of shows is set by the older command.
-pub fn has_organisers(version: Version) -> bool {
-    Feature::Organisers.enabled(version)
-}
-
 /// Without them, seats are added without their positions.
 pub fn has_seat_maps(version: Version) -> bool {
     Feature::SeatMaps.enabled(version)
@@ -97,6 +92,21 @@ pub fn has_price_meanings(version: Version) -> bool {
 
 pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
     Feature::TaggedFields.enabled(command.properties().needs)
+}
+
+/// Without it, the ledger lets a guest add webhooks.
+pub fn has_sellers_webhooks(version: Version) -> bool {
+    Feature::SellersWebhooks.enabled(version)
+}
+
+/// Without them, a node merges a change with the entity that it has read.
+pub fn has_edits(version: Version) -> bool {
+    Feature::Edits.enabled(version)
+}
+
+/// Without them, a new address is no move, and all dates get the values of the changed one.
+pub fn has_date_changes(version: Version) -> bool {
+    Feature::DateChanges.enabled(version)
 }
 
 /// Without them, each node has only its own flags.

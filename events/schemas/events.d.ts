@@ -65,9 +65,13 @@ export interface OrderCreated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -108,9 +112,13 @@ export interface OrderCancelled {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -188,9 +196,13 @@ export interface OrderUpdated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -231,9 +243,13 @@ export interface OrderCompleted {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -274,9 +290,13 @@ export interface OrderReinstated {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -388,7 +408,7 @@ export interface UserCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -414,7 +434,7 @@ export interface UserUpdated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -440,7 +460,7 @@ export interface UserBanned {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -571,9 +591,13 @@ export interface OrderRefunded {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -621,7 +645,7 @@ export interface UserApiKeyCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -981,7 +1005,7 @@ export interface UserSalesSummarised {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1058,7 +1082,7 @@ export interface UserTicketsRequested {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1191,7 +1215,7 @@ export interface UserTicketsMoved {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1217,7 +1241,7 @@ export interface UserResaleOffered {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };
@@ -1236,9 +1260,13 @@ export interface OrderExchanged {
   currency: string;
   /** The expiry time of the lock, in ledger time. */
   expiresAt: string;
+  /** The organiser's own id of the order, if they have given one. Requires cluster version 9. */
+  externalId?: string;
+  /** Present and true if staff have placed the order as a hold. Requires cluster version 9. */
+  hold?: boolean;
   id: string;
   /** Present from `order:completed` on, if the box office has issued the order. It then has no payment. */
-  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice';
+  method?: 'complimentary' | 'cash' | 'terminal' | 'invoice' | 'external';
   /** The reason, if the order is cancelled. */
   reason?: 'buyer' | 'expired' | 'payment_failed' | 'banned' | 'withdrawn' | 'operator';
   /** In `order:refunded`, the refund that has caused it. Requires cluster version 8. */
@@ -1286,7 +1314,7 @@ export interface UserNotified {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
     orderId?: string;
     payoutId?: string;
   };

@@ -59,11 +59,16 @@ impl<S: Write> Entry<'_, S> {
             return Ok(outcome);
         }
         self.note_language(&submitted.actor)?;
-        let settled = settle(commands::run(self, &caller, &submitted.command))?;
+        let merged = settle(commands::edit::merged(self, &caller, &submitted.command))?;
+        let command = merged.as_ref().ok().and_then(Option::as_ref).unwrap_or(&submitted.command);
+        let settled = match &merged {
+            Ok(_) => settle(commands::run(self, &caller, command))?,
+            Err(refusal) => Err(refusal.clone()),
+        };
         self.keep_language(&settled)?;
         self.review_touched()?;
-        let settled = self.hide_draft(&caller, &submitted.command, settled)?;
-        self.audit(&caller, &submitted.command, &settled)?;
+        let settled = self.hide_draft(&caller, command, settled)?;
+        self.audit(&caller, command, &settled)?;
         if let Some((user, key)) = key {
             self.remember(user, key, &settled)?;
         }

@@ -12,6 +12,7 @@ use crate::id::CategoryId;
 use crate::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX, RUN_CLASSES};
 use crate::money::Currency;
 use crate::outcome::{Field, PriceRefusal, Refusal, Unavailable};
+use crate::version::{Feature, Version};
 
 /// The number of following segments among which the rest of a row is looked for.
 const ROW_LOOKAHEAD: u32 = 4;
@@ -122,40 +123,69 @@ pub(crate) fn check_quantity(quantity: u32) -> Result<(), Refusal> {
     (1..=PARTY_MAX as u32).contains(&quantity).then_some(()).ok_or(Refusal::Invalid { field: Field::Quantity })
 }
 
+/// A category with the prices that a party would get in it.
+struct Quote<'a> {
+    id: CategoryId,
+    category: &'a Category,
+    /// The name of each ticket's price; `None` for the standard one.
+    names: Vec<Option<String>>,
+    highest_minor: u64,
+    total_minor: u64,
+}
+
+impl<'a> Quote<'a> {
+    /// Returns `None` if the category lacks one of the party's named prices.
+    fn new(id: CategoryId, category: &'a Category, names: Vec<Option<String>>) -> Option<Quote<'a>> {
+        let (mut highest_minor, mut total_minor) = (0, 0);
+        for name in &names {
+            let price_minor = category.price_of(name.as_deref())?;
+            highest_minor = price_minor.max(highest_minor);
+            total_minor += price_minor;
+        }
+        Some(Quote { id, category, names, highest_minor, total_minor })
+    }
+}
+
 /// Returns the first preferred category, among all of the show, that offers the party its prices and seats it
-/// within its highest price.
+/// within its highest price. The second value has the name of each ticket's price.
 pub(crate) fn choose_category(
     party: &Party,
     currency: Currency,
     categories: &[(CategoryId, &Category)],
     access: PriceAccess,
-) -> Result<CategoryId, Refusal> {
+    version: Version,
+) -> Result<(CategoryId, Vec<Option<String>>), Refusal> {
     check_quantity(party.quantity)?;
     let preferred = preferred(&party.preference, categories)?;
-    let mut priced: Vec<_> =
-        preferred.iter().filter_map(|(id, category)| Some((*id, *category, highest_price(party, category)?))).collect();
-    if party.price_names.len() > party.quantity as usize || (priced.is_empty() && !preferred.is_empty()) {
+    let names = |category| price_names(category, party.quantity, &party.price_names, access.now_ms(), version);
+    let mut quotes: Vec<_> =
+        preferred.iter().filter_map(|(id, category)| Quote::new(*id, category, names(category))).collect();
+    if party.price_names.len() > party.quantity as usize || (quotes.is_empty() && !preferred.is_empty()) {
         return Err(Refusal::Invalid { field: Field::PriceName });
     }
-    let names: Vec<_> = price_names(party).collect();
+    let is_by_total = party.preference == Preference::Cheapest && party.price_names.is_empty();
+    if is_by_total && Feature::CurrentPrices.enabled(version) {
+        quotes.sort_by_key(|quote| quote.total_minor);
+    }
     // A missing code is the reason only if no category has another one.
     let mut unavailable: Option<Unavailable> = None;
-    priced.retain(|(_, category, _)| {
-        let reason = category.check_prices(&names, access).err();
+    quotes.retain(|quote| {
+        let reason = quote.category.check_prices(&quote.names, access).err();
         unavailable = unavailable.filter(|first| *first != Unavailable::Code).or(reason).or(unavailable);
         reason.is_none()
     });
-    if let Some(reason) = unavailable.filter(|_| priced.is_empty()) {
+    if let Some(reason) = unavailable.filter(|_| quotes.is_empty()) {
         return Err(reason.into());
     }
-    let is_within = |price_minor| party.price_max.is_none_or(|max| max.compared_with(price_minor, currency).is_ge());
-    let (within, above): (Vec<_>, Vec<_>) = priced.into_iter().partition(|(.., price_minor)| is_within(*price_minor));
-    if let Some((id, ..)) = within.iter().find(|(_, category, _)| offered(category) >= party.quantity) {
-        return Ok(*id);
+    let is_within =
+        |quote: &Quote| party.price_max.is_none_or(|max| max.compared_with(quote.highest_minor, currency).is_ge());
+    let fits = |quote: &Quote| offered(quote.category) >= party.quantity;
+    if let Some(at) = quotes.iter().position(|quote| is_within(quote) && fits(quote)) {
+        let Quote { id, names, .. } = quotes.swap_remove(at);
+        return Ok((id, names));
     }
-    let dearer = above.iter().filter(|(_, category, _)| offered(category) >= party.quantity);
-    let shortage = shortage(party.quantity, within.iter().map(|(_, category, _)| *category));
-    Err(match (shortage, dearer.map(|(.., price_minor)| *price_minor).min()) {
+    let shortage = shortage(party.quantity, quotes.iter().filter(|quote| is_within(quote)).map(|it| it.category));
+    Err(match (shortage, quotes.iter().filter(|quote| fits(quote)).map(|quote| quote.highest_minor).min()) {
         (Refusal::SoldOut { .. }, Some(price_minor)) => Refusal::AboveMaxPrice { price_minor, currency },
         (shortage, _) => shortage,
     })
@@ -178,14 +208,20 @@ pub(crate) fn shortage<'a>(quantity: u32, mut categories: impl Iterator<Item = &
     }
 }
 
-/// Returns the name of the price of each of a party's tickets.
-pub(crate) fn price_names(party: &Party) -> impl Iterator<Item = Option<&str>> {
-    (0..party.quantity as usize).map(|at| party.price_names.get(at).map(String::as_str))
-}
-
-/// Returns the highest price of the party's tickets, or `None` if the category lacks one of the named prices.
-fn highest_price(party: &Party, category: &Category) -> Option<u64> {
-    price_names(party).try_fold(0, |highest, name| Some(category.price_of(name)?.max(highest)))
+/// Returns the name of the price of each of a party's tickets: first those that it has `named`, and then the current ones.
+pub(crate) fn price_names(
+    category: &Category,
+    quantity: u32,
+    named: &[String],
+    now_ms: u64,
+    version: Version,
+) -> Vec<Option<String>> {
+    let mut names: Vec<_> = named.iter().take(quantity as usize).cloned().map(Some).collect();
+    let has_current = Feature::CurrentPrices.enabled(version);
+    while names.len() < quantity as usize {
+        names.push(if has_current { category.current_price(now_ms, None, &names) } else { None });
+    }
+    names
 }
 
 pub(crate) fn preferred<'a>(

@@ -104,6 +104,12 @@ pub enum More {
     },
     /// The subject of `user:notified`. Since version 8 of the cluster.
     News(News),
+    /// The fields in `more`, for an order that is a hold or has an external id. Since version 9 of the cluster.
+    StaffOrder {
+        is_hold: bool,
+        external_id: Option<String>,
+        more: Box<More>,
+    },
 }
 
 /// What has happened to a user's payouts, or to a ticket that its seller sends.
@@ -127,6 +133,8 @@ pub enum News {
     DeliverySent(OrderId),
     /// For the buyer and for the seller.
     DeliveryMissed(OrderId),
+    /// The buyer's address was corrected. Since version 9 of the cluster.
+    DeliveryReaddressed(OrderId),
 }
 
 /// The refund that has changed an order, as it was then.

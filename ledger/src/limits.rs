@@ -17,7 +17,7 @@ pub const EMAIL_BYTES_MAX: usize = 254;
 pub const EMAILS_INDEXED_PER_ENTRY_MAX: usize = 50;
 /// The length of the shop's name, in characters.
 pub const SHOP_NAME_CHARS_MAX: usize = 60;
-/// The length of the shop's URL and of its links, in bytes. All browsers accept this much.
+/// The length of the shop's URL, of its links and of a payment's return URL, in bytes. All browsers accept this much.
 pub const LINK_BYTES_MAX: usize = 2_000;
 /// The length of the key of the card form, in bytes.
 pub const PUBLISHABLE_KEY_BYTES_MAX: usize = 256;

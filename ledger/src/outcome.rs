@@ -187,6 +187,10 @@ pub enum Field {
     /// The street address of a venue.
     Street,
     Ends,
+    /// An order that staff confirm.
+    Order,
+    /// The way in which its buyer has paid.
+    Method,
 }
 
 /// What is wrong with a segment of a seating plan.

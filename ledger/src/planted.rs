@@ -157,6 +157,8 @@ bugs! {
     RefundBeforeCapture = "refund-before-capture",
     /// Issuing at the box office skips the check of a lock, and takes a seat from the buyer who holds it.
     IssueSkipsLock = "issue-skips-lock",
+    /// A hold that was released can be confirmed while its seats are free, like one that has only expired.
+    ConfirmAfterRelease = "confirm-after-release",
     /// A cancellation refunds a cash order by card: the refund counts as paid by the provider.
     CashRefundedByCard = "cash-refunded-by-card",
     /// A chargeback is recorded with at most what was left of the price, not with the provider's amount.

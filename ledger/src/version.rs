@@ -186,6 +186,20 @@ features! {
     ShopSettings = 9,
     /// A node reads the problems that are judged by results. This depends on its build, not on the cluster.
     ResultProblems = 9,
+    /// A payment names the page to which its buyer returns after a 3-D Secure challenge.
+    ReturnUrls = 9,
+    /// Sellers who send tickets themselves are told when a buyer's address is corrected.
+    ReaddressedDeliveries = 9,
+    /// Only an account that may sell gets webhooks.
+    SellersWebhooks = 9,
+    /// A ticket without the name of a price gets its category's current one.
+    CurrentPrices = 9,
+    /// Staff hold tickets, and confirm or release them later. Their orders can have an external id.
+    Holds = 9,
+    /// The ledger merges a change with the stored entity.
+    Edits = 9,
+    /// An API key can be pinned to an earlier version of the API, in which a change overwrites all dates.
+    ApiVersions = 9,
 }
 
 impl Feature {

@@ -1,8 +1,10 @@
 // Every choice of tickets, in the shop and at the box office: − and +, the chosen seats with their prices, and the total.
 //
 //   form[data-money]         the format of sums: the currency around `#`, two separators and the number of decimals
-//     [data-minor]           the price of the number or the checkboxes in it. data-steps: that of each ticket of a party.
-//       data-replaces        the number is of ticked seats, which otherwise have this price
+//     [data-minor]           the price of the number or the checkboxes in it
+//       data-steps           the prices of its category's first, second … ticket. The last applies to all further ones.
+//       data-replaces        the number is of ticked seats, which otherwise have these steps
+//     [data-steps-of=ID]     data-amounts has the steps of a category on the map
 //     [data-step]            a button that changes the number next to it
 //     [data-offer=ID]        a category. [data-best=N] in it names the best N seats, which the form's data-offers has.
 //     #chosen                the list of the seats that are ticked on the map
@@ -57,7 +59,21 @@ function seatLine(form, seat, ticket) {
 }
 
 /**
- * Lists the ticked seats, and returns their prices. A line stays while its seat is ticked, so it keeps its price and the focus.
+ * Shows the amount that a seat gets at the current price, after `earlier` seats of its category.
+ * @param {HTMLFormElement} form
+ * @param {HTMLOptionElement} option
+ * @param {string} steps
+ * @param {number} earlier
+ */
+function labelCurrentPrice(form, option, steps, earlier) {
+  const amounts = steps.split(" ");
+  const amount = amounts[Math.min(earlier, amounts.length - 1)];
+  option.dataset.label ??= option.text;
+  option.text = amount === amounts[0] ? option.dataset.label : formatSum(form, Number(amount));
+}
+
+/**
+ * Lists the ticked seats, and returns the steps of their prices. A line stays while its seat is ticked, so it keeps its price and the focus.
  * @param {HTMLFormElement} form
  * @param {HTMLInputElement[]} ticked
  */
@@ -66,10 +82,18 @@ function listSeats(form, ticked) {
   const lines = [.../** @type {NodeListOf<HTMLElement>} */ (form.querySelectorAll("#chosen li"))];
   for (const line of lines) if (!tickets.includes(line.dataset.seat ?? "")) line.remove();
   form.querySelector("#chosen")?.toggleAttribute("hidden", !ticked.length);
+  /** @type {string[]} The category of each seat so far that has the current price. */
+  const atCurrentPrice = [];
   return ticked.map((seat, at) => {
     const line = lines.find((other) => other.dataset.seat === tickets[at]) ?? seatLine(form, seat, tickets[at]);
     if (!line.isConnected) form.querySelector("#chosen ul")?.append(line);
-    return Number(line.querySelector("select")?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor"));
+    const [select, category] = [line.querySelector("select"), seatData(seat, "category")];
+    const steps = form.querySelector(`[data-steps-of="${category}"]`)?.getAttribute("data-amounts");
+    const earlier = atCurrentPrice.filter((other) => other === category).length;
+    if (select && steps) labelCurrentPrice(form, select.options[0], steps, earlier);
+    if (!steps || select?.selectedIndex) return select?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor");
+    atCurrentPrice.push(category);
+    return steps;
   });
 }
 
@@ -78,12 +102,25 @@ function listSeats(form, ticked) {
  * @param {HTMLFormElement} form
  */
 function totalWords(form) {
-  const prices = listSeats(form, seatInputs(":checked"));
-  let [tickets, minor] = [prices.length, prices.reduce((sum, price) => sum + price, 0)];
+  /** @type {Map<string, number>} The number of tickets for each category and its steps. */
+  const counts = new Map();
+  const add = (/** @type {Element} */ input, /** @type {string} */ steps, /** @type {number} */ count) => {
+    const key = `${seatData(input, "category") || seatData(input, "offer")}|${steps}`;
+    counts.set(key, (counts.get(key) ?? 0) + count);
+  };
+  const ticked = seatInputs(":checked");
+  for (const [at, steps] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1);
+  let tickets = ticked.length;
   for (const input of tickets ? [] : numberInputs(form)) {
-    const [steps, replaced] = [seatData(input, "steps").split(" "), seatData(input, "replaces")];
-    for (let at = 0; at < countOf(input); at++) minor += Number(steps[at] || seatData(input, "minor")) - Number(replaced);
-    if (!replaced) tickets += countOf(input);
+    add(input, seatData(input, "steps") || seatData(input, "minor"), countOf(input));
+    const replaced = seatData(input, "replaces");
+    if (replaced) add(input, replaced, -countOf(input));
+    else tickets += countOf(input);
+  }
+  let minor = 0;
+  for (const [key, count] of counts) {
+    const amounts = key.split("|")[1].split(" ");
+    for (let at = 0; at < count; at++) minor += Number(amounts[Math.min(at, amounts.length - 1)]);
   }
   return `${t("count-tickets", { count: tickets })}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
 }

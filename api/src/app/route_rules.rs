@@ -26,6 +26,8 @@ pub enum Need {
     SellOrRead,
     /// The scope `buy`.
     Buy,
+    /// The scope `buy` for an order of the key's user, or `sell` for a hold. The handler checks which.
+    BuyOrSell,
     /// No API key may send it: it needs a session or a service token.
     SignIn,
 }

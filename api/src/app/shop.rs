@@ -5,8 +5,9 @@
 use std::sync::{Arc, RwLock};
 use std::time::Duration;
 
+use holdfast_intake::shop::origin_of;
 use holdfast_ledger::command::{Actor, Command};
-use holdfast_ledger::entities::{ShopSetting, ShopSettings};
+use holdfast_ledger::entities::{ShopSetting, ShopSettings, is_return_url};
 use tokio::time::sleep;
 
 use super::card_form::CardForm;
@@ -27,42 +28,47 @@ pub struct Shop {
     pub privacy_url: Option<String>,
     /// The provider's own card form, on the order's page; `None`: the sandbox's cards.
     pub card_form: Option<CardForm>,
-    /// The ledger's values, and the log index at which they were read.
+    /// The ledger's values.
     stored: ShopSettings,
-    index: u64,
 }
 
 impl Shop {
-    fn new(settings: &Settings, stored: ShopSettings, index: u64) -> Shop {
-        let value = |setting| settings.flags.get(setting).or(stored.get(setting));
-        let origins = value(ShopSetting::CorsOrigins).into_iter().flat_map(|origins| origins.split(','));
+    fn new(settings: &Settings, stored: ShopSettings) -> Shop {
+        let mut applied = stored.clone();
+        applied.0.extend(settings.flags.0.clone().into_iter().filter(|(_, flag)| !flag.is_empty()));
+        let value = |setting| applied.get(setting);
         Shop {
             public_url: value(ShopSetting::PublicUrl).unwrap_or(&settings.own_url).trim_end_matches('/').into(),
-            cors_origins: origins.map(Into::into).collect(),
+            cors_origins: applied.cors_origins(),
             help_address: value(ShopSetting::HelpAddress).map(Into::into),
             terms_url: value(ShopSetting::TermsUrl).map(Into::into),
             privacy_url: value(ShopSetting::PrivacyUrl).map(Into::into),
             card_form: value(ShopSetting::PublishableKey)
                 .and_then(|key| CardForm::new(key, &settings.card_script).ok()),
             stored,
-            index,
         }
+    }
+
+    /// Returns whether a payment may send its buyer to this URL: its origin is the shop's own, or an allowed one.
+    pub fn allows_return_to(&self, url: &str) -> bool {
+        let is_allowed = |origin| self.cors_origins.contains(&origin) || Some(origin) == origin_of(&self.public_url);
+        is_return_url(url) && origin_of(url).is_some_and(is_allowed)
     }
 }
 
-/// The node's copy of the settings.
-pub struct CurrentShop(RwLock<Arc<Shop>>);
+/// The node's copy of the settings, and the log index at which they were last read.
+pub struct CurrentShop(RwLock<(Arc<Shop>, u64)>);
 
 impl CurrentShop {
     pub(super) fn new(settings: &Settings) -> CurrentShop {
-        CurrentShop(RwLock::new(Arc::new(Shop::new(settings, ShopSettings::default(), 0))))
+        CurrentShop(RwLock::new((Arc::new(Shop::new(settings, ShopSettings::default())), 0)))
     }
 }
 
 impl App {
     /// Returns the settings of the shop. It does not read the state, so a query may call it.
     pub fn shop(&self) -> Arc<Shop> {
-        self.current_shop.0.read().expect("nothing panics while it holds the settings").clone()
+        self.current_shop.0.read().expect("nothing panics while it holds the settings").0.clone()
     }
 
     /// Takes the settings from this node's state. A node that is stopping keeps those that it has.
@@ -71,9 +77,11 @@ impl App {
             return;
         };
         let mut current = self.current_shop.0.write().expect("nothing panics while it holds the settings");
-        if index >= current.index {
-            *current = Arc::new(Shop::new(&self.settings, stored, index));
+        let (shop, read_at) = &mut *current;
+        if index >= *read_at && stored != shop.stored {
+            *shop = Arc::new(Shop::new(&self.settings, stored));
         }
+        *read_at = index.max(*read_at);
     }
 
     /// Returns the names of this node's flags that differ from the shop's settings.

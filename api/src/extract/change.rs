@@ -1,15 +1,21 @@
 //! The one habit of `PUT` and `PATCH`: an omitted member keeps its value, `null` removes it, and what was read can be
-//! sent back.
+//! sent back. A handler reads the body into an [`Edit`], which the ledger merges with the stored entity.
 
 use std::collections::BTreeMap;
 
+use holdfast_ledger::command::{Command, Edit};
+use holdfast_ledger::query;
+use holdfast_raft::node::Consistency;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 use utoipa::ToSchema;
 
 use super::body::JsonBody;
-use crate::wire::error::ApiError;
+use super::session::Caller;
+use crate::app::App;
+use crate::versions;
+use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{Members, known_members, unknown_members};
 
 /// A JSON object whose members keep their text, so that no amount becomes a float.
@@ -19,25 +25,43 @@ pub fn raw(value: &impl Serialize) -> Box<RawValue> {
     to_raw_value(value).expect("our values have a JSON form")
 }
 
-/// Adds the members of `saved` that a change omits.
-pub fn keep_omitted(change: &mut RawObject, saved: &RawValue) {
-    for (name, value) in serde_json::from_str::<RawObject>(saved.get()).unwrap_or_default() {
-        change.entry(name).or_insert(value);
+/// Returns the command for an edit. A cluster below version 9 gets the whole entity, merged at this node.
+pub async fn command(app: &App, caller: &Caller, edit: Edit) -> Result<Command, ApiError> {
+    if !versions::has_edits(app.cluster_version()) {
+        let seen =
+            app.read(Consistency::Linearizable, |state| query::whole_command(state, caller.principal(), &edit)).await?;
+        if !versions::has_edits(seen.version) {
+            return seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index));
+        }
     }
+    Ok(Command::Edit { edit: Box::new(edit), tagged: Default::default() })
 }
 
+/// Declares the schema of a change: that of the body which creates the entity, without its required members.
+macro_rules! change_schema {
+    ($name:ident of $body:ident) => {
+        pub struct $name;
+
+        impl utoipa::PartialSchema for $name {
+            fn schema() -> utoipa::openapi::RefOr<utoipa::openapi::Schema> {
+                let mut schema = <$body<'static> as utoipa::PartialSchema>::schema();
+                if let utoipa::openapi::RefOr::T(utoipa::openapi::Schema::Object(object)) = &mut schema {
+                    object.required.clear();
+                }
+                schema
+            }
+        }
+
+        impl utoipa::ToSchema for $name {
+            fn schemas(all: &mut Vec<(String, utoipa::openapi::RefOr<utoipa::openapi::Schema>)>) {
+                <$body<'static> as utoipa::ToSchema>::schemas(all);
+            }
+        }
+    };
+}
+pub(crate) use change_schema;
+
 impl JsonBody {
-    /// Returns the body with all members of `Body`, taking those that it omits from the entity's view.
-    pub fn over<'a, Body: Deserialize<'a> + Members, View: Serialize + ToSchema>(&self, saved: &View) -> JsonBody {
-        self.edited(|change| keep_omitted(change, &raw(saved))).without_read_only::<Body, View>()
-    }
-
-    /// Rejects a member that neither `Body` nor the view has, before the entity is read.
-    pub fn check_members<'a, Body: Deserialize<'a> + Members, View: ToSchema>(&self) -> Result<(), ApiError> {
-        let unknown = unknown_members::<Body>(self.edited(|_| ()).without_read_only::<Body, View>().bytes());
-        if unknown.is_empty() { Ok(()) } else { Err(unknown.into_error()) }
-    }
-
     /// Returns the body without the members that only the entity's view has.
     pub fn without_read_only<'a, Body: Deserialize<'a> + Members, View: ToSchema>(self) -> JsonBody {
         if unknown_members::<Body>(self.bytes()).is_empty() {

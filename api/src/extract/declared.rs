@@ -44,6 +44,7 @@ pub struct RouteNotes {
     pub errors: Vec<&'static str>,
     pub takes_if_match: bool,
     pub has_long_pages: bool,
+    pub starts_session: bool,
 }
 
 impl Endpoint {
@@ -109,6 +110,12 @@ impl ApiRoutes {
     /// States that the last route changes one entity that has an entity tag, so that `If-Match` can match.
     pub fn takes_if_match(mut self) -> ApiRoutes {
         self.last_notes().takes_if_match = true;
+        self
+    }
+
+    /// States that the last route starts a session, whose user gets the language of the request.
+    pub fn starts_session(mut self) -> ApiRoutes {
+        self.last_notes().starts_session = true;
         self
     }
 

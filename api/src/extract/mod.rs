@@ -20,11 +20,13 @@ use crate::app::fair_share::Work;
 use crate::app::limits::Peer;
 use crate::app::metering::Meter;
 use crate::wire::cards;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::headers::MIN_INDEX;
 
 pub mod acting;
 pub mod address_quota;
+pub mod api_version;
 pub mod body;
 pub mod change;
 mod contested;
@@ -63,6 +65,19 @@ impl FromRequestParts<App> for PathTexts {
         let path = Path::<(String, String)>::from_request_parts(parts, app).await;
         let (first, second) = path.map(|Path(texts)| texts).unwrap_or_default();
         Ok(PathTexts(first, second))
+    }
+}
+
+/// The three parameters of a path, like [`PathTexts`].
+pub struct ThreePathTexts(pub String, pub String, pub String);
+
+impl FromRequestParts<App> for ThreePathTexts {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<ThreePathTexts, Infallible> {
+        let path = Path::<(String, String, String)>::from_request_parts(parts, app).await;
+        let (first, second, third) = path.map(|Path(texts)| texts).unwrap_or_default();
+        Ok(ThreePathTexts(first, second, third))
     }
 }
 
@@ -118,6 +133,7 @@ fn malformed(rejection: &QueryRejection) -> ApiError {
 pub struct ReadQuery {
     /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
     /// which may lag.
+    #[param(value_type = Option<choices::ReadConsistency>, inline)]
     pub consistency: Option<String>,
     /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]
@@ -146,6 +162,7 @@ pub struct PageQuery {
     pub cursor: Option<String>,
     /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
     /// which may lag.
+    #[param(value_type = Option<choices::ReadConsistency>, inline)]
     pub consistency: Option<String>,
     /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]

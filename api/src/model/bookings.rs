@@ -102,7 +102,7 @@ pub struct RateView {
 }
 
 /// Only `card` passes through the payment provider. `free` is a buyer's own order that cost nothing, and `manual` a
-/// refund of a card payment that was paid in another way.
+/// refund of a card payment that was paid in another way. `external` is the organiser's own payment provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = BookingMethod)]
 #[serde(rename_all = "snake_case")]
@@ -114,6 +114,7 @@ pub enum MethodView {
     Complimentary,
     Free,
     Manual,
+    External,
 }
 
 /// One ticket's part of a booking.

@@ -27,8 +27,7 @@ pub struct TotalsView {
 #[schema(as = Till)]
 #[serde(rename_all = "camelCase")]
 pub struct TillView {
-    /// `complimentary`, `cash`, `terminal` or `invoice`.
-    #[schema(value_type = String)]
+    #[schema(value_type = crate::wire::choices::IssueMethod)]
     pub method: IssueMethod,
     /// Present in `byStaff`.
     #[serde(skip_serializing_if = "Option::is_none")]

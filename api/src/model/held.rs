@@ -9,6 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::line_category::LineCategory;
 use super::seat::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
@@ -62,6 +63,8 @@ pub struct HeldView<'a> {
     pub currency: Currency,
     #[serde(flatten)]
     pub seat: SeatView<'a>,
+    #[serde(flatten)]
+    pub category: LineCategory,
     pub state: HeldState,
     /// Whether the caller received the ticket by a transfer, and another user paid for it.
     pub received: bool,

@@ -9,6 +9,7 @@ pub mod bookings;
 pub mod box_office;
 pub mod held;
 pub mod jobs;
+pub mod line_category;
 pub mod operator;
 pub mod orders;
 pub mod organisers;

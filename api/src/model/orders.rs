@@ -9,10 +9,11 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::line_category::LineCategory;
 use super::refunds::{RefundRequestView, RefundView, TicketRefund};
 use super::seat::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
-use crate::wire::statuses;
+use crate::wire::{choices, statuses};
 
 /// A ticket as its buyer saw it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -35,6 +36,8 @@ pub struct LineView<'a> {
     pub version: u64,
     #[serde(flatten)]
     pub seat: SeatView<'a>,
+    #[serde(flatten)]
+    pub category: LineCategory,
     /// The ticket as its buyer saw it, if its show, date or seat has changed during the lock. The next payment is then
     /// rejected once with `ticket_changed`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -145,10 +148,17 @@ pub struct OrderView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payment_id: Option<PaymentId>,
-    /// `complimentary`, `cash`, `terminal` or `invoice`, if the box office has issued the order. It then has no payment.
+    /// Present if staff have issued or confirmed the order. It then has no payment.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<choices::IssueMethod>)]
     pub method: Option<holdfast_events::wire::refunds::IssueMethod>,
+    /// Present and true if staff have placed the order as a hold.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub hold: bool,
+    /// The organiser's own id of the order, if they have given one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external_id: Option<Cow<'a, str>>,
     /// The buyer's name, if one was given.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Cow<'a, str>>,

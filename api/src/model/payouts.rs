@@ -277,7 +277,7 @@ pub struct PayoutLinkView {
 pub struct DeliveriesView {
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
-    /// The buyer's address, while they wait.
+    /// The buyer's address, while they wait. An API key needs the scope `sell` for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
     pub tickets: Vec<DeliveryView>,

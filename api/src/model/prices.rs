@@ -32,6 +32,9 @@ pub struct NamedPriceView<'a> {
     /// Present and true if it is marked as a concession.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by_name_only: Option<bool>,
+    /// Present and true if tickets get it without naming it, while it is the lowest such price on sale.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub automatic: Option<bool>,
     /// The maximum number of tickets that are locked or sold at it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<u32>,
@@ -47,4 +50,18 @@ pub struct NamedPriceView<'a> {
     /// Absent while the caller, as a buyer, can lock it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub closed: Option<PriceClosed>,
+}
+
+/// A price that tickets get unless they name another.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = CurrentPrice)]
+pub struct CurrentPriceView<'a> {
+    #[schema(value_type = Amount)]
+    pub price: Price,
+    /// Absent for the standard price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<Cow<'a, str>>,
+    /// The number of tickets that still get it, if it has a limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub left: Option<u32>,
 }

@@ -10,6 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::line_category::LineCategory;
 use super::seat::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
@@ -197,4 +198,6 @@ pub struct RequestedView<'a> {
     pub relistable: bool,
     #[serde(flatten)]
     pub seat: SeatView<'a>,
+    #[serde(flatten)]
+    pub category: LineCategory,
 }

@@ -10,6 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::line_category::LineCategory;
 use super::seat::SeatView;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 use crate::wire::statuses;
@@ -69,6 +70,8 @@ pub struct SaleView<'a> {
     pub sold_at: Option<Rfc3339>,
     #[serde(flatten)]
     pub seat: SeatView<'a>,
+    #[serde(flatten)]
+    pub category: LineCategory,
 }
 
 /// A refund or chargeback of one sale, or its reversal.

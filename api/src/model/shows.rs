@@ -9,7 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::prices::NamedPriceView;
+use super::prices::{CurrentPriceView, NamedPriceView};
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
 
 /// `organised`: an organiser sells it by categories. `open`: any seller lists tickets for it, and nobody owns it.
@@ -207,6 +207,8 @@ pub struct ShowView<'a> {
 pub struct CategoryView<'a> {
     #[schema(value_type = EntityId)]
     pub id: CategoryId,
+    /// For `If-Match`, in quotes. Sales do not change it.
+    pub version: u64,
     pub name: Cow<'a, str>,
     /// `false`: standing.
     pub seated: bool,
@@ -214,6 +216,14 @@ pub struct CategoryView<'a> {
     #[schema(value_type = Amount)]
     pub price: Price,
     pub prices: Vec<NamedPriceView<'a>>,
+    /// The price of the next ticket. Absent if the category sells only by code. Below cluster version 9, an order must
+    /// name it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub current_price: Option<CurrentPriceView<'a>>,
+    /// The prices that follow in turn when the current one has no tickets left, also within one order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub next_prices: Vec<CurrentPriceView<'a>>,
     pub capacity: u32,
     pub free: u32,
     pub locked: u32,

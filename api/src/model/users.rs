@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::entities::ApiVersion;
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -44,6 +45,18 @@ pub struct SessionView {
     pub current: bool,
 }
 
+/// A version of the API.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ApiVersion)]
+pub enum VersionName {
+    #[serde(rename = "0.3")]
+    V0_3,
+    #[serde(rename = "0.4")]
+    V0_4,
+}
+
+holdfast_events::same_variants!(ApiVersion => VersionName: V0_3, V0_4);
+
 /// An API key of the caller.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = ApiKey)]
@@ -60,6 +73,9 @@ pub struct KeyView<'a> {
     pub scopes: Vec<Cow<'static, str>>,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
+    /// The version to which the key is pinned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub api_version: Option<VersionName>,
     /// The token for `Authorization: Bearer`. Only the response that creates the key has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,

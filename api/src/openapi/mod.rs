@@ -29,8 +29,17 @@ use crate::wire::shapes::Problem;
 
 const METHODS: [&str; 5] = ["get", "put", "post", "delete", "patch"];
 /// Schemas of entities whose responses have an entity tag.
-const TAGGED: [&str; 8] =
-    ["/Show", "/Ticket", "/Order", "/Payment", "/OpenPayment", "/ServicePayment", "/OwnAccount", "/AccountReport"];
+const TAGGED: [&str; 9] = [
+    "/Show",
+    "/Category",
+    "/Ticket",
+    "/Order",
+    "/Payment",
+    "/OpenPayment",
+    "/ServicePayment",
+    "/OwnAccount",
+    "/AccountReport",
+];
 /// The path parameters that are entity ids. Others are strings.
 const ID_PARTS: [&str; 2] = ["id", "categoryId"];
 
@@ -113,7 +122,7 @@ fn complete(document: &mut Value, declared: &Declarations) {
         "session": {"type": "apiKey", "in": "cookie", "name": "session",
             "description": "The cookie that a sign-in sets: session, or __Host-session if the service is reached by HTTPS."},
         "bearer": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT",
-            "description": "The same token in the Authorization header. With either, staff name their organiser in the header Organiser-Id."},
+            "description": "The same token in the Authorization header."},
         "apiKey": {"type": "http", "scheme": "bearer", "bearerFormat": "hfk_…",
             "description": "The token of an API key, with which a client acts for a user. The scopes are read, sell and buy."},
         "gate": {"type": "apiKey", "in": "header", "name": "Gate-Token",
@@ -157,6 +166,7 @@ fn complete_operation(
         let parameter = json!({"name": "If-Match", "in": "header", "description": description, "required": false, "schema": schema});
         operation["parameters"].as_array_mut().expect("it has the key's").push(parameter);
     }
+    requests::add_common_headers(method, need, notes, operation);
     let mut failures = common_failures(method, path, operation);
     // An `If-Match` that cannot match still gets its 412.
     requests::complete_parameters(notes, operation);
@@ -182,6 +192,7 @@ fn complete_operation(
         let key = key
             .into_iter()
             .chain((need == Need::SellOrRead).then(|| Need::Read.scopes()))
+            .chain((need == Need::BuyOrSell).then(|| Need::Sell.scopes()))
             .map(|scopes| json!({"apiKey": scopes}));
         let signed_in = [json!({"session": roles}), json!({"bearer": roles})];
         let security = open.into_iter().chain(signed_in).chain(key).chain(ways.into_iter().skip(1)).collect();

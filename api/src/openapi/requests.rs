@@ -1,18 +1,46 @@
-//! What the document says about requests, beyond what a handler's types show: the bounds of query parameters, the
-//! operations that take `If-Match`, and the notations that only requests may use.
+//! What the document says about requests, beyond what a handler's types show: the headers that no handler names,
+//! the bounds of query parameters, the operations that take `If-Match`, and the notations that only requests may use.
 
 use std::collections::BTreeSet;
 
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use serde_json::{Value, json};
 
-use crate::extract::declared::RouteNotes;
+use crate::extract::declared::{Need, RouteNotes};
 use crate::extract::paging::LONG_PAGE_ROWS_MAX;
 use crate::extract::{PARAMETER_CHARACTERS_MAX, SEARCH_CHARACTERS_MAX, SEARCHES};
 
 const SCHEMAS: &str = "#/components/schemas/";
 /// The request bodies whose times need an offset, because they are not times at a venue.
 const WITHOUT_VENUE: [&str; 2] = ["NewRoom", "OfflineScan"];
+
+/// Adds the headers that are read before a handler runs.
+pub fn add_common_headers(method: &str, need: Need, notes: &RouteNotes, operation: &mut Value) {
+    let roles = operation["security"].as_array().into_iter().flatten().find_map(|way| way["session"].as_array());
+    let is_for_staff = roles.is_some_and(Vec::is_empty) && !matches!(need, Need::Buy | Need::DoorCodes);
+    let sets_language = notes.starts_session || roles.is_some() && method != "get";
+    let mut parameters = operation["parameters"].as_array().cloned().unwrap_or_default();
+    let takes_index = parameters.iter().any(|parameter| parameter["name"] == "min-index");
+    let (id, text) = (json!({"$ref": format!("{SCHEMAS}EntityId")}), json!({"type": "string"}));
+    let headers = [
+        (is_for_staff, "Organiser-Id", id, "The organiser for whom a member of staff acts."),
+        (
+            sets_language,
+            "Content-Language",
+            text.clone(),
+            "The language of the caller's emails, such as `de`, if the shop has it.",
+        ),
+        (takes_index, "Min-Index", text, "The same as the query parameter `min-index`."),
+    ];
+    for (_, name, schema, description) in headers.into_iter().filter(|(is_taken, ..)| *is_taken) {
+        parameters.push(
+            json!({"name": name, "in": "header", "description": description, "required": false, "schema": schema}),
+        );
+    }
+    if !parameters.is_empty() {
+        operation["parameters"] = Value::Array(parameters);
+    }
+}
 
 /// States the bounds of an operation's query parameters, and offers `If-Match` only where a tag can match.
 pub fn complete_parameters(notes: &RouteNotes, operation: &mut Value) {

@@ -39,6 +39,7 @@ pub struct OrdersQuery {
     /// The id of an order, of a ticket or of a user, or a complete email address.
     q: Option<String>,
     /// `created`, `awaiting:payment`, `complete`, `cancelled` or `refunded`.
+    #[param(value_type = Option<crate::wire::statuses::OrderStatus>, inline)]
     status: Option<String>,
 }
 

@@ -22,6 +22,7 @@ use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::payments::OpenPaymentView;
 use crate::routes::payments::refund_status;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, marked};
@@ -81,6 +82,7 @@ impl<'a> OpenPaymentView<'a> {
 pub struct StuckQuery {
     /// `troubled`: payments that need an operator, however old. They have a fault, a failed capture or refund, an
     /// open dispute, an overpayment, or a refund that waits for the shop's balance.
+    #[param(value_type = Option<choices::StateTroubled>, inline)]
     state: Option<String>,
     /// Only payments that are open for at least this many seconds. Default: 60.
     #[param(value_type = Option<u64>)]

@@ -26,14 +26,13 @@ fn respond(app: &App, seen: &Reading<ShopSettings>) -> Response {
     // The operator's next page shows the result at once.
     app.refresh_shop();
     let value = |setting| seen.value.get(setting).map(String::from);
-    let origins = seen.value.get(ShopSetting::CorsOrigins).into_iter().flat_map(|origins| origins.split(','));
     let view = ShopSettingsView {
         public_url: value(ShopSetting::PublicUrl),
         stripe_publishable_key: value(ShopSetting::PublishableKey),
         help_address: value(ShopSetting::HelpAddress),
         terms_url: value(ShopSetting::TermsUrl),
         privacy_url: value(ShopSetting::PrivacyUrl),
-        cors_origins: origins.map(Into::into).collect(),
+        cors_origins: seen.value.cors_origins(),
         node_flags: app.settings.flags.0.keys().map(|setting| setting.flag().into()).collect(),
     };
     json(StatusCode::OK, &view, seen.index)

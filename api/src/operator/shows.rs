@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::Edit;
 use holdfast_ledger::entities::{Organiser, Sellers, ShowPolicy};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::query;
@@ -13,16 +13,16 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::app::{App, Ledger, Reading};
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{PageQuery, PathText, idempotency};
+use crate::extract::{PageQuery, PathText, change, idempotency};
 use crate::model::organisers::SellersName;
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
-use crate::versions;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{Members, path_id};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, path_id};
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam};
 
@@ -52,7 +52,7 @@ pub async fn duplicate_seats(State(app): State<App>, _: OperatorReader, listing:
 }
 
 /// The rules for organisers.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[schema(as = ShowPolicy)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyView {
@@ -60,11 +60,31 @@ pub struct PolicyView {
     approval_required: bool,
     /// The number of shows that one account may create, unless it has its own limit.
     shows_per_organiser_max: u32,
-    /// Who may put any ticket on sale. Omitted in a request, it stays as it is. `approved` requires cluster version 7.
+    /// Who may put any ticket on sale.
     sellers: Option<SellersName>,
 }
 
-impl Members for PolicyView {}
+/// A change of the rules for organisers.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ShowPolicyChange)]
+#[serde(rename_all = "camelCase")]
+struct PolicyBody<'a> {
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = bool)]
+    approval_required: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = u32)]
+    shows_per_organiser_max: Raw<'a>,
+    /// `approved` requires cluster version 7.
+    sellers: Option<SellersName>,
+}
+
+impl Members for PolicyBody<'_> {}
+
+/// Reads a member that is `true` or `false`, unless it is omitted.
+fn switch(raw: Raw<'_>, field: &'static str, errors: &mut FieldErrors) -> Option<bool> {
+    errors.optional(raw, |raw| raw?.get().parse().ok(), field, "Must be true or false")
+}
 
 fn policy_of(state: &Ledger) -> Result<(ShowPolicy, Sellers), StoreError> {
     Ok((state.meta().shows.policy, state.sellers()?))
@@ -88,7 +108,7 @@ pub async fn policy(State(app): State<App>, _: OperatorReader) -> Result<Respons
 /// `PUT /api/operator/show-policy`: sets the rules for organisers. What is on sale stays on sale.
 #[utoipa::path(
     put, path = "/api/operator/show-policy", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam), request_body = PolicyView,
+    params(IdempotencyParam), request_body = PolicyBody,
     responses((status = 200, description = "The rules", body = PolicyView))
 )]
 pub async fn set_policy(
@@ -97,22 +117,20 @@ pub async fn set_policy(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let Reading { value: (saved, _), version, .. } = app.read(Consistency::Linearizable, policy_of).await?;
-    let ShowPolicy { approval_required, shows_per_organiser_max } = saved;
-    let body = body.over::<PolicyView, _>(&PolicyView { approval_required, shows_per_organiser_max, sellers: None });
-    let PolicyView { approval_required, shows_per_organiser_max, sellers } = body.parse_known()?;
-    let policy = ShowPolicy { approval_required, shows_per_organiser_max };
-    // Below version 7 anybody sells, so a client may send back what it has read.
-    let command = match sellers.filter(|it| *it == SellersName::Approved || versions::has_organisers(version)) {
-        Some(sellers) => Command::SetSellerPolicy { policy, sellers: sellers.into() },
-        None => Command::SetShowPolicy(policy),
+    let (sent, mut errors) = (body.parse_known::<PolicyBody>()?, FieldErrors::default());
+    let max = sent.shows_per_organiser_max;
+    let edit = Edit::ShowPolicy {
+        approval_required: switch(sent.approval_required, "approvalRequired", &mut errors),
+        shows_per_organiser_max: max.and_then(|_| errors.number(max, "showsPerOrganiserMax", 0..=u32::MAX)),
+        sellers: sent.sellers.map(Into::into),
     };
+    let command = change::command(&app, &caller, errors.settle(Some(edit))?).await?;
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(policy_response(app.read_own(done.index, policy_of).await?), done.replayed))
 }
 
 /// An account as an organiser.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[schema(as = Organiser)]
 #[serde(rename_all = "camelCase")]
 pub struct OrganiserView {
@@ -120,13 +138,27 @@ pub struct OrganiserView {
     /// Replaces the policy's limit on shows for this account.
     #[serde(skip_serializing_if = "Option::is_none")]
     shows_max: Option<u32>,
-    /// The number of shows that the account has created. It cannot be set.
-    #[serde(default)]
-    #[schema(read_only)]
+    /// The number of shows that the account has created.
     shows: u32,
 }
 
-impl Members for OrganiserView {}
+/// A change of an account as an organiser.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = OrganiserChange)]
+#[serde(rename_all = "camelCase")]
+struct OrganiserBody<'a> {
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = bool)]
+    approved: Raw<'a>,
+    /// Replaces the policy's limit on shows for this account.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<u32>)]
+    shows_max: Raw<'a>,
+}
+
+impl Members for OrganiserBody<'_> {
+    const READ_ONLY: &'static [&'static str] = &["shows"];
+}
 
 fn organiser_of(state: &Ledger, user: UserId) -> Result<Option<Organiser>, StoreError> {
     query::user(state, user)?.map(|_| query::organiser(state, user)).transpose()
@@ -156,7 +188,7 @@ pub async fn organiser(
 /// `PUT /api/operator/users/:id/organiser`: approves an organiser or ends the approval, and sets their limit on shows.
 #[utoipa::path(
     put, path = "/api/operator/users/{id}/organiser", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam), request_body = OrganiserView,
+    params(IdempotencyParam, VersionParam), request_body = OrganiserBody,
     responses((status = 200, description = "The account as an organiser", body = OrganiserView))
 )]
 pub async fn set_organiser(
@@ -167,11 +199,11 @@ pub async fn set_organiser(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let user = path_id(&id, "id")?;
-    let Organiser { approved, shows_max, shows } =
-        app.read(Consistency::Linearizable, |state| query::organiser(state, user)).await?.value;
-    let body = body.over::<OrganiserView, _>(&OrganiserView { approved, shows_max, shows });
-    let OrganiserView { approved, shows_max, .. } = body.parse_known()?;
-    let done =
-        idempotency::once(&app, &caller, &headers, Command::SetOrganiser { user, approved, shows_max }).await??;
+    let (sent, mut errors) = (body.parse_known::<OrganiserBody>()?, FieldErrors::default());
+    let approved = switch(sent.approved, "approved", &mut errors);
+    let shows_max = changed(sent.shows_max, |raw| raw.and_then(|_| errors.number(raw, "showsMax", 0..=u32::MAX)));
+    let command =
+        change::command(&app, &caller, errors.settle(Some(Edit::Organiser { user, approved, shows_max }))?).await?;
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     Ok(marked(organiser_response(app.read_own(done.index, |state| organiser_of(state, user)).await?)?, done.replayed))
 }

@@ -24,13 +24,14 @@ use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{PageQuery, PathText, QueryOf, idempotency};
 use crate::model::operator::accounts::AccountView;
 use crate::routes::users::{check_older_forms, email_refused, new_email};
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{Tag, json, marked};
 use crate::wire::shapes::{IdempotencyParam, IfNoneMatchParam, Problem};
 
 /// The names of the roles that can be given.
-const ROLES: [&str; 3] = ["seller", "operator-read", "operator-admin"];
+const ROLES: [&str; 3] = choices::AccountRole::WORDS;
 
 impl<'a> AccountView<'a> {
     pub fn new(id: UserId, user: &User, personal: Option<&'a Personal>) -> AccountView<'a> {
@@ -165,6 +166,7 @@ pub async fn unban(
 /// The new roles of an account: `seller`, `operator-read`, `operator-admin`. Omitted ones are removed.
 #[derive(Deserialize, ToSchema)]
 struct RolesBody {
+    #[schema(value_type = Vec<choices::AccountRole>)]
     roles: Vec<String>,
 }
 

@@ -3,7 +3,7 @@
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{BrandingEdit, Command, Edit};
 use holdfast_ledger::entities::{Branding, BrandingChange, Language};
 use holdfast_ledger::limits::{LANGUAGES_MAX, SHOP_NAME_CHARS_MAX};
 use holdfast_ledger::query;
@@ -14,14 +14,15 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::shows::transcode::{self, UPLOAD_BYTES_MAX};
 use crate::app::{App, Ledger, Reading};
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
-use crate::extract::{Fresh, QueryOf, ReadQuery, idempotency, language};
+use crate::extract::{Fresh, QueryOf, ReadQuery, change, idempotency, language};
 use crate::model::organisers::SellersName;
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{FieldErrors, Members, Raw, filled, text};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, text};
 use crate::wire::headers::{RESOURCE_POLICY, json, marked};
 use crate::wire::shapes::{File, IdempotencyParam, Problem};
 
@@ -57,6 +58,9 @@ struct BrandingView {
     /// The languages that are turned on, the default first. Absent: English.
     #[serde(skip_serializing_if = "Option::is_none")]
     languages: Option<Vec<String>>,
+    /// The key for Stripe's card form. Absent if the shop has none, and in the response to a change.
+    #[serde(rename = "stripePublishableKey", skip_serializing_if = "Option::is_none")]
+    stripe_publishable_key: Option<String>,
 }
 
 /// The shop's colour, corrected to a contrast of at least 4.5:1.
@@ -100,16 +104,19 @@ fn view((Branding { version, name, colour, logo, tagged }, sellers): (Branding, 
         }),
         languages: tagged.languages.map(|all| all.into_iter().map(Into::into).collect()),
         sellers: Some(sellers).filter(|sellers| *sellers == SellersName::Approved),
+        stripe_publishable_key: None,
     }
 }
 
-/// `GET /api/branding`: returns the shop's name, colour and logo.
+/// `GET /api/branding`: returns the shop's name, colour and logo, and the key for its card form.
 #[utoipa::path(
     get, path = "/api/branding", tag = "shows", security(()), params(ReadQuery),
     responses((status = 200, description = "The branding", body = BrandingView))
 )]
 async fn show(State(app): State<App>, Fresh(freshness): Fresh) -> Result<Response, ApiError> {
-    app.read(freshness, read).await.map(respond)
+    let seen = app.read(freshness, read).await?;
+    let stripe_publishable_key = app.shop().card_form.as_ref().map(|form| form.key().into());
+    Ok(json(StatusCode::OK, &BrandingView { stripe_publishable_key, ..view(seen.value) }, seen.index))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -150,13 +157,15 @@ async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Res
 #[derive(Deserialize, ToSchema)]
 #[schema(as = BrandingChange)]
 struct BrandingBody<'a> {
-    #[serde(borrow, default)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>, max_length = 60)]
     name: Raw<'a>,
     /// `#rrggbb` or `#rgb`.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     colour: Raw<'a>,
     /// Language tags, such as `["de", "en"]`. The first is the default. Requires cluster version 8.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<String>>)]
     languages: Raw<'a>,
 }
@@ -166,7 +175,7 @@ impl Members for BrandingBody<'_> {}
 /// `PUT /api/operator/branding`: sets the shop's name, colour and languages.
 #[utoipa::path(
     put, path = "/api/operator/branding", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IdempotencyParam), request_body = BrandingBody,
+    params(IdempotencyParam, VersionParam), request_body = BrandingBody,
     responses((status = 200, description = "The branding", body = BrandingView))
 )]
 async fn set(
@@ -175,24 +184,19 @@ async fn set(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let saved = view(app.read(Consistency::Linearizable, read).await?.value);
-    let body = body.over::<BrandingBody, _>(&saved);
-    let new = {
-        let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
-        let name = filled(given.name)
-            .and_then(|name| errors.line(Some(name), "name", SHOP_NAME_CHARS_MAX))
-            .filter(|name| name != DEFAULT_NAME);
-        let read = |raw| text(raw)?.trim().parse::<Colour>().ok();
-        let colour = errors.optional(filled(given.colour), read, "colour", "Must be a colour such as #8a1c3c");
-        let expected = "Must be at most 32 languages that are built in or have a file in --languages, such as de or en";
-        let languages = errors.optional(given.languages, read_languages, "languages", expected).unwrap_or_default();
-        let colour = colour.map(|colour| colour.0);
-        errors.settle(Some(match languages.is_empty() && saved.languages.is_none() {
-            true => BrandingChange::NameAndColour { name, colour },
-            false => BrandingChange::WithLanguages { name, colour, languages },
-        }))?
-    };
-    change(&app, operator, &headers, new).await
+    let body = body.without_read_only::<BrandingBody, BrandingView>();
+    let (given, mut errors) = (body.parse_known::<BrandingBody>()?, FieldErrors::default());
+    let name = changed(given.name, |raw| {
+        raw.and_then(|_| errors.line(raw, "name", SHOP_NAME_CHARS_MAX)).filter(|name| name != DEFAULT_NAME)
+    });
+    let read = |raw| text(raw)?.trim().parse::<Colour>().ok().map(|colour| colour.0);
+    let colour = changed(given.colour, |raw| errors.optional(raw, read, "colour", "Must be a colour such as #8a1c3c"));
+    let expected = "Must be at most 32 languages that are built in or have a file in --languages, such as de or en";
+    let languages =
+        changed(given.languages, |raw| errors.optional(raw, read_languages, "languages", expected).unwrap_or_default());
+    let edit = errors.settle(Some(BrandingEdit { name, colour, languages }))?;
+    let command = change::command(&app, &operator.0, Edit::Branding(edit)).await?;
+    propose(&app, operator, &headers, command).await
 }
 
 fn read_languages(raw: Raw<'_>) -> Option<Vec<Language>> {
@@ -223,7 +227,7 @@ async fn set_logo(
 ) -> Result<Response, ApiError> {
     let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
     let logo = app.file_workers.run(Some(operator.0.signed_in.user), move || transcode::logo(&upload)).await??;
-    change(&app, operator, &headers, logo).await
+    propose(&app, operator, &headers, Command::SetBranding(logo)).await
 }
 
 /// `DELETE /api/operator/branding/logo`: removes the logo.
@@ -232,15 +236,15 @@ async fn set_logo(
     params(IdempotencyParam), responses((status = 200, description = "The branding, without a logo", body = BrandingView))
 )]
 async fn remove_logo(State(app): State<App>, operator: Operator, headers: HeaderMap) -> Result<Response, ApiError> {
-    change(&app, operator, &headers, BrandingChange::RemoveLogo).await
+    propose(&app, operator, &headers, Command::SetBranding(BrandingChange::RemoveLogo)).await
 }
 
-async fn change(
+async fn propose(
     app: &App,
     Operator(caller): Operator,
     headers: &HeaderMap,
-    change: BrandingChange,
+    command: Command,
 ) -> Result<Response, ApiError> {
-    let done = idempotency::once(app, &caller, headers, Command::SetBranding(change)).await??;
+    let done = idempotency::once(app, &caller, headers, command).await??;
     Ok(marked(respond(app.read_own(done.index, read).await?), done.replayed))
 }

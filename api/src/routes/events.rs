@@ -25,6 +25,7 @@ use crate::extract::roles::{OperatorReader, ServiceCaller};
 use crate::extract::session::Identity;
 use crate::extract::{QueryOf, freshness, paging};
 use crate::routes::live::{Frame, Reader, Watched, respond};
+use crate::wire::choices;
 use crate::wire::error::{ApiError, FieldError};
 use crate::wire::headers::json as json_response;
 use crate::wire::shapes::Problem;
@@ -60,6 +61,7 @@ struct FeedQuery {
     limit: Option<String>,
     /// `linearizable` (default): reflects every write acknowledged before the read. `stale`: reads this node's state,
     /// which may lag.
+    #[param(value_type = Option<choices::ReadConsistency>, inline)]
     consistency: Option<String>,
     /// Reads a state that includes this log index, such as the `Log-Index` of a response.
     #[serde(rename = "min-index")]

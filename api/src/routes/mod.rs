@@ -10,6 +10,7 @@ pub mod door;
 pub mod events;
 pub mod health;
 pub mod history;
+mod line_category;
 pub mod line_changes;
 pub mod live;
 pub mod order_details;

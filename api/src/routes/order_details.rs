@@ -17,6 +17,7 @@ use holdfast_raft::node::Consistency;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::{App, Ledger};
+use crate::model::line_category::LineCategory;
 use crate::model::refunds::RefundRequestView;
 use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
@@ -51,6 +52,8 @@ pub struct OrderDetails {
     tickets: BTreeMap<TicketId, Ticket>,
     /// The titles of lines whose show was renamed since their lock.
     pub titles: BTreeMap<(OrderId, TicketId), String>,
+    /// The categories of the lines of organised shows.
+    pub categories: BTreeMap<(OrderId, TicketId), LineCategory>,
     /// Locked tickets as their buyers last saw them, if they have changed since.
     unseen: BTreeMap<(OrderId, TicketId), Listing>,
     changes: BTreeMap<(OrderId, TicketId), LineChange>,
@@ -74,6 +77,7 @@ impl OrderDetails {
                 app.node.read(Consistency::Stale, |state| OrderDetails::read(state, page)).await.unwrap_or_default();
             details.tickets.extend(read.tickets);
             details.titles.extend(read.titles);
+            details.categories.extend(read.categories);
             details.unseen.extend(read.unseen);
             details.changes.extend(read.changes);
             details.admissions.extend(read.admissions);
@@ -101,6 +105,11 @@ impl OrderDetails {
                     if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
                         let title = query::show(state, show)?.and_then(|show| show.retitled(&line.title));
                         details.titles.extend(title.map(|title| ((*id, line.ticket), title)));
+                    }
+                    if ticket.allocation.is_some() {
+                        details
+                            .categories
+                            .insert((*id, line.ticket), LineCategory::read(state, order, line.ticket, &ticket)?);
                     }
                     details.tickets.insert(line.ticket, ticket);
                 }
@@ -196,6 +205,9 @@ impl OrderDetails {
     pub fn digest(&self) -> u64 {
         let seats: Vec<SeatView> = self.tickets.values().map(SeatView::new).collect();
         let mut shown = serde_json::to_vec(&seats).expect("our views have a JSON form");
+        for category in self.categories.values() {
+            serde_json::to_writer(&mut shown, category).expect("our views have a JSON form");
+        }
         for request in self.requests.values().map(RefundRequestView::new) {
             serde_json::to_writer(&mut shown, &request).expect("our views have a JSON form");
         }

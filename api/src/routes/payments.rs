@@ -10,12 +10,12 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert, types};
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, PaymentFields};
 use holdfast_ledger::entities::{
     CancelReason, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
+use holdfast_ledger::limits::{LINK_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -63,6 +63,11 @@ struct PayBody<'a> {
     #[serde(borrow, rename = "orderId")]
     #[schema(value_type = EntityId)]
     order_id: Raw<'a>,
+    /// The page to which the buyer returns after a 3-D Secure challenge. Its origin must be one of the shop's
+    /// `corsOrigins`, or the shop's own. Default: the order's page in the shop. Requires cluster version 9.
+    #[serde(borrow, rename = "returnUrl")]
+    #[schema(value_type = Option<String>, format = "uri", max_length = 2_000)]
+    return_url: Raw<'a>,
 }
 
 impl Members for PayBody<'_> {}
@@ -207,6 +212,7 @@ pub async fn pay(
     let token = if free.is_some() { None } else { token(body.token, &mut field_errors) };
     let order = field_errors.require(order, "orderId", BAD_VALUE);
     let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut field_errors));
+    let return_url = return_url(&app, body.return_url, &mut field_errors);
     let order = field_errors.settle(order)?;
     let mut address = match email {
         Some(email) => address_command(&app, &caller, order, email).await?,
@@ -232,7 +238,9 @@ pub async fn pay(
     if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
         return orders::respond(&app, StatusCode::OK, order, seen, None).await;
     }
-    let command = token.map_or(Command::ConfirmOrder { order }, |token| Command::BeginPayment { order, token });
+    let command = token.map_or(Command::ConfirmOrder { order }, |token| {
+        Command::begin_payment(order, token, PaymentFields { return_url })
+    });
     let result = match address {
         Some(address) => idempotency::once_after(&app, &caller, &headers, address, command).await?,
         None => idempotency::once(&app, &caller, &headers, command).await?,
@@ -301,6 +309,19 @@ fn token(raw: Raw, field_errors: &mut FieldErrors) -> Option<String> {
     }
     let is_token = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-'));
     field_errors.require(is_token(&token).then(|| token.into_owned()), "token", BAD_VALUE)
+}
+
+/// Parses the URL to which the buyer returns, if there is one.
+fn return_url(app: &App, raw: Raw, field_errors: &mut FieldErrors) -> Option<String> {
+    let url = fields::text(Some(raw?)).filter(|url| app.shop().allows_return_to(url));
+    if url.is_none() {
+        let message = format!(
+            "Must be a URL of at most {LINK_BYTES_MAX} ASCII characters, whose origin is the shop's own or one of its \
+             corsOrigins"
+        );
+        field_errors.add("returnUrl", "invalid", message);
+    }
+    url.map(Cow::into_owned)
 }
 
 /// Waits until the ledger has the result of a payment, for at most the configured `payment_wait`.

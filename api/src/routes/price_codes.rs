@@ -17,7 +17,7 @@ use utoipa::IntoParams;
 
 use crate::app::{App, Ledger};
 use crate::extract::Limited;
-use crate::model::prices::NamedPriceView;
+use crate::model::prices::{CurrentPriceView, NamedPriceView};
 use crate::model::shows::CategoryView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Raw};
@@ -110,19 +110,41 @@ impl Audience<'_> {
             until: price.rules.until_ms.map(rfc3339),
             follows_start: price.rules.follows_start(show.details.starts_ms),
             by_name_only: price.rules.tagged.by_name_only.map(|()| true),
+            automatic: category.is_step(price).then_some(true),
             limit: price.rules.limit,
             left: price.left(),
             needs_code: price.rules.code.is_some().then_some(true),
             code: price.rules.code.as_deref().filter(|_| self.sees_codes).map(Cow::from),
-            closed: category.check_prices(&[Some(price.name.as_str())], access).err().map(Into::into),
+            closed: category.check_prices(&[Some(price.name.clone())], access).err().map(Into::into),
         }
+    }
+
+    /// Returns the prices that the next tickets get, up to the first that has no limit.
+    fn current_prices<'a>(&self, category: &'a Category, show: &Show) -> Vec<CurrentPriceView<'a>> {
+        let step = |step: &'a CategoryPrice| CurrentPriceView {
+            price: Price::new(step.price_minor, show.currency),
+            name: Some(Cow::from(&step.name)),
+            left: step.left(),
+        };
+        let mut prices: Vec<_> = category.open_steps(self.now_ms).into_iter().map(step).collect();
+        prices.push(CurrentPriceView {
+            price: Price::new(category.price_minor, show.currency),
+            name: None,
+            left: None,
+        });
+        prices.truncate(prices.iter().take_while(|price| price.left.is_some()).count() + 1);
+        prices
     }
 
     /// Returns a category with the prices that the reader may see.
     pub fn category<'a>(&self, id: CategoryId, category: &'a Category, show: &Show) -> CategoryView<'a> {
         let prices = category.prices.iter().filter(|price| self.is_staff || price.is_visible(self.code));
+        let mut current = self.current_prices(category, show).into_iter().filter(|_| !category.code_only);
         CategoryView {
             id,
+            version: category.version,
+            current_price: current.next(),
+            next_prices: current.collect(),
             name: Cow::from(&category.name),
             seated: category.capacity().is_none(),
             price: Price::new(category.price_minor, show.currency),

@@ -34,7 +34,7 @@ pub fn routes() -> ApiRoutes {
     )
 }
 
-holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual);
+holdfast_events::same_variants!(BookingMethod => MethodView: Card, Cash, Terminal, Invoice, Complimentary, Free, Manual, External);
 
 /// Returns the net amount, the tax and the gross amount.
 fn amounts(gross_minor: u64, tax_minor: u64, currency: Currency) -> [Price; 3] {

@@ -19,7 +19,9 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
+use crate::extract::session::secrets::Buyer;
 use crate::extract::{PageQuery, PathText, acting, idempotency};
+use crate::model::line_category::LineCategory;
 use crate::model::refunds::{RequestView, RequestedView};
 use crate::model::seat::SeatView;
 use crate::routes::refund_requests::ReasonBody;
@@ -42,6 +44,7 @@ pub fn routes() -> ApiRoutes {
 struct Requested {
     id: TicketId,
     ticket: Ticket,
+    category: LineCategory,
     left_minor: u64,
     admitted_ms: Option<u64>,
 }
@@ -59,6 +62,7 @@ struct OpenRequest {
 impl OpenRequest {
     fn read(
         state: &Ledger,
+        caller: &Caller,
         seller: UserId,
         (id, order, request): (OrderId, Order, RefundRequest),
     ) -> Result<OpenRequest, StoreError> {
@@ -69,11 +73,12 @@ impl OpenRequest {
         let lines = order.lines.iter().zip(query::refundable_lines(state, id, &order)?);
         for (line, left_minor) in lines.filter(|(line, _)| is_open(line.ticket)) {
             let admitted_ms = query::admission(state, line.ticket)?.map(|admission| admission.admitted_ms);
-            let ticket = query::ticket(state, line.ticket)?;
-            tickets.extend(ticket.map(|ticket| Requested { id: line.ticket, ticket, left_minor, admitted_ms }));
+            let Some(ticket) = query::ticket(state, line.ticket)? else { continue };
+            let category = LineCategory::read(state, &order, line.ticket, &ticket)?;
+            tickets.push(Requested { id: line.ticket, ticket, category, left_minor, admitted_ms });
         }
-        let email = query::personal(state, order.user)?.map(|personal| personal.email);
-        let (name, method) = (query::buyer_name(state, id, &order)?, order.issued.map(|issued| issued.method));
+        let Buyer { email, name } = caller.buyer_of(state, id, &order)?;
+        let method = order.issued.map(|issued| issued.method);
         Ok(OpenRequest { order: id, currency: order.currency, request, email, name, method, tickets })
     }
 
@@ -85,6 +90,7 @@ impl OpenRequest {
             admitted_at: it.admitted_ms.map(rfc3339),
             relistable: it.ticket.stock_allocation().is_some_and(|allocation| allocation.seat.is_some()),
             seat: SeatView::new(&it.ticket),
+            category: it.category.clone(),
         });
         RequestView {
             order_id: self.order,
@@ -109,9 +115,8 @@ async fn list(State(app): State<App>, caller: Caller, listing: Paging) -> Result
     let seller = acting::workplace(&app, &caller, Permission::Refunds, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit| -> Result<Page<OpenRequest>, StoreError> {
         let Page { rows, next } = query::refund_requests_of_seller(state, seller, after, limit)?;
-        let mut rows: Vec<_> =
-            rows.into_iter().map(|row| OpenRequest::read(state, seller, row)).collect::<Result<_, _>>()?;
-        rows.iter_mut().filter(|_| !caller.sees_secrets).for_each(|row| (row.email, row.name) = (None, None));
+        let rows =
+            rows.into_iter().map(|row| OpenRequest::read(state, &caller, seller, row)).collect::<Result<_, _>>()?;
         Ok(Page { rows, next })
     };
     Ok(listing.respond(&listing.read(&app, read).await?, OpenRequest::view))

@@ -43,7 +43,7 @@ pub fn routes() -> ApiRoutes {
 pub struct ReasonBody<'a> {
     /// Up to 500 characters.
     #[serde(borrow)]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = String)]
     reason: Raw<'a>,
 }
 

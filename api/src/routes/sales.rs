@@ -22,6 +22,7 @@ use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, acting};
+use crate::model::line_category::LineCategory;
 use crate::model::sales::{CauseView, RefundView, SaleView};
 use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
@@ -47,6 +48,7 @@ struct StatementLine {
     is_charged_back: bool,
     is_recorded: bool,
     is_resale: bool,
+    category: LineCategory,
 }
 
 impl StatementLine {
@@ -70,6 +72,7 @@ impl StatementLine {
             organised: self.record.sale.show.is_some_and(|show| order.shows.contains(&show)),
             sold_at: (sale.sold_ms > 0).then(|| rfc3339(sale.sold_ms)),
             seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
+            category: self.category.clone(),
         }
     }
 }
@@ -105,13 +108,16 @@ fn statement(
     for mut record in page.rows {
         query::follow_moves(state, &mut record.sale)?;
         let Some(order) = query::order(state, record.order)? else { continue };
-        let is_resale = query::ticket(state, record.ticket)?.is_some_and(|ticket| ticket.resale_of.is_some());
+        let ticket = query::ticket(state, record.ticket)?;
+        let category =
+            ticket.as_ref().map(|ticket| LineCategory::read(state, &order, record.ticket, ticket)).transpose()?;
         rows.push(StatementLine {
             record,
             is_charged_back: is_charged_back(state, &order)?,
             order,
             is_recorded,
-            is_resale,
+            is_resale: ticket.is_some_and(|ticket| ticket.resale_of.is_some()),
+            category: category.unwrap_or_default(),
         });
     }
     Ok(Page { rows, next: page.next })

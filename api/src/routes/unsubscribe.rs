@@ -25,11 +25,10 @@ use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::IfMatchParam;
 
 pub fn routes() -> ApiRoutes {
-    ApiRoutes::default().route(routes!(link), Need::SignIn, Load::Exempt).route(
-        routes!(unsubscribe),
-        Need::SignIn,
-        Load::Exempt,
-    )
+    ApiRoutes::default()
+        .route(routes!(link), Need::SignIn, Load::Exempt)
+        .route(routes!(unsubscribe), Need::SignIn, Load::Exempt)
+        .errors(&["link_invalid"])
 }
 
 /// The claims of a link.

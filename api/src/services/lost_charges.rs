@@ -19,6 +19,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
 use crate::extract::{PageQuery, PathText, QueryOf, precondition};
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
@@ -27,6 +28,7 @@ use crate::wire::headers::json;
 #[into_params(parameter_in = Query)]
 pub struct LostChargeQuery {
     /// `all`: also those that were refunded or kept.
+    #[param(value_type = Option<choices::StateAll>, inline)]
     state: Option<String>,
 }
 

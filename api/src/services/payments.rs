@@ -30,6 +30,7 @@ use crate::extract::roles::ServiceCaller;
 use crate::extract::{Fresh, PageQuery, PathText, PathTexts, QueryOf, ReadQuery, precondition};
 use crate::routes::payments::{payment_and_order, refund_status};
 use crate::versions;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json};
@@ -100,6 +101,7 @@ impl PaymentAndOrder {
             currency: payment.currency.to_string(),
             fence: fence_text(payment.fence),
             token: payment.token.clone(),
+            return_url: payment.tagged.return_url.clone(),
             guest_email: guest_email.clone(),
             intent_id: payment.intent_id.clone(),
             action_url: payment.action_url.clone(),
@@ -131,6 +133,7 @@ impl PaymentAndOrder {
 pub struct ListQuery {
     /// `open`: only payments with a next step. `troubled`: only payments that need an operator's attention. Default:
     /// all.
+    #[param(value_type = Option<choices::StateOfPayments>, inline)]
     state: Option<String>,
 }
 
@@ -207,8 +210,8 @@ pub async fn of_order(
     let id: OrderId = path_id(&id, "id")?;
     let read = |state: &Ledger| {
         let Some(order) = query::order(state, id)? else { return Ok(None) };
-        let mut payments = Vec::with_capacity(order.payments.len());
-        for id in order.payments {
+        let mut payments = Vec::with_capacity(order.attempts().len());
+        for id in order.attempts().iter().copied() {
             payments.extend(PaymentAndOrder::read(state, id)?.map(|found| (id, found)));
         }
         Ok(Some(payments))

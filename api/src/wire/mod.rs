@@ -1,6 +1,7 @@
 //! The wire format of the API: headers, errors and the encoding of values. It does not depend on the application.
 
 pub mod cards;
+pub mod choices;
 pub mod colour;
 pub mod error;
 pub mod fields;

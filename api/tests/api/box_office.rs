@@ -162,6 +162,48 @@ async fn a_first_address_keeps_a_printed_ticket_valid_and_a_correction_replaces_
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_links_of_an_issued_ticket_open_for_the_key_that_has_issued_it() {
+    let (mut show, seats) = theatre().await;
+    let (mut key, mut stranger) = (show.organiser.key(&["sell"]).await, Client::new().await);
+    let order = key.post(&show.path("/issue"), json!({"ticketIds": [seats[0]], "method": "cash"})).await.is(201).id();
+    let ticket = key.get(&show.path(&format!("/orders/{order}/tickets"))).await.is(200).body[0].clone();
+    let [qr, file] = ["qr", "file"].map(|member| ticket[member].as_str().unwrap());
+    assert_eq!(key.get(qr).await.is(200).header("content-type"), "image/svg+xml");
+    assert_eq!(key.get(file).await.is(200).text, ticket["token"]);
+    stranger.get(qr).await.is(403);
+
+    let seat = seats[1].as_str().unwrap();
+    let bought = stranger.order(seat).await;
+    stranger.pay(&bought, "tok_visa").await.is(201);
+    let of_buyer = key.get(&show.path(&format!("/orders/{bought}/tickets/{seat}.svg"))).await;
+    assert_eq!(of_buyer.code(), "order_not_issued");
+    key.get(&show.path(&format!("/orders/{order}/tickets/{seat}.svg"))).await.is(404);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_line_names_its_category_and_its_price_as_they_were_at_the_lock() {
+    let (mut show, seats) = theatre().await;
+    let stalls = read(&mut show, "").await["categories"][0]["id"].clone();
+    let names = |line: &Value| json!([line["categoryId"], line["categoryName"], line["priceName"]]);
+    let mut buyer = Client::new().await;
+    let lines = json!([{"ticketId": seats[0], "priceName": "Child"}, {"ticketId": seats[1]}]);
+    let locked = buyer.post("/api/orders", json!({"tickets": lines})).await.is(201);
+    let wanted = [json!([stalls, "Stalls", "Child"]), json!([stalls, "Stalls", null])];
+    assert_eq!([0, 1].map(|at| names(&locked.body["tickets"][at])), wanted);
+
+    buyer.pay(&locked.id(), "tok_visa").await.is(201);
+    let renamed = json!({"name": "Front", "price": 40, "prices": []});
+    show.send("PUT", &format!("/categories/{}", stalls.as_str().unwrap()), renamed).await.is(200);
+    let order = buyer.get(&format!("/api/orders/{}", locked.id())).await.is(200).body;
+    let (held, sales) = (buyer.get("/api/users/me/tickets").await.body, show.organiser.get("/api/sales").await.body);
+    for lines in [&order["tickets"], &held, &sales] {
+        assert_eq!([0, 1].map(|at| names(&lines[at])), wanted);
+    }
+    let loose = buyer.post("/api/orders", json!({"ticketId": show.organiser.ticket("5").await})).await.is(201);
+    assert_eq!(names(&loose.body["ticket"]), json!([null, null, null]));
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_exchange_moves_the_takings_and_leaves_the_receipt_as_it_was_issued() {
     let (mut show, seats) = theatre().await;
     let (mut clerk, _) = hire(&mut show, "box_office").await;
@@ -179,6 +221,7 @@ async fn an_exchange_moves_the_takings_and_leaves_the_receipt_as_it_was_issued()
     assert_eq!(exchange(&seats[..2], &best).await.is(409).code(), "sold_out");
     let new = exchange(&seats[..1], &best).await.is(200).body["tickets"][0].clone();
     assert_eq!(json!([new["showId"], new["price"]]), json!([later.id, 40]));
+    assert_eq!(json!([new["categoryId"], new["categoryName"]]), json!([floor, "Floor"]));
     for date in [&mut show, &mut later] {
         assert_eq!(read(date, "/takings").await["totals"][0]["earned"], 40);
     }

@@ -4,6 +4,7 @@
 use std::panic::AssertUnwindSafe;
 
 use futures_util::FutureExt;
+use futures_util::future::join_all;
 use holdfast_testkit::client::{Client, PASSWORD, new_email, nobody};
 use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::Show;
@@ -31,7 +32,7 @@ const PERMANENT: &[&str] = &[
 const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
 
 /// Returns a caller, the path of an entity of theirs, and a value other than the default for each of its members.
-async fn example(world: &World, route: &str) -> (Client, String, Value) {
+pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     let Person { mut client, id: own_id, .. } = Person::operator(world).await;
     let (mut other, mut guest) = (Person::at(&world.url).await, Client::anonymous(&world.url));
     let mut show = Show::draft(&client, json!({"currency": "USD"})).await;
@@ -46,6 +47,9 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/orders" => {
             client = guest;
             order.clone()
+        }
+        "/api/users/me/keys" => {
+            client.post("/api/users/me/keys", json!({"name": "Site", "scopes": ["read"]})).await.is(201).id()
         }
         "/api/tickets" => {
             client.post("/api/tickets", json!({"title": "Gala", "price": 9, "externalId": "7"})).await.is(201).id()
@@ -106,6 +110,7 @@ async fn example(world: &World, route: &str) -> (Client, String, Value) {
         }
         "/api/users/me/email" => json!({"email": new_email(), "password": PASSWORD}),
         "/api/users/me/emails" => json!({"dailySalesSummary": true}),
+        "/api/users/me/keys/{id}" => json!({"apiVersion": "0.3"}),
         "/api/users/me/password" => json!({"password": PASSWORD, "newPassword": PASSWORD}),
         "/api/users/me/workplace" => json!({"organiserId": own_id}),
         _ => panic!("{route} needs an example"),
@@ -159,7 +164,8 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         change.pointer_mut(parent).unwrap()[name] = Value::Null;
         let removed = send(&change).await;
         if removed.status == 400 {
-            assert_eq!(removed.body["errors"][0]["field"], name, "{route} names a member that it needs");
+            let field = removed.body["errors"][0]["field"].as_str().unwrap();
+            assert_eq!(field.rsplit('.').next(), Some(name), "{route} names a member that it needs");
         } else {
             let shown = if route.ends_with("/next-price") { "/nextPrice" } else { pointer };
             let is_kept = removed.is(200).body.pointer(shown) == saved.pointer(shown);
@@ -183,4 +189,54 @@ async fn every_change_keeps_what_it_omits_and_takes_what_was_read() {
         }
     }
     assert!(checks.len() > 20 && !checks.contains(&false), "the failed routes are named above");
+}
+
+#[tokio::test(start_paused = true)]
+async fn simultaneous_changes_of_different_members_all_stay() {
+    for (route, members) in [
+        ("/api/shows/{id}/categories/{categoryId}", &["price", "capacity", "taxRate", "name"][..]),
+        ("/api/tickets/{id}", &["price", "row", "section", "venue"]),
+        ("/api/organisers/me", &["legalName", "taxNumber", "taxNote", "language"]),
+        ("/api/operator/branding", &["name", "colour", "languages"]),
+        ("/api/operator/webhooks/{id}", &["url", "eventTypes"]),
+        ("/api/organisers/me/webhooks/{id}", &["url", "eventTypes"]),
+        ("/api/operator/show-policy", &["approvalRequired", "showsPerOrganiserMax"]),
+        ("/api/operator/users/{id}/organiser", &["approved", "showsMax"]),
+    ] {
+        let world = World::fresh().await;
+        let (mut client, path, full) = example(&world, route).await;
+        client.put("/api/organisers/me", json!({"name": "Players"})).await.is(200);
+        let change = async |member: &&str| client.clone().put(&path, json!({*member: full[member]})).await.is(200);
+        join_all(members.iter().map(change)).await;
+        let merged = client.put(&path, json!({})).await.is(200).body;
+        let in_one = client.put(&path, members.iter().map(|it| (*it, full[it].clone())).collect()).await.is(200).body;
+        assert_eq!(stable(merged), stable(in_one), "{route}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stands_for_the_change_as_it_was_sent() {
+    for (route, first, other) in [
+        ("/api/tickets/{id}", json!({"row": "A"}), json!({"seat": "7", "title": "Ball"})),
+        ("/api/operator/branding", json!({"name": "Barn"}), json!({"colour": "#8a1c3c"})),
+        ("/api/operator/users/{id}/organiser", json!({"approved": true}), json!({"showsMax": 3})),
+    ] {
+        let world = World::fresh().await;
+        let (mut client, path, _) = example(&world, route).await;
+        let mut retrying = client.with("idempotency-key", "first");
+        retrying.put(&path, first.clone()).await.is(200);
+        client.put(&path, other.clone()).await.is(200);
+        assert_eq!(retrying.put(&path, first).await.is(200).header("idempotency-replayed"), "true", "{route}");
+        retrying.put(&path, other).await.is(422);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_category_takes_if_match() {
+    let world = World::fresh().await;
+    let (mut client, path, _) = example(&world, "/api/shows/{id}/categories/{categoryId}").await;
+    let read = client.put(&path, json!({})).await.is(200);
+    let mut careful = client.with("if-match", read.header("etag"));
+    assert_ne!(careful.put(&path, json!({"price": 25})).await.is(200).body["version"], read.body["version"]);
+    careful.put(&path, json!({"price": 26})).await.is(412);
 }

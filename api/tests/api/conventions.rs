@@ -108,7 +108,7 @@ async fn x11_checks_come_in_the_order_401_400_404_domain() {
     let path = format!("/api/tickets/{NO_SUCH_ID}");
     nobody().put(&path, json!({})).await.is(401);
     let mut user = Client::new().await;
-    user.put(&path, json!({})).await.is(400);
+    user.put(&path, json!({"title": ""})).await.is(400);
     user.put(&path, json!({"title": "x", "price": 1})).await.is(404);
     let (ticket, _) = a_ticket_and_a_buyer(SHARED_URL).await;
     user.put(&format!("/api/tickets/{ticket}"), json!({"title": "x", "price": 1})).await.is(401);

@@ -51,7 +51,7 @@ const CALLERS: [&str; 17] = [
 
 /// The callers that a route is for, according to the document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum For {
+pub enum For {
     Everybody,
     SignedIn,
     OperatorsReading,
@@ -59,10 +59,10 @@ enum For {
     Services,
 }
 
-struct Route {
-    method: String,
-    path: String,
-    audience: For,
+pub struct Route {
+    pub method: String,
+    pub path: String,
+    pub audience: For,
     /// Services may call it as well.
     also_services: bool,
     also_gates: bool,
@@ -71,7 +71,7 @@ struct Route {
 }
 
 /// Returns the routes of the document, in its order.
-async fn routes(url: &str) -> Vec<Route> {
+pub async fn routes(url: &str) -> Vec<Route> {
     let document = Client::anonymous(url).get("/api/openapi.json").await.is(200).body;
     let mut routes = Vec::new();
     for (path, item) in document["paths"].as_object().expect("paths") {
@@ -105,15 +105,15 @@ async fn routes(url: &str) -> Vec<Route> {
 }
 
 /// Creates the callers. Each request gets new users, because it may change their accounts.
-struct Cast {
-    world: World,
+pub struct Cast {
+    pub world: World,
     /// The client from which all others are cloned.
-    nobody: Client,
+    pub nobody: Client,
     tokens: BTreeMap<&'static str, String>,
 }
 
 impl Cast {
-    async fn new() -> Cast {
+    pub async fn new() -> Cast {
         let world = World::new(Policy { locks_per_user_max: 1_000, ..Policy::default() }).await;
         let mut tokens = BTreeMap::new();
         let now_s = clock::now_s();
@@ -133,7 +133,7 @@ impl Cast {
     }
 
     /// Creates a user with these roles.
-    async fn person(&self, roles: Roles) -> (Client, Person) {
+    pub async fn person(&self, roles: Roles) -> (Client, Person) {
         let email = new_email();
         let body = json!({"email": email, "password": PASSWORD});
         let mut client = self.nobody.clone();
@@ -146,13 +146,13 @@ impl Cast {
     }
 }
 
-struct Person {
-    id: String,
+pub struct Person {
+    pub id: String,
     email: String,
 }
 
 /// The entities that a request is about. All belong to one owner.
-struct Things {
+pub struct Things {
     ticket: Option<String>,
     order: Option<String>,
     payment: Option<String>,
@@ -166,7 +166,7 @@ struct Things {
 
 impl Things {
     /// Creates the entities that the route is about. The others are left out, because creating them takes time.
-    async fn for_route(route: &Route, owner: &mut Client, cast: &Cast) -> Things {
+    pub async fn for_route(route: &Route, owner: &mut Client, cast: &Cast) -> Things {
         let path = route.path.as_str();
         let is_about = |part: &str| path.contains(part);
         let mut things =
@@ -209,7 +209,7 @@ impl Things {
     }
 
     /// Returns the route's path with the ids of these entities.
-    fn path(&self, path: &str) -> String {
+    pub fn path(&self, path: &str) -> String {
         let id = [
             ("/shows/{id}", &self.show.as_ref().map(|[id, ..]| id.clone())),
             ("/tickets/{id}", &self.ticket),
@@ -234,7 +234,7 @@ impl Things {
     }
 
     /// Returns a valid body for the route.
-    fn body(&self, route: &Route, caller: &Person) -> Option<Value> {
+    pub fn body(&self, route: &Route, caller: &Person) -> Option<Value> {
         let ticket = json!({"title": "concert", "price": 20});
         let password = json!({ "password": PASSWORD });
         let victim = self.victim.as_ref().map_or("", |victim| victim.email.as_str());
@@ -396,6 +396,9 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         For::Services if is_service => must(status != 401, "a service is known"),
         For::Services => must(is_refused, "it is for services"),
         _ if is_nobody => must(status == 401, "it needs somebody who is signed in"),
+        _ if caller == "key:sell" && route.method == "DELETE" && route.path == "/api/orders/{id}" => {
+            must(is_refused, "this scope releases only holds")
+        }
         _ if caller.starts_with("key:") => {
             must(is_refused != route.scopes.contains(&json!([&caller[4..]])), "a key gets what its scope allows")
         }

@@ -88,3 +88,17 @@ async fn after_the_raise_old_tickets_are_in_shows_and_operators_see_seats_listed
     assert_eq!(operator.get("/api/operator/duplicate-seats").await.body, json!([]));
     node.shutdown().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn at_version_8_a_guest_adds_no_webhook_and_a_payment_takes_no_return_url() {
+    let (node, url) = at_version(8).await;
+    let (mut seller, mut guest) = (Client::signed_up(&url).await, Client::anonymous(&url));
+    guest.post("/api/users/guest", json!({})).await.is(201);
+    for (client, status) in [(&mut guest, 403), (&mut seller, 201)] {
+        client.post("/api/organisers/me/webhooks", json!({"url": "https://a.example/"})).await.is(status);
+    }
+    let order = seller.order(&Client::signed_up(&url).await.ticket("20").await).await;
+    let body = json!({"orderId": order, "token": "tok_visa", "returnUrl": holdfast_testkit::world::settings().own_url});
+    assert_eq!(seller.post("/api/payments", body).await.code(), "version_too_low");
+    node.shutdown().await;
+}

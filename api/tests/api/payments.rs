@@ -4,14 +4,15 @@ use std::time::Duration;
 
 use holdfast_api::Settings;
 use holdfast_ledger::entities::Policy;
+use holdfast_ledger::entities::ShopSetting::{CorsOrigins, PublicUrl};
 use holdfast_services::payments::provider::ChargeStatus;
 use holdfast_services::payments::sandbox::ChargeLine;
 use holdfast_testkit::client::{Client, NO_SUCH_ID, TestResponse, a_ticket_and_a_buyer};
 use holdfast_testkit::clock;
 use holdfast_testkit::network::SHARED_URL;
 use holdfast_testkit::world::short_locks;
-use holdfast_testkit::world::{World, settings};
-use serde_json::json;
+use holdfast_testkit::world::{World, settings, with_flags};
+use serde_json::{Value, json};
 
 fn nobody() -> Client {
     Client::anonymous(SHARED_URL)
@@ -291,4 +292,50 @@ async fn d5_a_paid_order_cannot_be_cancelled() {
     buyer.pay(&order, "tok_visa").await.is(201);
     assert_eq!(buyer.delete(&format!("/api/orders/{order}")).await.is(409).code(), "order_complete");
     assert_eq!(buyer.get(&format!("/api/orders/{order}")).await.body["status"], "complete");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_return_url_has_an_allowed_origin_and_reaches_the_provider() {
+    let world = World::fresh().await;
+    let origins = "capacitor://localhost,https://shop.example";
+    let url = world.with(with_flags([(CorsOrigins, origins), (PublicUrl, "http://tickets.example:8080")]));
+    let pay = async |return_url: &Value| {
+        let (ticket, mut buyer) = a_ticket_and_a_buyer(&url).await;
+        let order = buyer.order(&ticket).await;
+        buyer.post("/api/payments", json!({"orderId": order, "token": "tok_visa", "returnUrl": return_url})).await
+    };
+    let longest = format!("{:a<2000}", "https://shop.example/");
+    let allowed = ["HTTPS://Shop.example:443", "https://shop.example?a=1#/b", "capacitor://localhost/thanks"];
+    for allowed in allowed.into_iter().chain(["http://tickets.example:8080/thanks", &longest]) {
+        let order = pay(&json!(allowed)).await.is(201).body["orderId"].clone();
+        let charge = &charges(&world, order.as_str().unwrap())[0];
+        assert_eq!(world.sandbox.return_url(&charge.intent_id).as_deref(), Some(allowed));
+    }
+    let others = json!([
+        "https://other.example/",
+        "http://shop.example/",
+        "https://shop.example:8443/",
+        "http://tickets.example/",
+        "https://shop.example.other.example/",
+        "https://shop.example@other.example/",
+        "https://a@shop.example/",
+        "https://shop.example\\@other.example/",
+        "https://shop.example/\\other.example",
+        "myapp://localhost/",
+        "https://other.example#https://shop.example/",
+        "https://other.example/?https://shop.example/",
+        "//shop.example/",
+        "/thanks",
+        " https://shop.example/",
+        "https://shop.example/a\r\nb",
+        "https://shop.example/ö",
+        "javascript://shop.example/",
+        format!("{longest}a"),
+        "",
+        7,
+    ]);
+    for other in others.as_array().unwrap() {
+        let response = pay(other).await;
+        assert_eq!((response.status, &response.body["errors"][0]["field"]), (400, &json!("returnUrl")), "{other}");
+    }
 }

@@ -11,6 +11,7 @@ use holdfast_ledger::entities::ShopSetting::{PublishableKey, TermsUrl};
 use holdfast_ledger::version::Feature;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options, ProblemKind, Start};
+use holdfast_testkit::client::Client;
 use holdfast_testkit::people::Person;
 use holdfast_testkit::world::{self, World, settings, with_flags};
 use holdfast_testkit::{network, node};
@@ -86,4 +87,30 @@ async fn invalid_settings_are_named_together_and_change_nothing() {
     assert_eq!(fields, ["publicUrl", "stripePublishableKey", "corsOrigins"]);
     assert!(!errors.to_string().contains("sk_live"));
     assert_eq!(operator.get(PATH).await.is(200).body, json!({"corsOrigins": [], "nodeFlags": []}));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_branding_has_the_publishable_key_that_applies_on_its_node() {
+    let world = World::fresh().await;
+    let mut operator = Person::operator(&world).await.client;
+    assert_eq!(operator.get("/api/branding").await.is(200).body.get("stripePublishableKey"), None);
+    operator.put(PATH, json!({"stripePublishableKey": "pk_test_1"})).await.is(200);
+    let flagged = world.with(with_flags([(PublishableKey, "pk_test_2")]));
+    for (url, key) in [(&world.url, "pk_test_1"), (&flagged, "pk_test_2")] {
+        let branding = Client::anonymous(url).get("/api/branding").await.is(200).body;
+        assert_eq!(branding["stripePublishableKey"], key);
+        operator.put("/api/operator/branding", branding).await.is(200);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_keeps_its_copy_of_the_settings_until_they_change() {
+    let world = World::fresh().await;
+    let app = start(&world.node, settings());
+    let (first, mut operator) = (app.shop(), Person::operator(&world).await.client);
+    sleep(Duration::from_secs(3)).await;
+    assert!(Arc::ptr_eq(&first, &app.shop()));
+    operator.put(PATH, json!({"corsOrigins": ["capacitor://localhost", "https://a.example"]})).await.is(200);
+    sleep(Duration::from_secs(3)).await;
+    assert_eq!(app.shop().cors_origins, ["capacitor://localhost", "https://a.example"]);
 }

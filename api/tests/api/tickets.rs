@@ -129,7 +129,7 @@ async fn t10_editing_with_a_bad_title_or_price_is_400() {
     let words = "Price must be provided and must be greater than 0";
     seller.put(&path, json!({"title": "", "price": 20})).await.fails(400, "Title is required", Some("title"));
     seller.put(&path, json!({"title": "x", "price": -10})).await.fails(400, words, Some("price"));
-    seller.put(&path, json!({"title": "x"})).await.fails(400, words, Some("price"));
+    seller.put(&path, json!({"title": "x", "price": ""})).await.fails(400, words, Some("price"));
     seller.put(&path, json!({"title": "x", "price": "1.999"})).await.is(400);
 }
 

@@ -161,6 +161,10 @@ fn without_secrets(mut command: Command) -> Command {
         | Command::ResetPassword { password_hash, .. } => *password_hash = HIDDEN.into(),
         Command::PutWebhook { secret: Some(secret), .. } => *secret = HIDDEN.into(),
         Command::BeginPayment { token, .. } => *token = HIDDEN.into(),
+        Command::BeginTaggedPayment { token, tagged, .. } => {
+            *token = HIDDEN.into();
+            tagged.return_url.iter_mut().for_each(|url| *url = HIDDEN.into());
+        }
         _ => {}
     }
     command
@@ -168,7 +172,7 @@ fn without_secrets(mut command: Command) -> Command {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::command::Actor;
+    use holdfast_ledger::command::{Actor, PaymentFields};
 
     use super::*;
 
@@ -178,6 +182,11 @@ mod tests {
             Command::SignUp { email: "a@b.example".into(), password_hash: "hunter2".into(), agent: "".into() },
             Command::ChangePassword { password_hash: "hunter2".into() },
             Command::BeginPayment { order: Default::default(), token: "hunter2".into() },
+            Command::begin_payment(
+                Default::default(),
+                "hunter2".into(),
+                PaymentFields { return_url: Some("hunter2".into()) },
+            ),
             Command::PutWebhook {
                 webhook: None,
                 url: "https://a.example".into(),

@@ -148,6 +148,11 @@ impl Body {
 
     /// Adds the fields of later cluster versions. Each is absent if it has nothing to report.
     fn add(&mut self, more: &More) {
+        if let (Body::Order(body), More::StaffOrder { is_hold, external_id, more }) = (&mut *self, more) {
+            body.hold = is_hold.then_some(true);
+            body.external_id.clone_from(external_id);
+            return self.add(more);
+        }
         match (self, more) {
             (
                 Body::Ticket(body),
@@ -272,6 +277,8 @@ fn order_body(
         refund_request: None,
         refund: None,
         method: None,
+        hold: None,
+        external_id: None,
     }
 }
 

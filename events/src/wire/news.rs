@@ -19,6 +19,7 @@ pub enum NewsKind {
     DeliveryReminder,
     DeliverySent,
     DeliveryMissed,
+    DeliveryReaddressed,
 }
 
 /// News of a delivery names its order, and news of a payout its id and amount.
@@ -61,6 +62,7 @@ impl From<News> for UserNews {
             News::DeliveryReminder(order) => of(NewsKind::DeliveryReminder, Some(order)),
             News::DeliverySent(order) => of(NewsKind::DeliverySent, Some(order)),
             News::DeliveryMissed(order) => of(NewsKind::DeliveryMissed, Some(order)),
+            News::DeliveryReaddressed(order) => of(NewsKind::DeliveryReaddressed, Some(order)),
         }
     }
 }

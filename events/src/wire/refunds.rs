@@ -42,7 +42,7 @@ mirrored! {
 
 mirrored! {
     /// How the buyer pays at the box office. The payment provider has none of this money.
-    IssueMethod of IssueMethod { Complimentary, Cash, Terminal, Invoice }
+    IssueMethod of IssueMethod { Complimentary, Cash, Terminal, Invoice, External }
 }
 
 impl Default for RefundChannel {

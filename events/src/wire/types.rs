@@ -154,6 +154,12 @@ pub struct Order {
     /// In `order:refunded`, the refund that has caused it. Requires cluster version 8.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<super::refunds::NamedRefund>,
+    /// Present and true if staff have placed the order as a hold. Requires cluster version 9.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<bool>,
+    /// The organiser's own id of the order, if they have given one. Requires cluster version 9.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external_id: Option<String>,
 }
 
 /// `expiration:complete`: a lock has expired. Sent together with `order:cancelled`, with its version.

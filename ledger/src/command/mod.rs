@@ -7,7 +7,10 @@
 mod actor;
 mod arguments;
 mod box_office;
+mod category_edit;
 mod door;
+mod edits;
+mod payments;
 mod payouts;
 mod prices;
 mod productions;
@@ -16,6 +19,7 @@ mod refunds;
 mod seat_maps;
 mod shows;
 mod table;
+mod ticket_edit;
 
 use serde::{Deserialize, Serialize};
 
@@ -33,10 +37,13 @@ use crate::version::{FIRST, Feature, Version};
 pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
-pub use box_office::{Exchange, ExchangeStock, Issue, IssueItem, IssueStock};
+pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
+pub use category_edit::{CategoryEdit, PriceEdit};
 pub use door::{OfflineScan, Scanner};
+pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
+pub use payments::PaymentFields;
 pub use payouts::{AccountReport, PayoutPolicyChange, PayoutReport};
-pub use prices::{PriceTerms, PricedCategory};
+pub use prices::{CategoryFields, PriceTerms, PricedCategory};
 pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
 pub use properties::{Properties, Target};
@@ -46,6 +53,7 @@ pub use refunds::{
 };
 pub use seat_maps::{PlannedSegment, SegmentPoints};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
+pub use ticket_edit::{DetailsEdit, TicketEdit, TimingEdit};
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -992,7 +1000,7 @@ pub enum Command {
         priced: Box<PricedCategory>,
         prices: Vec<crate::entities::PriceFields>,
         all_dates: bool,
-        tagged: NoFields,
+        tagged: CategoryFields,
     },
     /// Moves those of these segments that nobody has a seat in to a category. Replies `Seats`. Actor: the organiser.
     MoveSeats {
@@ -1094,6 +1102,40 @@ pub enum Command {
     SetShopSettings {
         changes: crate::entities::ShopSettings,
         tagged: NoFields,
+    },
+    /// Like `IssueTickets`, with tagged fields. Without a method it only locks the order. Replies `Order`. Actor: the
+    /// show's staff, as for the next two commands.
+    IssueOrHold {
+        order: Box<StaffOrder>,
+        tagged: IssueFields,
+    },
+    /// Completes a hold, or a buyer's own order, without the provider.
+    ConfirmHold {
+        confirmation: Box<Confirmation>,
+        tagged: IssueFields,
+    },
+    /// Ends a hold for good. Rejected if `version` is given and the order has another one.
+    ReleaseHold {
+        order: OrderId,
+        version: Option<u64>,
+        tagged: NoFields,
+    },
+    /// Changes some fields of an entity. Reply and actor are those of the command that replaces the whole entity.
+    Edit {
+        edit: Box<Edit>,
+        tagged: NoFields,
+    },
+    /// Sets the version of the API for a key's requests. Replies `Done` or `Unchanged`. Actor: the key's user.
+    PinApiKey {
+        key: ApiKeyId,
+        version: Option<crate::entities::ApiVersion>,
+        tagged: NoFields,
+    },
+    /// Like `BeginPayment`, with tagged fields.
+    BeginTaggedPayment {
+        order: OrderId,
+        token: String,
+        tagged: PaymentFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

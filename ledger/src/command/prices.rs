@@ -2,11 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Command, NewCategory};
+use super::{Command, Dates, NewCategory};
 use crate::entities::{Category, CategoryPrice, PriceFields, PriceRules, Shift, TaxRate};
 use crate::id::{CategoryId, ShowId};
 use crate::money::Currency;
+use crate::storage::tagged::tagged_fields;
 use crate::version::{Feature, Version};
+
+tagged_fields! {
+    /// What a change of a category has in addition to its values.
+    pub struct CategoryFields {
+        /// The other dates get the whole category, and not only what has changed.
+        1 => overwrites: (), since Feature::ApiVersions.since();
+    }
+}
 
 /// The rules of a named price.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,12 +77,21 @@ impl PricedCategory {
 
     /// Returns the command that creates the category or changes the given one. A cluster at `version` rejects it only
     /// if it uses what that version lacks.
-    pub fn command(mut self, show: ShowId, category: Option<CategoryId>, all_dates: bool, version: Version) -> Command {
+    pub fn command(mut self, show: ShowId, category: Option<CategoryId>, dates: Dates, version: Version) -> Command {
+        let all_dates = dates != Dates::One;
+        let overwrites = (dates == Dates::Overwritten && Feature::DateChanges.enabled(version)).then_some(());
         let prices: Vec<_> = self.terms.iter_mut().map(|terms| std::mem::take(&mut terms.rules.tagged)).collect();
         let has_rules = self.terms.iter().any(|terms| terms.rules != PriceRules::default());
         let (is_plain, priced) = (!has_rules && !self.code_only && self.tax_rate == TaxRate::ZERO, Box::new(self));
-        if prices.iter().any(|fields| *fields != PriceFields::default()) {
-            Command::PutTaggedCategory { show, category, priced, prices, all_dates, tagged: Default::default() }
+        if overwrites.is_some() || prices.iter().any(|fields| *fields != PriceFields::default()) {
+            Command::PutTaggedCategory {
+                show,
+                category,
+                priced,
+                prices,
+                all_dates,
+                tagged: CategoryFields { overwrites },
+            }
         } else if all_dates {
             Command::PutCategoryOnDates { show, category, priced }
         } else if Feature::PriceRules.enabled(version) || !is_plain {

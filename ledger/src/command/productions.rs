@@ -46,5 +46,7 @@ tagged_fields! {
         2 => is_correction: (), since Feature::DateChanges.since();
         /// With a new time zone, the new value of each time in the periods of prices. The ledger knows no zones.
         3 => times_in_zone: BTreeMap<u64, u64>, since Feature::PriceMeanings.since();
+        /// The other dates get the details of the changed one, as at version 7.
+        4 => overwrites: (), since Feature::ApiVersions.since();
     }
 }

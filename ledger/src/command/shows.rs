@@ -51,7 +51,7 @@ pub struct NewPicture {
 pub enum Preference {
     /// By the best rank of their segments, with standing categories last; then the highest price first.
     Best,
-    /// The lowest standard price first.
+    /// The lowest total of the current prices first. With named prices, the lowest standard price.
     Cheapest,
     /// These, 1 to [`PREFERRED_CATEGORIES_MAX`](crate::limits::PREFERRED_CATEGORIES_MAX).
     Categories(Vec<CategoryId>),
@@ -66,11 +66,11 @@ pub struct Party {
     pub preference: Preference,
     /// The highest price of one ticket.
     pub price_max: Option<Decimal>,
-    /// One name for each ticket that is to have a named price. The remaining tickets have the standard price.
+    /// One name for each ticket that is to have a named price. The remaining tickets have the current price.
     pub price_names: Vec<String>,
 }
 
-/// A seat that a buyer has chosen, with the name of its price; `None` for the standard price.
+/// A seat that a buyer has chosen, with the name of its price; `None` for the current price.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WantedSeat {
     pub wanted: Wanted,

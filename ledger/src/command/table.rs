@@ -3,10 +3,11 @@
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use super::Command;
 use super::properties::{Properties, Target};
-use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange};
+use super::{Command, Edit as Edited};
+use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod};
 use crate::event_type::EventType;
+use crate::storage::tagged::TaggedFields;
 use crate::version::{FIRST, Feature, Version};
 
 /// Begins the row of a command that every cluster accepts.
@@ -17,6 +18,25 @@ fn original() -> Properties {
 /// Begins the row of a command that came with `feature`.
 fn since(feature: Feature) -> Properties {
     Properties::of_version(feature.since())
+}
+
+/// Begins the row of a command that came with `feature`, and whose tagged fields may be newer.
+fn since_tagged(feature: Feature, tagged: &impl TaggedFields) -> Properties {
+    Properties::of_version(feature.since().max(tagged.needs().unwrap_or(FIRST)))
+}
+
+/// Returns the entity that `If-Match` refers to in an edit.
+fn edited(edit: &Edited) -> Target {
+    match edit {
+        Edited::Category { .. } | Edited::Ticket(_) => Target::Checked,
+        Edited::NextPrice(ticket) => Target::Ticket(*ticket),
+        Edited::Profile(_)
+        | Edited::Branding(_)
+        | Edited::Webhook(_)
+        | Edited::Room(_)
+        | Edited::ShowPolicy { .. }
+        | Edited::Organiser { .. } => Target::Untagged,
+    }
 }
 
 /// Returns the lowest version at which a webhook can subscribe to `event_types`. Released builds accept the types of
@@ -60,6 +80,7 @@ impl Command {
             WatchTicket { ticket, .. } => original().begins().changes(Target::Ticket(*ticket)),
             UnwatchTicket { ticket, .. } => original().changes(Target::Ticket(*ticket)),
             BeginPayment { order, .. } => original().changes(Target::Order(*order)),
+            BeginTaggedPayment { order, .. } => since(Feature::ReturnUrls).changes(Target::Order(*order)),
             RecordIntent { .. } => original(),
             RecordAction { .. } => original(),
             RecordAuthorized { .. } => original(),
@@ -227,6 +248,7 @@ impl Command {
             PutPricedCategory { .. } => since(Feature::PriceRules),
             PlaceParties { .. } => since(Feature::PriceRules).begins(),
             PlaceCodedSeats { .. } => since(Feature::PriceRules).begins(),
+            IssueTickets(issue) if issue.method == IssueMethod::External => since(Feature::Holds),
             IssueTickets(_) => since(Feature::BoxOffice),
             SetBuyerName { order, .. } => since(Feature::BoxOffice).changes(Target::Order(*order)),
             RefundShowOrder { order, .. } => {
@@ -265,10 +287,10 @@ impl Command {
             SetOrderEmail { order, .. } => since(Feature::OrderAddresses).changes(Target::Order(*order)),
             AcceptTransferAt { .. } => since(Feature::OrderAddresses),
             CreateTaggedDate { .. } => since(Feature::PriceMeanings).begins(),
-            ChangeTaggedShow { .. } => {
-                since(Feature::DateChanges).changes(Target::Checked).audited_by_reply(Action::MoveShow)
+            ChangeTaggedShow { tagged, .. } => {
+                since_tagged(Feature::DateChanges, tagged).changes(Target::Checked).audited_by_reply(Action::MoveShow)
             }
-            PutTaggedCategory { .. } => since(Feature::PriceMeanings),
+            PutTaggedCategory { tagged, .. } => since_tagged(Feature::PriceMeanings, tagged),
             MoveSeats { .. } => since(Feature::Exchanges),
             ExchangeTickets { order, .. } => {
                 since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
@@ -298,6 +320,10 @@ impl Command {
             SetShopSettings { .. } => {
                 since(Feature::ShopSettings).audited_as(Action::SetShopSettings, Subject::Cluster)
             }
+            IssueOrHold { tagged, .. } | ConfirmHold { tagged, .. } => since_tagged(Feature::Holds, tagged),
+            ReleaseHold { .. } => since(Feature::Holds).changes(Target::Checked),
+            Edit { edit, .. } => since(Feature::Edits).changes(edited(edit)),
+            PinApiKey { .. } => since(Feature::ApiVersions),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

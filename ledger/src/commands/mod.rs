@@ -6,7 +6,7 @@
 
 use self::tickets::create_tickets::{UNTAGGED, UNTIMED};
 
-use crate::command::Command;
+use crate::command::{Command, Dates};
 use crate::compat::{OrderItems, OrderRequest};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::UserId;
@@ -17,6 +17,7 @@ mod accounts;
 mod box_office;
 mod cluster;
 mod door;
+pub(crate) mod edit;
 mod orders;
 mod organisers;
 mod payments;
@@ -87,7 +88,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::UnwatchTicket { ticket } => tickets::unwatch_ticket::run(entry, caller.user()?, *ticket),
         Command::UnwatchByLink { user, ticket } => tickets::unwatch_ticket::run(entry, *user, *ticket),
 
-        Command::BeginPayment { order, token } => payments::begin_payment::run(entry, caller, *order, token),
+        Command::BeginPayment { order, token } => payments::begin_payment::run(entry, caller, *order, token, None),
+        Command::BeginTaggedPayment { order, token, tagged } => {
+            payments::begin_payment::run(entry, caller, *order, token, tagged.return_url.as_deref())
+        }
         Command::RecordIntent { payment, intent_id } => {
             payments::record_intent::run(entry, caller, *payment, intent_id)
         }
@@ -272,7 +276,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::EraseGuest { user } => accounts::erase_user::guest(entry, caller, *user),
         Command::ResendTickets { user } => accounts::resend_tickets::run(entry, caller, *user),
         Command::CollectGuestOrders => accounts::collect_guest_orders::run(entry, caller),
-        Command::IssueTickets(issue) => box_office::issue_tickets::run(entry, caller, issue),
+        Command::IssueTickets(issue) => {
+            box_office::issue_tickets::run(entry, caller, &(**issue).clone().into(), &Default::default())
+        }
+        Command::IssueOrHold { order, tagged } => box_office::issue_tickets::run(entry, caller, order, tagged),
+        Command::ConfirmHold { confirmation, tagged } => {
+            box_office::confirm_hold::run(entry, caller, confirmation, tagged)
+        }
+        Command::ReleaseHold { order, version, .. } => box_office::release_hold::run(entry, caller, *order, *version),
         Command::SetBuyerName { order, name } => box_office::set_buyer_name::run(entry, caller, *order, name),
         Command::RefundShowOrder { show, order, part } => {
             box_office::refund_show_order::run(entry, caller, (*show, *order), part)
@@ -335,7 +346,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::change_show::run(entry, caller, (*show, *version), (change, &Default::default()), *all_dates)
         }
         Command::PutCategoryOnDates { show, category, priced } => {
-            shows::put_category_on_dates::run(entry, caller, *show, *category, priced, true)
+            shows::put_category_on_dates::run(entry, caller, *show, *category, priced, Dates::All)
         }
         Command::DeleteShow { show } => shows::delete_show::run(entry, caller, *show),
         Command::DeleteCategory { show, category, all_dates } => {
@@ -365,8 +376,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::ChangeTaggedShow { show, version, change, all_dates, tagged } => {
             shows::change_show::run(entry, caller, (*show, *version), (change, tagged), *all_dates)
         }
-        Command::PutTaggedCategory { show, category, priced, prices, all_dates, .. } => {
-            shows::put_category_on_dates::run(entry, caller, *show, *category, &priced.with_fields(prices), *all_dates)
+        Command::PutTaggedCategory { show, category, priced, prices, all_dates, tagged } => {
+            let all = if tagged.overwrites.is_some() { Dates::Overwritten } else { Dates::All };
+            let dates = if *all_dates { all } else { Dates::One };
+            shows::put_category_on_dates::run(entry, caller, *show, *category, &priced.with_fields(prices), dates)
         }
         Command::MoveSeats { show, category, segments, .. } => {
             shows::move_seats::run(entry, caller, *show, *category, segments)
@@ -411,6 +424,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::AcceptTransferAt { transfer, email, .. } => {
             transfers::accept_transfer::run(entry, caller, *transfer, Some(email))
         }
+        Command::Edit { .. } => unreachable!("an edit is merged before it runs"),
+        Command::PinApiKey { key, version, .. } => accounts::pin_api_key::run(entry, caller, *key, *version),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

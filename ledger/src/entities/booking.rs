@@ -66,6 +66,8 @@ pub enum BookingMethod {
     Free,
     /// A refund of a card payment that an operator has paid in another way.
     Manual,
+    /// Since version 9 of the cluster.
+    External,
 }
 
 /// One ticket's part of a booking.

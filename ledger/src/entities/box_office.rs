@@ -14,12 +14,19 @@ pub enum IssueMethod {
     /// By card, at the venue's own terminal.
     Terminal = 2,
     Invoice = 3,
+    /// At the organiser's own payment provider. Since version 9 of the cluster.
+    External = 4,
 }
 
 impl IssueMethod {
     /// All methods, in the order of their numbers.
-    pub const ALL: [IssueMethod; 4] =
-        [IssueMethod::Complimentary, IssueMethod::Cash, IssueMethod::Terminal, IssueMethod::Invoice];
+    pub const ALL: [IssueMethod; 5] = [
+        IssueMethod::Complimentary,
+        IssueMethod::Cash,
+        IssueMethod::Terminal,
+        IssueMethod::Invoice,
+        IssueMethod::External,
+    ];
 
     /// Returns the name on the wire.
     pub fn name(self) -> &'static str {
@@ -28,6 +35,7 @@ impl IssueMethod {
             IssueMethod::Cash => "cash",
             IssueMethod::Terminal => "terminal",
             IssueMethod::Invoice => "invoice",
+            IssueMethod::External => "external",
         }
     }
 }

@@ -16,6 +16,11 @@ pub enum DeliveryStage {
     },
     /// The deadline has passed, and the buyer was owed a refund.
     Missed,
+    /// It was sent, and the buyer's address was corrected afterwards. It still counts as sent, so that a correction
+    /// gets nobody a refund. Since version 9 of the cluster.
+    Readdressed {
+        sent_ms: u64,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,7 +40,10 @@ impl Delivery {
     }
 
     pub fn sent_ms(&self) -> Option<u64> {
-        if let DeliveryStage::Sent { at_ms } = self.stage { Some(at_ms) } else { None }
+        match self.stage {
+            DeliveryStage::Sent { at_ms: sent_ms } | DeliveryStage::Readdressed { sent_ms } => Some(sent_ms),
+            DeliveryStage::Awaited | DeliveryStage::Reminded | DeliveryStage::Missed => None,
+        }
     }
 
     /// Returns the time of the reminder, and after it the deadline. The reminder comes a day before the deadline, or
@@ -46,7 +54,7 @@ impl Delivery {
                 Some(self.deadline_ms - DAY_MS.min(self.deadline_ms.saturating_sub(self.sold_ms) / 2))
             }
             DeliveryStage::Reminded => Some(self.deadline_ms),
-            DeliveryStage::Sent { .. } | DeliveryStage::Missed => None,
+            DeliveryStage::Sent { .. } | DeliveryStage::Missed | DeliveryStage::Readdressed { .. } => None,
         }
     }
 }

@@ -26,6 +26,8 @@ tagged_fields! {
     pub struct ChargeFields {
         /// Opened by the provider's first report of a refund or a dispute.
         1 => journal: Box<Journal>, since Feature::Journal.since();
+        /// The page to which the buyer returns after a 3-D Secure challenge. Erased with the payment's token.
+        2 => return_url: String, since Feature::ReturnUrls.since();
     }
 }
 

@@ -114,7 +114,17 @@ tagged_fields! {
     pub struct ApiKeyFields {
         /// The only organiser for whom the key acts.
         1 => organiser: UserId, since Feature::NamedOrganisers.since();
+        /// The version of the API whose meaning the key's requests have.
+        2 => api_version: ApiVersion, since Feature::ApiVersions.since();
     }
+}
+
+/// The meaning of requests, by the release that has introduced it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ApiVersion {
+    V0_3,
+    #[default]
+    V0_4,
 }
 
 impl ApiKey {

@@ -16,6 +16,7 @@ mod box_office;
 mod branding;
 mod category;
 mod change;
+mod current_price;
 mod delivery;
 mod deployment;
 mod door;
@@ -77,7 +78,8 @@ pub use journal::{
     WON_AFTER_ALL, awaits_decision,
 };
 pub use keys::{
-    ApiKey, ApiKeyFields, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey, Webhook,
+    ApiKey, ApiKeyFields, ApiVersion, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey,
+    Webhook,
 };
 pub use language::Language;
 pub use money_back::{Dispute, Refund, RefundAnswer, RefundRequest};
@@ -108,7 +110,7 @@ pub(crate) use room_draw::FormerMailbox;
 pub use sale::{RefundCause, Sale, SaleRefund, Takings};
 pub use sales_summary::{SUMMARY_MS, SUMMARY_SHOWS_MAX, SalesSummary, SummaryChoice, SummaryLine, SummaryShow};
 pub use seat_map::{Placement, Point, SectionNames, VenuePicture};
-pub use shop_settings::{ShopSetting, ShopSettings};
+pub use shop_settings::{ShopSetting, ShopSettings, is_return_url};
 pub use show::{Move, Organiser, Picture, PictureSize, Show, ShowDetails, ShowPolicy, ShowStatus, Stock, StockClass};
 pub use show::{ShowExtras, ShowFields, ShowPast};
 pub use show_job::{JobKind, JobStage, Recipient, ShowJob};

@@ -142,6 +142,14 @@ tagged_fields! {
         2 => deliveries: Vec<Delivery>, since Feature::Payouts.since();
         /// The one that its buyer used last while the lock was live.
         3 => language: super::language::Language, since Feature::Languages.since();
+        /// Staff have placed it as a hold, which only they confirm or release.
+        4 => hold: (), since Feature::Holds.since();
+        /// The organiser's own id of the order. It need not be unique.
+        5 => external_id: String, since Feature::Holds.since();
+        /// The time at which staff have confirmed it, unless they have issued it in one step.
+        6 => confirmed_ms: u64, since Feature::Holds.since();
+        /// The buyer's declined and voided payments, once staff have confirmed the order. `payments` is then empty.
+        7 => failed_payments: Vec<PaymentId>, since Feature::Holds.since();
     }
 }
 
@@ -159,6 +167,20 @@ pub struct ExchangedTicket {
 }
 
 impl Order {
+    pub fn is_hold(&self) -> bool {
+        self.tagged.hold.is_some()
+    }
+
+    /// Returns all payments that were begun for the order, the oldest first.
+    pub fn attempts(&self) -> &[PaymentId] {
+        self.tagged.failed_payments.as_deref().unwrap_or(&self.payments)
+    }
+
+    /// Returns the time at which the money of an issued order entered its till.
+    pub fn issued_ms(&self) -> u64 {
+        self.tagged.confirmed_ms.unwrap_or(self.created_ms)
+    }
+
     pub fn deliveries(&self) -> &[Delivery] {
         self.tagged.deliveries.as_deref().unwrap_or_default()
     }
@@ -171,9 +193,18 @@ impl Order {
 
     /// Returns the deliveries for which the buyer still waits.
     pub fn awaited_deliveries(&self) -> impl Iterator<Item = &Delivery> {
+        self.kept_deliveries().filter(|it| it.sent_ms().is_none())
+    }
+
+    /// Returns the awaited deliveries, and those that are to be sent again to a corrected address.
+    pub fn open_deliveries(&self) -> impl Iterator<Item = &Delivery> {
+        self.kept_deliveries().filter(|it| !matches!(it.stage, super::DeliveryStage::Sent { .. }))
+    }
+
+    /// Returns the deliveries of the tickets that no refund takes back.
+    pub(crate) fn kept_deliveries(&self) -> impl Iterator<Item = &Delivery> {
         let is_kept = |ticket| !self.has_returned(ticket) && !self.refunds.refunding.contains(&ticket);
-        let unsent = self.deliveries().iter().filter(|it| it.sent_ms().is_none());
-        unsent.filter(move |it| self.status == OrderStatus::Complete && is_kept(it.ticket))
+        self.deliveries().iter().filter(move |it| self.status == OrderStatus::Complete && is_kept(it.ticket))
     }
 
     pub fn exchanged(&self) -> &[ExchangedTicket] {

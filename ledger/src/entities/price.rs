@@ -105,6 +105,13 @@ pub enum PriceAccess<'a> {
     Staff { now_ms: u64 },
 }
 
+impl PriceAccess<'_> {
+    pub fn now_ms(self) -> u64 {
+        let (PriceAccess::Buyer { now_ms, .. } | PriceAccess::Staff { now_ms }) = self;
+        now_ms
+    }
+}
+
 impl CategoryPrice {
     /// Returns whether the price has this code. Letter case and surrounding spaces are ignored.
     pub fn has_code(&self, code: Option<&str>) -> bool {
@@ -122,7 +129,7 @@ impl CategoryPrice {
     }
 
     /// Returns whether it is marked as a concession, or has no rule that could end it.
-    fn is_concession(&self) -> bool {
+    pub(super) fn is_concession(&self) -> bool {
         self.rules.tagged.by_name_only.is_some() || self.rules == PriceRules::default()
     }
 
@@ -165,10 +172,10 @@ impl Category {
 
     /// Checks that one ticket can be locked for each of these price names; `None` names the standard price. The caller
     /// rejects names that the category lacks.
-    pub fn check_prices(&self, names: &[Option<&str>], access: PriceAccess) -> Result<(), Unavailable> {
+    pub fn check_prices(&self, names: &[Option<String>], access: PriceAccess) -> Result<(), Unavailable> {
         let needs_code = self.code_only && matches!(access, PriceAccess::Buyer { .. });
         for name in names {
-            let price = name.and_then(|name| self.named_price(name));
+            let price = name.as_deref().and_then(|name| self.named_price(name));
             if needs_code && price.is_none_or(|price| price.rules.code.is_none()) {
                 return Err(Unavailable::Code);
             }
@@ -177,20 +184,5 @@ impl Category {
             }
         }
         Ok(())
-    }
-
-    /// Returns the named price at which anybody can lock `quantity` tickets most cheaply at `now_ms`, or `None` if that
-    /// is the standard one. It has a period or a limit, and is no concession. A price of 0 counts only `with_free`.
-    pub fn best_public_price(&self, quantity: u32, now_ms: u64, with_free: bool) -> Option<&CategoryPrice> {
-        let access = PriceAccess::Buyer { now_ms, code: None };
-        let lower =
-            self.prices.iter().filter(|it| it.price_minor < self.price_minor && (with_free || it.price_minor > 0));
-        let open = lower.filter(|price| !price.is_concession() && price.check(quantity, access).is_ok());
-        open.min_by_key(|price| price.price_minor)
-    }
-
-    /// Returns the lowest amount at which anybody can lock one ticket at `now_ms`.
-    pub fn lowest_public_price(&self, now_ms: u64) -> u64 {
-        self.best_public_price(1, now_ms, false).map_or(self.price_minor, |price| price.price_minor)
     }
 }

@@ -81,7 +81,23 @@ fn is_location(text: &str) -> bool {
 fn is_origin(text: &str) -> bool {
     let is_host_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-:[]".contains(&byte);
     let is_host = |host: &str| !host.is_empty() && host.bytes().all(is_host_byte);
-    text.len() <= ORIGIN_BYTES_MAX && after_scheme(text).is_some_and(is_host)
+    text.len() <= ORIGIN_BYTES_MAX
+        && text.split_once("://").is_some_and(|(scheme, host)| is_scheme(scheme) && is_host(host))
+}
+
+/// Returns whether a text is a scheme in lower case (RFC 3986, section 3.1), other than those that run code. Apps have
+/// their own, such as `capacitor`.
+fn is_scheme(text: &str) -> bool {
+    let is_scheme_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"+.-".contains(&byte);
+    text.starts_with(|first: char| first.is_ascii_lowercase())
+        && text.bytes().all(is_scheme_byte)
+        && !["data", "javascript", "vbscript"].contains(&text)
+}
+
+/// Returns whether a buyer can be redirected to a URL: it is absolute and in ASCII, and has no user name.
+pub fn is_return_url(url: &str) -> bool {
+    let is_absolute = |(scheme, rest): (&str, &str)| is_scheme(&scheme.to_ascii_lowercase()) && is_location(rest);
+    url.len() <= LINK_BYTES_MAX && url.is_ascii() && url.split_once("://").is_some_and(is_absolute)
 }
 
 /// Values of some settings. An empty value is one that an operator has removed.
@@ -92,6 +108,12 @@ impl ShopSettings {
     /// Returns the value of a setting; `None` if it was never set, or was removed.
     pub fn get(&self, setting: ShopSetting) -> Option<&str> {
         self.0.get(&setting).map(String::as_str).filter(|value| !value.is_empty())
+    }
+
+    /// Returns the origins of other sites whose scripts may use the API.
+    pub fn cors_origins(&self) -> Vec<String> {
+        let origins = self.get(ShopSetting::CorsOrigins).into_iter().flat_map(|origins| origins.split(','));
+        origins.map(String::from).collect()
     }
 }
 

@@ -10,7 +10,9 @@ use crate::entities::{
     Holding, Order, OrderStatus, Payment, PaymentStatus, Place, PlaceStatus, RefundRequest, Ticket, User,
 };
 use crate::entry::Entry;
-use crate::entry::emit::{Emitted, order_event, payment_event, place_event, ticket_event, user_event};
+use crate::entry::emit::{
+    Emitted, order_event, order_event_with, payment_event, place_event, ticket_event, user_event,
+};
 use crate::entry::payouts::deliveries;
 use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::{indexed_section, section_of};
@@ -298,10 +300,13 @@ impl<S: Write> Entry<'_, S> {
         if was_complete {
             self.touch(id);
         }
-        let mut event = order_event(event_type, id, order);
-        if let Some(refund) = refund {
-            event.more = More::RefundedOrder { refunded_minor: order.refunded_minor, issued: order.issued, refund };
-        }
+        let event = match refund {
+            Some(refund) => {
+                let more = More::RefundedOrder { refunded_minor: order.refunded_minor, issued: order.issued, refund };
+                order_event_with(event_type, id, order, more)
+            }
+            None => order_event(event_type, id, order),
+        };
         self.emit_before_row(event, None, &mut order.last_changes)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
@@ -318,7 +323,7 @@ impl<S: Write> Entry<'_, S> {
         self.touch(id);
         let (refunded_minor, asked_ms) = (order.refunded_minor, request.asked_ms);
         let more = More::RefundRequest { refunded_minor, asked_ms, answer: request.answer.clone() };
-        let updated = Emitted { more, ..order_event(EventType::OrderUpdated, id, order) };
+        let updated = order_event_with(EventType::OrderUpdated, id, order, more);
         self.emit_before_row(updated, None, &mut order.last_changes)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
@@ -395,6 +400,7 @@ impl<S: Write> Entry<'_, S> {
         if payment.status != PaymentStatus::Requested {
             payment.token = None;
             payment.action_url = None;
+            payment.tagged.return_url = None;
         }
         self.meta().payments[was as usize] -= 1;
         self.meta().payments[payment.status as usize] += 1;

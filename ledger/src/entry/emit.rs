@@ -59,6 +59,14 @@ pub(crate) fn ticket_event(event_type: EventType, id: TicketId, ticket: &Ticket)
 }
 
 pub(crate) fn order_event(event_type: EventType, id: OrderId, order: &Order) -> Emitted {
+    let refunded_minor = order.refunded_minor;
+    let more =
+        order.issued.map_or(More::Order { refunded_minor }, |issued| More::IssuedOrder { refunded_minor, issued });
+    order_event_with(event_type, id, order, more)
+}
+
+/// Returns an event of an order with other further fields than the usual ones.
+pub(crate) fn order_event_with(event_type: EventType, id: OrderId, order: &Order, mut more: More) -> Emitted {
     let body = EventBody::Order {
         user: order.user,
         status: order.status,
@@ -70,9 +78,10 @@ pub(crate) fn order_event(event_type: EventType, id: OrderId, order: &Order) -> 
             _ => None,
         },
     };
-    let refunded_minor = order.refunded_minor;
-    let more =
-        order.issued.map_or(More::Order { refunded_minor }, |issued| More::IssuedOrder { refunded_minor, issued });
+    if order.is_hold() || order.tagged.external_id.is_some() {
+        let external_id = order.tagged.external_id.clone();
+        more = More::StaffOrder { is_hold: order.is_hold(), external_id, more: Box::new(more) };
+    }
     Emitted { event_type, entity: id.0, version: order.version, body, more }
 }
 

@@ -7,8 +7,9 @@
 use std::collections::BTreeMap;
 
 use super::Scan;
-use crate::entities::{CancelReason, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Till, User};
+use crate::entities::{CancelReason, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket, Till, User};
 use crate::entry::box_office::buyer_names::name_keys;
+use crate::entry::box_office::external_ids::external_id_key;
 use crate::entry::box_office::tills::till_parts;
 use crate::id::{ID_BYTES, OrderId, ShowId, UserId};
 use crate::query;
@@ -33,6 +34,10 @@ impl<S: Read> Scan<'_, S> {
                 let is_due = order.is_sold() && self.has_records(id);
                 self.index_once_migrated(is_due, Table::OrdersByShow, &keys::pair(show.0, id.0))?;
             }
+        }
+        if let Some(external_id) = &order.tagged.external_id {
+            let ticket: Ticket = self.state.row_required(Table::Tickets, order.lines[0].ticket.as_bytes())?;
+            self.index(Table::OrdersByExternalId, &external_id_key(ticket.seller, external_id, id), &())?;
         }
         for old in order.exchanged() {
             let code = Code { ticket: old.ticket, order: id, issue: old.issue };

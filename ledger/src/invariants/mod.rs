@@ -147,6 +147,7 @@ const INDEXES: &[Table] = &[
     Table::OrdersByUser,
     Table::OrdersByShow,
     Table::OrdersByName,
+    Table::OrdersByExternalId,
     Table::RepaymentsDue,
     Table::LocksByUser,
     Table::Deadlines,

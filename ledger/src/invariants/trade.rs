@@ -121,7 +121,7 @@ impl<S: Read> Scan<'_, S> {
 
     /// Checks that only the last attempt has money, and only if the order is complete.
     fn check_attempts(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
-        for (at, payment_id) in order.payments.iter().enumerate() {
+        for (at, payment_id) in order.attempts().iter().enumerate() {
             let payment: Payment = self.state.row_required(Table::Payments, payment_id.as_bytes())?;
             let is_last = at + 1 == order.payments.len();
             let ended = matches!(payment.status, PaymentStatus::Declined | PaymentStatus::Voided);
@@ -168,7 +168,8 @@ impl<S: Read> Scan<'_, S> {
             _ => payment.next.is_none(),
         };
         let token_fits = payment.token.is_some() == (payment.status == PaymentStatus::Requested);
-        let action_fits = payment.action_url.is_none() || payment.token.is_some();
+        let has_urls = payment.action_url.is_some() || payment.tagged.return_url.is_some();
+        let action_fits = !has_urls || payment.token.is_some();
         self.holds(next_fits && token_fits && action_fits, || {
             format!(
                 "payment {id} is {:?}, next {:?}, token kept: {}",
@@ -178,7 +179,7 @@ impl<S: Read> Scan<'_, S> {
             )
         });
         let order: Order = self.state.row_required(Table::Orders, payment.order.as_bytes())?;
-        let listed = order.payments.contains(&id) && order.user == payment.user && order.fence == payment.fence;
+        let listed = order.attempts().contains(&id) && order.user == payment.user && order.fence == payment.fence;
         let charged = payment.amount_minor == order.total_minor() && payment.currency == order.currency;
         self.holds(listed && charged, || format!("payment {id} is not its order's: {payment:?}, {order:?}"));
         // `refunds.rs` compares the sums of a captured payment.

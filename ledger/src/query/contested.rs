@@ -67,11 +67,11 @@ pub fn refusal_of_party<S: Read>(
     }
     let categories = super::categories(state, &show)?;
     let categories: Vec<_> = categories.iter().map(|(id, category)| (*id, category)).collect();
-    let refusal =
-        match best_available::choose_category(party, show.currency, &categories, PriceAccess::Buyer { now_ms, code }) {
-            Err(refusal) if best_available::is_shortage(&refusal) => refusal,
-            _ => return Ok(None),
-        };
+    let access = PriceAccess::Buyer { now_ms, code };
+    let refusal = match best_available::choose_category(party, show.currency, &categories, access, state.meta.version) {
+        Err(refusal) if best_available::is_shortage(&refusal) => refusal,
+        _ => return Ok(None),
+    };
     let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer.user, key))?;
     Ok((!is_repeat && is_signed_in(state, buyer, now_ms)?).then_some(refusal))
 }

@@ -15,8 +15,10 @@ mod box_office;
 mod branding;
 mod contested;
 mod door;
+mod edits;
 mod email_search;
 mod emails;
+mod group_seats;
 mod guests;
 mod lost_charges;
 mod operators;
@@ -58,8 +60,11 @@ pub use contested::{refusal_of_order, refusal_of_party};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
 };
+pub use edits::whole_command;
+pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
+pub use group_seats::group_seats;
 pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
@@ -93,7 +98,7 @@ pub use seating::{
 pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{node_key, node_keys, progress, service_key, service_keys, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
-pub use show_orders::{buyer_name, order_of_show, orders_of_show};
+pub use show_orders::{buyer_name, order_of_show, orders_by_external_id, orders_of_show};
 pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
     shows_by_section, shows_named, shows_of_seller, shows_running,

@@ -11,6 +11,7 @@ use crate::email;
 use crate::entities::{Order, Personal};
 use crate::entry::accounts::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN};
 use crate::entry::box_office::buyer_names::{name_words, word_prefix};
+use crate::entry::box_office::external_ids::external_id_prefix;
 use crate::id::{OrderId, ShowId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::state::State;
@@ -100,10 +101,27 @@ pub fn buyer_name<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Resu
     if order.shows.is_empty() { Ok(None) } else { state.buyer_name(order.user, id) }
 }
 
-/// Returns a sold order, if it has tickets of an organised show.
+/// Returns a sold order or a hold, if it has tickets of an organised show.
 pub fn order_of_show<S: Read>(state: &State<S>, show: ShowId, id: OrderId) -> Result<Option<Order>, StoreError> {
     let order: Option<Order> = state.row(Table::Orders, id.as_bytes())?;
-    Ok(order.filter(|order| order.is_sold() && order.shows.contains(&show)))
+    Ok(order.filter(|order| (order.is_sold() || order.is_hold()) && order.shows.contains(&show)))
+}
+
+/// Returns the sold orders and the holds of a show that have exactly this external id, the newest first.
+pub fn orders_by_external_id<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    external_id: &str,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, Order)>, StoreError> {
+    let organiser = super::shows::show(state, show)?.and_then(|show| show.organiser).unwrap_or_default();
+    let prefix = external_id_prefix(organiser, external_id);
+    let list = List { table: Table::OrdersByExternalId, prefix: &prefix, order: Direction::Descending };
+    page(state, &list, after, limit, |key| {
+        let id = OrderId(id_at_end(list.table, key)?);
+        Ok(order_of_show(state, show, id)?.map(|order| (id, order)))
+    })
 }
 
 /// Returns the sold orders of an organised show, the newest first. Each term of `search` must begin a word of the
@@ -157,7 +175,7 @@ fn found<S: Read>(
     id: OrderId,
     terms: &[Term],
 ) -> Result<Option<(OrderId, Order)>, StoreError> {
-    let Some(order) = order_of_show(state, show, id)? else { return Ok(None) };
+    let Some(order) = order_of_show(state, show, id)?.filter(Order::is_sold) else { return Ok(None) };
     if terms.is_empty() {
         return Ok(Some((id, order)));
     }

@@ -304,6 +304,8 @@ tables! {
     Tills = 213,
     /// show, order → `()`, for issued orders with a refund that staff have not repaid.
     RepaymentsDue = 214,
+    /// organiser, external id, 0, order → `()`.
+    OrdersByExternalId = 215,
     /// organiser → [`Profile`](crate::entities::Profile).
     Profiles = 200,
     /// organiser, invitation → [`StaffMember`](crate::entities::StaffMember).

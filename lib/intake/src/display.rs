@@ -125,19 +125,40 @@ impl ShowNotes {
 }
 
 /// Returns what a ticket's title adds to its event and its place: `Reduced` for `Hamlet, Stalls (Reduced)` in the
-/// section `Stalls`. Rows or a price after the section's name add nothing either, as in `Stalls A-F`.
-pub fn ticket_kind<'a>(title: &'a str, event: &str, [section, row, seat]: [Option<&str>; 3]) -> &'a str {
+/// section `Stalls`. It is for tickets whose category is not known; see [`category_kind`].
+pub fn ticket_kind<'a>(title: &'a str, event: &str, place: [Option<&str>; 3]) -> &'a str {
     let kind = title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title);
-    let place = seats(section, row, seat.map(|seat| (seat, 1)));
-    if event.contains(kind) || place.to_lowercase().contains(&kind.to_lowercase()) {
+    if is_repeated(kind, event, place) {
         return "";
     }
-    let Some(rest) = section.and_then(|section| kind.strip_prefix(section)) else { return kind };
+    let Some(rest) = place[0].and_then(|section| kind.strip_prefix(section)) else { return kind };
     let (rows, price_name) = rest.strip_suffix(')').and_then(|rest| rest.split_once(" (")).unwrap_or((rest, ""));
+    if adds_nothing(rows, place[1]) { price_name } else { kind }
+}
 
+/// Returns what a category and a named price add to a ticket's event and place: `Reduced` for the category `Stalls` in
+/// the section `Stalls`, and `Premium (Reduced)` for another one.
+pub fn category_kind(category: &str, price_name: Option<&str>, event: &str, place: [Option<&str>; 3]) -> String {
+    let after_section = place[0].and_then(|section| category.strip_prefix(section));
+    match price_name {
+        _ if after_section.is_some_and(|rest| adds_nothing(rest, place[1])) => price_name.unwrap_or_default().into(),
+        Some(price_name) => format!("{category} ({price_name})"),
+        None if is_repeated(category, event, place) => String::new(),
+        None => category.into(),
+    }
+}
+
+/// Returns whether the event's name or the place says these words already.
+fn is_repeated(words: &str, event: &str, [section, row, seat]: [Option<&str>; 3]) -> bool {
+    let place = seats(section, row, seat.map(|seat| (seat, 1)));
+    event.contains(words) || place.to_lowercase().contains(&words.to_lowercase())
+}
+
+/// Returns whether a category's name has only rows or a price after the name of its section, as `Stalls A-F` has.
+fn adds_nothing(after_section: &str, row: Option<&str>) -> bool {
     let is_price = |words: &str| words.strip_prefix("at ").is_some_and(|price| price.parse::<f64>().is_ok());
-    let adds_nothing = |words: &str| is_row_range(words) || row == Some(words) || is_price(words);
-    if rows.is_empty() || rows.strip_prefix(' ').is_some_and(adds_nothing) { price_name } else { kind }
+    let is_filler = |words: &str| is_row_range(words) || row == Some(words) || is_price(words);
+    after_section.is_empty() || after_section.strip_prefix(' ').is_some_and(is_filler)
 }
 
 /// Returns whether a text names rows as a category does that is called after them: `A-F`, or `1-5, 8`.

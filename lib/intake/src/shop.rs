@@ -40,13 +40,24 @@ fn expected(setting: ShopSetting) -> &'static str {
     }
 }
 
+/// Returns the origin of an absolute URL, as browsers send it.
+pub fn origin_of(url: &str) -> Option<String> {
+    let (scheme, rest) = url.split_once("://")?;
+    let host = rest.split(['/', '?', '#']).next()?;
+    Some(with_origin_of_browsers(&format!("{scheme}://{host}")))
+}
+
 /// Returns a URL without a slash at its end, and with its origin as browsers send it: in lower case, and without the
 /// scheme's own port.
 fn with_origin_of_browsers(url: &str) -> String {
     let Some((scheme, rest)) = url.trim_end_matches('/').split_once("://") else { return url.into() };
     let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let scheme = scheme.to_ascii_lowercase();
-    let own_port = if scheme == "https" { ":443" } else { ":80" };
+    let own_port = match scheme.as_str() {
+        "https" => ":443",
+        "http" => ":80",
+        _ => "",
+    };
     format!("{scheme}://{}{path}", host.strip_suffix(own_port).unwrap_or(host).to_ascii_lowercase())
 }
 
@@ -70,6 +81,7 @@ mod tests {
             (HelpAddress, "https://tickets.example/@help", "https://tickets.example/@help"),
             (PublicUrl, "Https://Tickets.Example:443/", "https://tickets.example"),
             (PublicUrl, "http://localhost:8080", "http://localhost:8080"),
+            (CorsOrigins, "Capacitor://localhost/ app+x://a:80", "app+x://a:80,capacitor://localhost"),
             (
                 CorsOrigins,
                 "https://B.example/, https://a.example\nhttps://b.example",
@@ -88,7 +100,10 @@ mod tests {
             assert!(read(HelpAddress, typed).is_err(), "{typed}");
         }
         assert!(read(TermsUrl, "help@tickets.example").is_err());
-        assert!(read(CorsOrigins, "https://shop.example/cart").is_err());
+        for typed in ["https://shop.example/cart", "*", "null", "*://a", "https://*.a", "file://", "javascript://a"] {
+            assert!(read(CorsOrigins, typed).is_err(), "{typed}");
+        }
+        assert!(read(PublicUrl, "capacitor://localhost").is_err());
         assert!(!read(PublishableKey, "sk_live_7").unwrap_err().contains("sk_live"));
     }
 }

@@ -106,6 +106,7 @@ impl Receipt {
                 "card" => t!("card"),
                 "cash" => t!("cash"),
                 "terminal" => t!("card-terminal"),
+                "external" => t!("paid-to-the-organiser"),
                 "invoice" => t!("invoice"),
                 "manual" => t!("order-paid-in-another-way"),
                 other => other,

@@ -306,12 +306,14 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Announces a charge, unconfirmed, and returns its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;
 
-    /// Confirms the charge, which reserves the money.
+    /// Confirms the charge, which reserves the money. After a 3-D Secure challenge the buyer goes to `return_url`, or
+    /// without one to the order's page in the shop.
     fn authorize<'a>(
         &'a self,
         key: &'a str,
         intent_id: &'a str,
         token: &'a str,
+        return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>>;
 
     /// Takes the reserved money.

@@ -133,7 +133,7 @@ impl Work<'_> {
             }
         }
         let token = self.row.token.as_deref().unwrap_or_default();
-        match self.provider.authorize(&self.key("authorize"), intent_id, token).await {
+        match self.provider.authorize(&self.key("authorize"), intent_id, token, self.row.return_url.as_deref()).await {
             Ok(Authorization::Held) => {
                 if at_work(Bug::CaptureBeforeComplete) {
                     let _ = self.provider.capture(&self.key("capture"), intent_id).await;

@@ -36,9 +36,14 @@ type Key = KeyView<'static>;
 trait KeyExt {
     /// Describes what the key allows.
     fn allows(&self) -> String;
+    fn is_pinned(&self) -> bool;
 }
 
 impl KeyExt for Key {
+    fn is_pinned(&self) -> bool {
+        self.api_version == Some(holdfast_api::model::users::VersionName::V0_3)
+    }
+
     fn allows(&self) -> String {
         let has = |scope: &str| self.scopes.iter().any(|own| own == scope);
         let words = scopes().into_iter().filter(|(scope, _)| has(scope)).map(|(_, words)| words);
@@ -94,6 +99,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         Some("done=password") => t!("account-password-changed-other-devices"),
         Some("done=verification") => t!("account-link-on-way-address"),
         Some("done=session") => t!("account-device-signed-out"),
+        Some("done=version") => t!("account-key-version-saved"),
         Some("done=key") => t!("account-api-key-revoked-programs"),
         _ => "",
     };
@@ -206,6 +212,14 @@ pub async fn create_key(visit: Visit, form: Form) -> Result<Response, PageError>
         }
         Err(error) => settled(&visit, &form, "keys", Err(error)).await,
     }
+}
+
+/// `POST /account/keys/{id}/version`
+pub async fn pin_key(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let body = json!({ "apiVersion": Some(form.get("version")).filter(|version| !version.is_empty()) });
+    let done = visit.api.put(format!("/api/users/me/keys/{}", encoded(&id)), body).send().await;
+    settled(&visit, &form, "keys", done.map(|_| "/account?done=version")).await
 }
 
 /// `POST /account/keys/{id}/revoke`

@@ -29,7 +29,7 @@ pub trait HeldExt {
     /// Returns the name of the show, or else the title.
     fn name(&self) -> &str;
     /// Returns what the title adds to the show and the place: `Reduced` for `Hamlet, Stalls (Reduced)` in the stalls.
-    fn kind(&self) -> &str;
+    fn kind(&self) -> String;
     /// Returns the id in the URL of the page that shows it: its show, or else its order.
     fn key(&self) -> Id;
     fn page(&self) -> String;
@@ -49,12 +49,12 @@ impl HeldExt for Held {
         self.seat.event_name.as_deref().unwrap_or(&self.title)
     }
 
-    fn kind(&self) -> &str {
-        display::ticket_kind(
-            &self.title,
-            self.name(),
-            [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref),
-        )
+    fn kind(&self) -> String {
+        let place = [&self.seat.section, &self.seat.row, &self.seat.seat].map(Option::as_deref);
+        match &self.category.category_name {
+            Some(name) => display::category_kind(name, self.category.price_name.as_deref(), self.name(), place),
+            None => display::ticket_kind(&self.title, self.name(), place).into(),
+        }
     }
 
     fn key(&self) -> Id {

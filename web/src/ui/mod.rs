@@ -22,6 +22,7 @@ mod rights;
 pub mod routes;
 pub mod script_texts;
 pub mod state;
+pub mod steps;
 pub mod ticket_actions;
 pub mod time_field;
 pub mod upload;

@@ -111,6 +111,10 @@ impl ClusterVersion {
         Feature::ShopSettings.enabled(self.0)
     }
 
+    pub fn has_api_versions(self) -> bool {
+        Feature::ApiVersions.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

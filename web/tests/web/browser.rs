@@ -55,7 +55,7 @@ impl Page {
         let form = self.html[start..].split("</form>").next().unwrap();
         let attribute = |tag: &str, name: &str| {
             let from = tag.find(&format!("{name}=\""))? + name.len() + 2;
-            Some(tag[from..].split('"').next().unwrap().replace("&#38;", "&"))
+            Some(tag[from..].split('"').next().unwrap().replace("&#34;", "\"").replace("&#38;", "&"))
         };
         let is_offer =
             |tag: &str| (tag.contains(" data-total=") && tag.contains(" checked>")) || tag.contains("type=\"number\"");

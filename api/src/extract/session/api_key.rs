@@ -37,17 +37,17 @@ impl Need {
             Need::Read => &["read"],
             Need::DoorCodes => &["read", "buy"],
             Need::Sell | Need::SellOrRead => &["sell"],
-            Need::Buy => &["buy"],
+            Need::Buy | Need::BuyOrSell => &["buy"],
             Need::Nothing | Need::SignIn => &[],
         }
     }
 
     /// Returns 403 unless a key with these scopes may send the request.
-    fn check(self, scopes: Scopes) -> Result<(), ApiError> {
+    pub(super) fn check(self, scopes: Scopes) -> Result<(), ApiError> {
         if self == Need::SignIn {
             return Err(ApiError::forbidden("key_not_allowed", "No API key may do this; sign in"));
         }
-        if self == Need::SellOrRead && scopes.read {
+        if (self == Need::SellOrRead && scopes.read) || (self == Need::BuyOrSell && scopes.sell) {
             return Ok(());
         }
         let held = [("read", scopes.read), ("sell", scopes.sell), ("buy", scopes.buy)];

@@ -7,13 +7,14 @@
 pub mod api_key;
 pub mod client;
 pub(crate) mod credential;
+pub mod secrets;
 
 use std::convert::Infallible;
 use std::time::Duration;
 
 use axum::extract::FromRequestParts;
 use holdfast_ledger::command::{Actor, Service};
-use holdfast_ledger::entities::{ApiKey, KeyHolder, Language, Principal, SignedIn, Workplace};
+use holdfast_ledger::entities::{ApiKey, ApiVersion, KeyHolder, Language, Principal, Scopes, SignedIn, Workplace};
 use holdfast_ledger::id::{ApiKeyId, SessionId, UserId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -23,6 +24,7 @@ use http::{HeaderMap, HeaderValue, header};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
+use crate::app::route_rules::Need;
 use crate::app::service_token::is_service_token;
 use crate::app::token::{Purpose, Verified};
 use crate::app::{App, Ledger};
@@ -49,8 +51,12 @@ pub struct Caller {
     key: Option<KeyHolder>,
     language: Option<Language>,
     workplace: Workplace,
-    /// `false` for an API key without the scope `sell`, which gets no presale code and no buyer's address.
-    pub sees_secrets: bool,
+    /// The scopes of the API key. A session needs none.
+    scopes: Option<Scopes>,
+    /// The version of the API to which the key is pinned.
+    pub pinned_version: Option<ApiVersion>,
+    /// `false` for an API key without the scope `sell`, from which [`secrets`] withholds buyers and codes.
+    sees_secrets: bool,
 }
 
 impl Caller {
@@ -60,6 +66,8 @@ impl Caller {
             issued_s: verified.issued_s,
             by_cookie,
             key: None,
+            scopes: None,
+            pinned_version: None,
             workplace: Workplace::Chosen,
             sees_secrets: true,
             language: None,
@@ -73,6 +81,8 @@ impl Caller {
             issued_s: now_s,
             by_cookie: false,
             key: Some(holder),
+            scopes: Some(key.scopes),
+            pinned_version: key.tagged.api_version,
             workplace: key.workplace(),
             sees_secrets: key.scopes.sell,
             language: None,
@@ -116,6 +126,11 @@ impl Caller {
                 Err(ApiError::forbidden("key_for_other_organiser", "This API key was not created for that organiser"))
             }
         }
+    }
+
+    /// Returns 403 for an API key without a scope, where that depends on the request's entity.
+    pub fn check_scope(&self, need: Need) -> Result<(), ApiError> {
+        self.scopes.map_or(Ok(()), |scopes| need.check(scopes))
     }
 
     /// Returns whether the caller used an API key.

@@ -10,7 +10,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::broker::BrokerError;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, Edit, WebhookEdit};
 use holdfast_ledger::entities::Webhook;
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{UserId, WebhookId};
@@ -24,7 +24,9 @@ use utoipa::ToSchema;
 
 use self::deliveries::{Deliveries, Delivery};
 use crate::app::App;
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
+use crate::extract::change::{self, change_schema};
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::session::Caller;
 use crate::extract::{PathText, idempotency, precondition};
@@ -69,12 +71,14 @@ impl<'a> WebhookView<'a> {
 #[serde(rename_all = "camelCase")]
 struct WebhookBody<'a> {
     /// An `https` URL, or an `http` one for tests.
-    #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = String, required = true)]
     url: Raw<'a>,
-    /// Event types such as `order:completed`. Without any, all events are delivered.
-    #[serde(default)]
-    event_types: Option<Vec<String>>,
+    /// Event types such as `order:completed`. Without any, all events are delivered. An organiser can choose only those
+    /// of tickets, orders, refunds, shows and categories.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Vec<crate::wire::choices::EventTypeName>>)]
+    event_types: Raw<'a>,
     /// Rotates the secret. For a day, deliveries are signed with both the old and the new one.
     #[serde(default)]
     new_secret: bool,
@@ -82,20 +86,46 @@ struct WebhookBody<'a> {
 
 impl Members for WebhookBody<'_> {}
 
+change_schema!(WebhookChange of WebhookBody);
+
 impl WebhookBody<'_> {
-    /// Returns the URL and the event types.
-    fn read(&self) -> Result<(String, Vec<EventType>), ApiError> {
+    /// Returns the URL and the event types of a new webhook.
+    fn read(&self, is_for_organiser: bool) -> Result<(String, Vec<EventType>), ApiError> {
         let mut errors = FieldErrors::default();
+        let url = self.url(&mut errors);
+        let event_types = self.event_types(is_for_organiser, &mut errors).unwrap_or_default();
+        errors.settle(url.map(|url| (url, event_types)))
+    }
+
+    fn url(&self, errors: &mut FieldErrors) -> Option<String> {
         let url = fields::text(self.url).map(|url| url.trim().to_string());
-        let url = errors.require(url, "url", "Must be a URL such as https://example.com/hook");
-        let url = url.and_then(|url| {
-            let has_scheme = url.starts_with("https://") || url.starts_with("http://");
-            errors.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
-        });
+        let url = errors.require(url, "url", "Must be a URL such as https://example.com/hook")?;
+        let has_scheme = url.starts_with("https://") || url.starts_with("http://");
+        errors.require(has_scheme.then_some(url), "url", "Must begin with https:// or http://")
+    }
+
+    /// Returns `None` if they are omitted.
+    fn event_types(&self, is_for_organiser: bool, errors: &mut FieldErrors) -> Option<Vec<EventType>> {
+        let names = serde_json::from_str::<Option<Vec<String>>>(self.event_types?.get()).ok();
         let by_name = |name: &String| EventType::ALL.iter().copied().find(|known| known.name() == name);
-        let event_types: Option<Vec<EventType>> = self.event_types.iter().flatten().map(by_name).collect();
-        let event_types = errors.require(event_types, "eventTypes", "Must be names of events such as order:completed");
-        errors.settle(url.zip(event_types))
+        let types: Option<Vec<EventType>> = names.and_then(|names| names.iter().flatten().map(by_name).collect());
+        let types = errors.require(types, "eventTypes", "Must be names of events such as order:completed")?;
+        if let Some(kind) = types.iter().find(|kind| is_for_organiser && !kind.is_for_organisers()) {
+            let message = format!(
+                "Organisers get events of tickets, orders, refunds, shows and categories, and not {}",
+                kind.name()
+            );
+            errors.add("eventTypes", "invalid", message);
+        }
+        Some(types)
+    }
+
+    fn edit(&self, webhook: WebhookId, is_for_organiser: bool) -> Result<WebhookEdit, ApiError> {
+        let mut errors = FieldErrors::default();
+        let url = self.url.and_then(|_| self.url(&mut errors));
+        let event_types = self.event_types(is_for_organiser, &mut errors);
+        let secret = self.new_secret.then(new_secret);
+        errors.settle(Some(WebhookEdit { webhook, is_for_organiser, url, secret, event_types }))
     }
 }
 
@@ -137,7 +167,7 @@ pub async fn create(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let body = body.without_read_only::<WebhookBody, WebhookView>();
-    let (url, event_types) = body.parse_known::<WebhookBody>()?.read()?;
+    let (url, event_types) = body.parse_known::<WebhookBody>()?.read(false)?;
     add(&app, &caller, &headers, None, (url, event_types)).await
 }
 
@@ -149,7 +179,10 @@ async fn add(
     organiser: Option<UserId>,
     (url, event_types): (String, Vec<EventType>),
 ) -> Result<Response, ApiError> {
-    let (url, secret) = (unmasked(app, None, url).await?, new_secret());
+    if masking::is_masked(&url) {
+        return Err(masked_password());
+    }
+    let secret = new_secret();
     let request = codec::encode(&("webhook", organiser, &url, &event_types));
     let command = {
         let (webhook, url, secret, event_types) = (None, url.clone(), Some(secret.clone()), event_types.clone());
@@ -173,7 +206,7 @@ async fn add(
 /// `PUT /api/operator/webhooks/:id`: changes the URL or the event types. `newSecret` rotates the secret.
 #[utoipa::path(
     put, path = "/api/operator/webhooks/{id}", tag = "operators", security(("session" = ["operator-admin"])),
-    params(IfMatchParam), request_body = WebhookBody,
+    params(IfMatchParam, VersionParam), request_body = WebhookChange,
     responses((status = 200, description = "The webhook, with a secret that is new", body = WebhookView))
 )]
 pub async fn change(
@@ -183,44 +216,45 @@ pub async fn change(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    body.check_members::<WebhookBody, WebhookView>()?;
-    let id: WebhookId = path_id(&id, "id")?;
-    let seen = app.read(Consistency::Linearizable, query::webhooks).await?;
-    let body = body.over::<WebhookBody, _>(&WebhookView::new(id, &row(seen.value, id)?, seen.now_ms));
-    let (url, event_types, secret) = {
-        let body: WebhookBody = body.parse_known()?;
-        let (url, event_types) = body.read()?;
-        (url, event_types, body.new_secret.then(new_secret))
-    };
-    let url = unmasked(&app, Some(id), url).await?;
-    let command = Command::PutWebhook {
-        webhook: Some(id),
-        url: url.clone(),
-        secret: secret.clone(),
-        event_types: event_types.clone(),
-    };
-    let done = precondition::propose(&app, &caller, &headers, command).await??;
-    let seen = match app.read_own(done.index, query::webhooks).await {
-        // This node is behind. No other response has the new secret, and an older row has everything else.
-        Err(_) if secret.is_some() => app.read(Consistency::Stale, query::webhooks).await?,
-        seen => seen?,
-    };
-    let known = row(seen.value, id)?;
-    let webhook = Webhook { url, event_types, updated_ms: done.now_ms, ..known };
-    let view = WebhookView { secret: secret.as_deref().map(Cow::from), ..WebhookView::new(id, &webhook, seen.now_ms) };
-    Ok(json(StatusCode::OK, &view, done.index))
+    let edit = read_edit(body, &id, false)?;
+    let saved = row(app.read(Consistency::Linearizable, query::webhooks).await?.value, edit.webhook)?;
+    apply(&app, &caller, &headers, edit, &saved).await
 }
 
-/// Returns the stored URL if a client sends back the masked one that it has read. The stored password never goes to
-/// another URL.
-async fn unmasked(app: &App, webhook: Option<WebhookId>, url: String) -> Result<String, ApiError> {
-    if !masking::is_masked(&url) {
-        return Ok(url);
+fn read_edit(body: JsonBody, id: &str, is_for_organiser: bool) -> Result<WebhookEdit, ApiError> {
+    let body = body.without_read_only::<WebhookBody, WebhookView>();
+    body.parse_known::<WebhookBody>()?.edit(path_id(id, "id")?, is_for_organiser)
+}
+
+/// Proposes an edit of the webhook `saved`, and responds with its result.
+async fn apply(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+    mut edit: WebhookEdit,
+    saved: &Webhook,
+) -> Result<Response, ApiError> {
+    // A client may send back the masked URL that it has read. The stored password never goes to another URL.
+    if edit.url.take_if(|url| masking::is_masked(url)).is_some_and(|url| url != masking::masked(&saved.url)) {
+        return Err(masked_password());
     }
-    let webhooks = app.read(Consistency::Linearizable, query::webhooks).await?.value;
-    let stored = webhooks.into_iter().find(|(id, row)| Some(*id) == webhook && masking::masked(&row.url) == url);
-    let message = "The password in this URL is masked; send the URL with its password";
-    stored.map(|(_, row)| row.url).ok_or_else(|| ApiError::bad_field("url", "invalid", message))
+    let command = change::command(app, caller, Edit::Webhook(edit.clone())).await?;
+    let done = precondition::propose(app, caller, headers, command).await??;
+    let webhook = match app.read_own(done.index, query::webhooks).await {
+        // This node is behind, and no other response has the new secret.
+        Err(_) if edit.secret.is_some() => {
+            let url = edit.url.unwrap_or_else(|| saved.url.clone());
+            let event_types = edit.event_types.unwrap_or_else(|| saved.event_types.clone());
+            Webhook { url, event_types, updated_ms: done.now_ms, ..saved.clone() }
+        }
+        seen => row(seen?.value, edit.webhook)?,
+    };
+    let view = WebhookView::new(edit.webhook, &webhook, done.now_ms);
+    Ok(json(StatusCode::OK, &WebhookView { secret: edit.secret.map(Cow::from), ..view }, done.index))
+}
+
+fn masked_password() -> ApiError {
+    ApiError::bad_field("url", "invalid", "The password in this URL is masked; send the URL with its password")
 }
 
 fn row(webhooks: Vec<(WebhookId, Webhook)>, id: WebhookId) -> Result<Webhook, ApiError> {

@@ -1,25 +1,25 @@
 //! An organiser's webhooks, which get the events of their own sales. Requires cluster version 7.
 
-use std::borrow::Cow;
-
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Webhook};
-use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{UserId, WebhookId};
+use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 
 use super::deliveries::Deliveries;
-use super::{WebhookBody, new_secret, row, unmasked};
+use super::{WebhookBody, WebhookChange, apply, read_edit, row};
 use crate::app::{App, Ledger, Reading};
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::session::Caller;
-use crate::extract::{PathText, idempotency, precondition};
+use crate::extract::{PathText, idempotency};
 use crate::model::operator::webhooks::WebhookView;
+use crate::versions;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked, no_content};
@@ -54,18 +54,6 @@ async fn own(app: &App, caller: &Caller) -> Result<Reading<OwnWebhooks>, ApiErro
     Ok(Reading { value, index, now_ms, extensions_max, version })
 }
 
-/// Returns the URL, the event types, and whether the secret is to be replaced.
-fn fields(body: &JsonBody) -> Result<(String, Vec<EventType>, bool), ApiError> {
-    let body: WebhookBody = body.parse_known()?;
-    let (url, event_types) = body.read()?;
-    if let Some(kind) = event_types.iter().find(|kind| !kind.is_for_organisers()) {
-        let message =
-            format!("Organisers get events of tickets, orders, refunds, shows and categories, and not {}", kind.name());
-        return Err(ApiError::bad_field("eventTypes", "invalid", message));
-    }
-    Ok((url, event_types, body.new_secret))
-}
-
 /// `GET /api/organisers/me/webhooks`: returns the organiser's webhooks, without their secrets.
 #[utoipa::path(
     get, path = "/api/organisers/me/webhooks", tag = "shows", security(("session" = [])),
@@ -96,16 +84,23 @@ async fn create_own(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let (url, event_types, _) = fields(&body.without_read_only::<WebhookBody, WebhookView>())?;
-    let organiser = Some(own(&app, &caller).await?.value.organiser);
-    super::add(&app, &caller, &headers, organiser, (url, event_types)).await
+    let (url, event_types) =
+        body.without_read_only::<WebhookBody, WebhookView>().parse_known::<WebhookBody>()?.read(true)?;
+    let organiser = own(&app, &caller).await?.value.organiser;
+    if !versions::has_sellers_webhooks(app.cluster_version()) {
+        let seen = app.read(Consistency::Stale, |state| query::user(state, organiser)).await?;
+        if !seen.value.is_some_and(|user| user.roles.seller) {
+            return Err(refused(&Refusal::Forbidden, seen.now_ms).log_index(seen.index));
+        }
+    }
+    super::add(&app, &caller, &headers, Some(organiser), (url, event_types)).await
 }
 
 /// `PUT /api/organisers/me/webhooks/:id`: changes the URL or the event types, and enables a disabled webhook.
 /// `newSecret` rotates the secret.
 #[utoipa::path(
-    put, path = "/api/organisers/me/webhooks/{id}", tag = "shows", security(("session" = [])), params(IfMatchParam),
-    request_body = WebhookBody,
+    put, path = "/api/organisers/me/webhooks/{id}", tag = "shows", security(("session" = [])),
+    params(IfMatchParam, VersionParam), request_body = WebhookChange,
     responses((status = 200, description = "The webhook, with a secret that is new", body = WebhookView))
 )]
 async fn change_own(
@@ -115,21 +110,9 @@ async fn change_own(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    body.check_members::<WebhookBody, WebhookView>()?;
-    let id: WebhookId = path_id(&id, "id")?;
-    let known = row(own(&app, &caller).await?.value.webhooks, id)?;
-    let (url, event_types, has_new_secret) = fields(&body.over::<WebhookBody, _>(&WebhookView::new(id, &known, 0)))?;
-    let (url, secret) = (unmasked(&app, Some(id), url).await?, has_new_secret.then(new_secret));
-    let command = Command::PutOrganiserWebhook {
-        webhook: Some(id),
-        url: url.clone(),
-        secret: secret.clone(),
-        event_types: event_types.clone(),
-    };
-    let done = precondition::propose(&app, &caller, &headers, command).await??;
-    let webhook = Webhook { url, event_types, updated_ms: done.now_ms, disabled: None, ..known };
-    let view = WebhookView { secret: secret.as_deref().map(Cow::from), ..WebhookView::new(id, &webhook, done.now_ms) };
-    Ok(json(StatusCode::OK, &view, done.index))
+    let edit = read_edit(body, &id, true)?;
+    let saved = row(own(&app, &caller).await?.value.webhooks, edit.webhook)?;
+    apply(&app, &caller, &headers, edit, &saved).await
 }
 
 /// `DELETE /api/organisers/me/webhooks/:id`: removes the webhook.

@@ -71,8 +71,9 @@ pub async fn record_repaid(
     respond_to_command(&app, StatusCode::OK, (Reader::new(show, &caller), order), &done).await
 }
 
-/// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid. Its tickets go back, and it
-/// gets a credit note without a repayment. For the organiser and managers. Requires cluster version 8.
+/// `POST /api/shows/:id/orders/:orderId/unpaid`: ends an order whose invoice was never paid. Its tickets are void, and
+/// it gets a credit note without a repayment. As after a refund, standing tickets go on sale at once, and seats have
+/// `offSale` until they are sent to `…/relist`. For the organiser and managers. Requires cluster version 8.
 #[utoipa::path(
     post, path = "/api/shows/{id}/orders/{orderId}/unpaid", tag = "box office", security(("session" = [])),
     params(IdempotencyParam),

@@ -1,11 +1,11 @@
-//! Issuing tickets: an order that is complete at once, and is paid outside the payment provider.
+//! Orders that are paid outside the payment provider. Staff issue one at once, or hold it and confirm it later.
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Command, Issue, IssueItem, IssueStock};
+use holdfast_ledger::command::{Command, Confirmation, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
 use holdfast_ledger::entities::{IssueMethod, Permission};
-use holdfast_ledger::id::ShowId;
-use holdfast_ledger::limits::{ORDER_TICKETS_MAX, PARTY_MAX};
+use holdfast_ledger::id::{OrderId, ShowId};
+use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, ORDER_TICKETS_MAX, PARTY_MAX};
 use holdfast_ledger::outcome::Reply;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
@@ -19,12 +19,14 @@ use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, address_quota, idempotency};
 use crate::model::orders::OrderView;
 use crate::routes::users::new_email;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::located;
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
 
-/// An order that staff issue. Give `quantity` or `ticketIds`, or `parts` for several categories or prices.
+/// An order that staff issue or hold: give `quantity` or `ticketIds`, or `parts` for several categories or prices. To
+/// confirm an order, give `orderId` in their place.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewIssue, example = json!({"quantity": 2, "method": "cash", "name": "Ada Lovelace"}))]
 #[serde(rename_all = "camelCase")]
@@ -39,22 +41,33 @@ pub struct IssueBody<'a> {
     /// Seats that are free or kept back.
     #[schema(value_type = Option<Vec<EntityId>>)]
     ticket_ids: Raw<'a>,
-    /// A named price. Its period and its limit apply, and it needs no code.
+    /// A named price. Its period and its limit apply, and it needs no code. Without it, tickets have the current price.
     #[schema(value_type = Option<String>)]
     price_name: Raw<'a>,
-    /// The price of one ticket as the member of staff saw it. Another one is rejected.
+    /// The price of one ticket as the member of staff saw it. Another one is rejected, but the standard price is accepted
+    /// while a lower one is current.
     #[schema(value_type = Option<Amount>)]
     price: Raw<'a>,
     /// In place of the five members above. Either all parts have `ticketIds`, or none has.
     #[schema(value_type = Option<Vec<PartBody>>)]
     parts: Raw<'a>,
-    /// `complimentary`, `cash`, `terminal` or `invoice`. Complimentary tickets cost 0.
-    #[schema(value_type = String)]
+    /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
+    /// payment provider.
+    #[schema(value_type = Option<choices::IssueMethod>)]
     method: Raw<'a>,
+    /// `true`: only locks the tickets, until the order is confirmed, is released or expires. Requires cluster version 9.
+    #[schema(value_type = Option<bool>)]
+    hold: Raw<'a>,
+    /// The hold to confirm, or a buyer's own order of this show. Requires cluster version 9.
+    #[schema(value_type = Option<EntityId>)]
+    order_id: Raw<'a>,
+    /// Your own id of the order. Events have it, so it must not be personal data. Requires cluster version 9.
+    #[schema(value_type = Option<String>, max_length = 100)]
+    external_id: Raw<'a>,
     /// The buyer's name, of up to 100 characters.
     #[schema(value_type = Option<String>)]
     name: Raw<'a>,
-    /// The address to which the tickets are sent.
+    /// The address to which the tickets are sent. A buyer's own order keeps the address that it has.
     #[schema(value_type = Option<String>)]
     email: Raw<'a>,
 }
@@ -107,18 +120,63 @@ fn read_part(part: PartBody, errors: &mut FieldErrors) -> Option<Vec<IssueItem>>
 }
 
 impl IssueBody<'_> {
-    fn read(&self, show: ShowId) -> Result<Issue, ApiError> {
+    fn command(&self, show: ShowId) -> Result<Command, ApiError> {
         let mut errors = FieldErrors::default();
-        let items = self.items(&mut errors);
+        let items = if self.order_id.is_some() { None } else { self.items(&mut errors) };
         if items.as_ref().is_some_and(|items| items.len() > ORDER_TICKETS_MAX) {
             errors.add("parts", "too_large", format!("One order has at most {ORDER_TICKETS_MAX} tickets"));
         }
-        let sent = fields::text(self.method);
-        let method = IssueMethod::ALL.into_iter().find(|method| sent.as_deref() == Some(method.name()));
-        let method = errors.require(method, "method", "method must be complimentary, cash, terminal or invoice");
+        let method = self.method(&mut errors);
         let name = self.name.and_then(|_| read_name(self.name, &mut errors)).unwrap_or_default();
         let email = self.email.and_then(|_| new_email(self.email, &mut errors));
-        errors.settle(items.zip(method).map(|(items, method)| Issue { show, items, method, name, email }))
+        let tagged = IssueFields { external_id: self.external_id(&mut errors) };
+        if self.order_id.is_some() {
+            let order = self.order_to_confirm(&mut errors);
+            let (order, method) = errors.settle(order.zip(method))?;
+            return Ok(Command::ConfirmHold {
+                confirmation: Box::new(Confirmation { show, order, method, name, email }),
+                tagged,
+            });
+        }
+        let items = errors.settle(items)?;
+        Ok(match method {
+            Some(method) if tagged == IssueFields::default() => {
+                Command::IssueTickets(Box::new(Issue { show, items, method, name, email }))
+            }
+            _ => Command::IssueOrHold { order: Box::new(StaffOrder { show, items, method, name, email }), tagged },
+        })
+    }
+
+    /// Returns `None` for a hold.
+    fn method(&self, errors: &mut FieldErrors) -> Option<IssueMethod> {
+        if errors.flag(self.hold, "hold") {
+            if self.method.or(self.order_id).is_some() {
+                errors.add("hold", "ambiguous", "A hold has neither method nor orderId; send those to confirm it");
+            }
+            return None;
+        }
+        let sent = fields::text(self.method);
+        let method = IssueMethod::ALL.into_iter().find(|method| sent.as_deref() == Some(method.name()));
+        errors.require(method, "method", "method must be complimentary, cash, terminal, invoice or external")
+    }
+
+    fn external_id(&self, errors: &mut FieldErrors) -> Option<String> {
+        let read = |raw| fields::scalar(raw).map(|id| id.trim().to_string()).filter(|id| !id.is_empty());
+        let id = errors.optional(self.external_id, read, "externalId", "Must be a non-empty string")?;
+        errors.check_length(&id, "externalId", EXTERNAL_ID_CHARS_MAX);
+        Some(id)
+    }
+
+    fn order_to_confirm(&self, errors: &mut FieldErrors) -> Option<OrderId> {
+        let stock = [self.quantity, self.category_id, self.ticket_ids, self.price_name, self.price, self.parts];
+        if stock.iter().any(Option::is_some) {
+            errors.add(
+                "orderId",
+                "ambiguous",
+                "An order is confirmed as it was locked, so name no tickets and no price",
+            );
+        }
+        errors.require(fields::id(self.order_id), "orderId", "Must be the id of an order")
     }
 
     fn items(&self, errors: &mut FieldErrors) -> Option<Vec<IssueItem>> {
@@ -137,18 +195,20 @@ impl IssueBody<'_> {
     }
 }
 
-/// `POST /api/shows/:id/issue`: issues tickets without the payment provider. It ignores the period of the sale, the
-/// waiting room and the limit for each buyer, but never the stock. Send an `Idempotency-Key`, so that a retry issues
-/// once. For the show's staff. Requires cluster version 7.
+/// `POST /api/shows/:id/issue`: issues tickets without the payment provider, or holds and later confirms them. It
+/// ignores the period of the sale, the waiting room and the limit for each buyer, but never the stock. An order that has
+/// expired is confirmed if its stock is still free. Send an `Idempotency-Key`, so that a retry is carried out once. For
+/// the show's staff. Requires cluster version 7.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam),
     request_body = IssueBody,
     responses(
+        (status = 200, description = "The order is confirmed", body = OrderView),
         (
-            status = 201, description = "The order is complete", body = OrderView,
+            status = 201, description = "The order is complete, or held", body = OrderView,
             headers(("Location" = String, description = "The order, among those of the show")),
         ),
-        (status = 409, description = "The stock or a price does not allow it, or the show is not published", body = Problem),
+        (status = 409, description = "The stock, a price or the order does not allow it, or the show is not published", body = Problem),
     )
 )]
 pub async fn issue_tickets(
@@ -160,18 +220,27 @@ pub async fn issue_tickets(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let show = path_id(&id, "id")?;
-    let issue = body.parse_known::<IssueBody>()?.read(show)?;
+    let sent = body.parse_known::<IssueBody>()?;
+    let command = sent.command(show)?;
     permitted(&app, &caller, show, Permission::Issue).await?;
+    let (status, tickets) = match &command {
+        Command::IssueTickets(issue) => (StatusCode::CREATED, issue.items.len()),
+        Command::IssueOrHold { order, .. } => (StatusCode::CREATED, order.items.len()),
+        _ => (StatusCode::OK, 0),
+    };
     // A sale at the counter must not wait for the bulk work of colleagues at the same address.
-    if issue.items.len() > PARTY_MAX {
-        limited.bulk_rows(&app, &caller, issue.items.len()).await?;
+    if tickets > PARTY_MAX {
+        limited.bulk_rows(&app, &caller, tickets).await?;
     }
-    if issue.email.is_some() {
+    if sent.email.is_some() {
         address_quota::take_email(&app, limited).await?;
     }
-    let command = Command::IssueTickets(Box::new(issue));
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Order { order, .. } = done.reply else { unreachable!("issuing replies with its order") };
-    let response = respond_to_command(&app, StatusCode::CREATED, (Reader::new(show, &caller), order), &done).await?;
-    Ok(located(response, &format!("/api/shows/{show}/orders/{order}")))
+    let response = respond_to_command(&app, status, (Reader::new(show, &caller), order), &done).await?;
+    Ok(if status == StatusCode::OK {
+        response
+    } else {
+        located(response, &format!("/api/shows/{show}/orders/{order}"))
+    })
 }

@@ -4,6 +4,7 @@
 mod actions;
 mod buyer_name;
 mod exchange;
+mod group_seats;
 mod issue;
 mod orders;
 mod totals;
@@ -18,12 +19,17 @@ pub fn routes() -> ApiRoutes {
         .errors(&["all_held category_not_found counter_price_changed line_closed managed_by_show no_adjacent_seats"])
         .errors(&["outbox_full price_not_available sale_suspended seller_banned show_cancelled show_not_published"])
         .errors(&["sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold"])
+        .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
+        .route(routes!(group_seats::group_seats), Need::Sell, Load::Exempt)
+        .errors(&["category_not_found no_adjacent_seats"])
         .route(routes!(totals::box_office_totals), Need::Sell, Load::Exempt)
         .route(routes!(orders::show_orders), Need::Sell, Load::Exempt)
         .long_pages()
         .route(routes!(orders::show_order), Need::Sell, Load::Exempt)
         .route(routes!(orders::issued_tickets), Need::Sell, Load::Exempt)
         .errors(&["order_not_issued"])
+        .route(routes!(orders::issued_ticket_file), Need::Sell, Load::Exempt)
+        .errors(&["file_not_found order_not_issued qr_too_long ticket_listed ticket_not_found"])
         .route(routes!(actions::refund_show_order), Need::Sell, Load::Exempt)
         .errors(&[REFUNDS])
         .route(routes!(exchange::exchange_tickets), Need::Sell, Load::Exempt)

@@ -3,6 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::entities::Permission;
+use holdfast_ledger::id::{OrderId, ShowId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
@@ -14,22 +15,25 @@ use super::view::{Reader, ShowOrder, permitted, respond};
 use crate::app::{App, Ledger};
 use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
-use crate::extract::{PageQuery, PathText, PathTexts, QueryOf};
+use crate::extract::{PageQuery, PathText, PathTexts, QueryOf, ThreePathTexts};
 use crate::model::held::HeldView;
 use crate::model::orders::OrderView;
 use crate::routes::door::named_order;
-use crate::routes::signed_ticket::respond_with_held;
+use crate::routes::signed_ticket::{HeldOrder, file_name, respond_with_file};
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
+use crate::wire::headers::json;
 use crate::wire::shapes::Problem;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ShowOrdersQuery {
-    /// An order's number, or words. Each word must begin a word of the buyer's name, or be at least 3 characters of
+    /// An order's number, its `externalId`, which also finds holds, or words. Each word must begin a word of the buyer's name, or be at least 3 characters of
     /// their email address.
     q: Option<String>,
     /// `due`: only the orders whose buyers the box office has to repay, the oldest first.
+    #[param(value_type = Option<choices::RepaymentDue>, inline)]
     repayment: Option<String>,
 }
 
@@ -62,9 +66,12 @@ pub async fn show_orders(
         if let Some(order) = number.map_or(Ok(None), |id| ShowOrder::find(state, reader, id))? {
             return Ok(Page { rows: vec![order], next: None });
         }
-        let Page { rows, next } = match only_due {
-            true => query::repayments_due(state, show, after, limit)?,
-            false => query::orders_of_show(state, show, &search, after, limit)?,
+        let Page { rows, next } = if only_due {
+            query::repayments_due(state, show, after, limit)?
+        } else if is_external_id(state, show, typed)? {
+            query::orders_by_external_id(state, show, typed, after, limit)?
+        } else {
+            query::orders_of_show(state, show, &search, after, limit)?
         };
         let rows = rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, _>>()?;
         Ok(Page { rows, next })
@@ -73,7 +80,11 @@ pub async fn show_orders(
     Ok(listing.respond(&seen, |order| order.view(seen.now_ms)))
 }
 
-/// `GET /api/shows/:id/orders/:orderId`: returns one order of a show, as the list has it. For the show's staff.
+fn is_external_id(state: &Ledger, show: ShowId, typed: &str) -> Result<bool, StoreError> {
+    Ok(!typed.is_empty() && !query::orders_by_external_id(state, show, typed, None, 1)?.rows.is_empty())
+}
+
+/// `GET /api/shows/:id/orders/:orderId`: returns one order or hold of a show, as the list has it. For the show's staff.
 /// Requires cluster version 7.
 #[utoipa::path(
     get, path = "/api/shows/{id}/orders/{orderId}", tag = "box office", security(("session" = [])),
@@ -105,12 +116,49 @@ pub async fn issued_tickets(
     PathTexts(show, id): PathTexts,
 ) -> Result<Response, ApiError> {
     let (show, id) = (path_id(&show, "id")?, path_id(&id, "orderId")?);
-    permitted(&app, &caller, show, Permission::Issue).await?;
+    let (order, index) = issued_order(&app, &caller, show, id).await?;
+    let mut views: Vec<HeldView> = order.views(&app, true).collect();
+    // The usual links open only for the holder.
+    for view in views.iter_mut().filter(|view| view.qr.is_some()) {
+        let link = format!("/api/shows/{show}/orders/{id}/tickets/{}", view.ticket_id);
+        (view.qr, view.file) = (Some(format!("{link}.svg")), Some(format!("{link}.jws")));
+    }
+    Ok(json(StatusCode::OK, &views, index))
+}
+
+/// `GET /api/shows/:id/orders/:orderId/tickets/:file`: returns one ticket of an issued order. `{ticket}.svg` is its QR
+/// code, and `{ticket}.jws` a file to keep. For staff who may issue. Requires cluster version 7.
+#[utoipa::path(
+    get, path = "/api/shows/{id}/orders/{orderId}/tickets/{file}", tag = "box office", security(("session" = [])),
+    responses(
+        (status = 200, description = "The image or the file", content(
+            (String = "image/svg+xml"),
+            (String = "application/jose"),
+        )),
+        (status = 409, description = "The order comes from the shop, or the ticket is listed", body = Problem),
+    )
+)]
+pub async fn issued_ticket_file(
+    State(app): State<App>,
+    caller: Caller,
+    ThreePathTexts(show, id, file): ThreePathTexts,
+) -> Result<Response, ApiError> {
+    let (show, id) = (path_id(&show, "id")?, path_id(&id, "orderId")?);
+    let (order, index) = issued_order(&app, &caller, show, id).await?;
+    respond_with_file(&app, &order, file_name(&file)?, index)
+}
+
+/// Returns the tickets that the buyer of an issued order holds, and the log index that was read.
+async fn issued_order(app: &App, caller: &Caller, show: ShowId, id: OrderId) -> Result<(HeldOrder, u64), ApiError> {
+    permitted(app, caller, show, Permission::Issue).await?;
     let seen = app.read(Consistency::Stale, |state| query::order_of_show(state, show, id)).await?;
     let order = seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
     if order.issued.is_none() {
-        let message = "Only the buyer gets the codes of an order from the shop; send the tickets again instead";
+        let message = match order.is_hold() {
+            true => "A hold has no codes until it is confirmed",
+            false => "Only the buyer gets the codes of an order from the shop; send the tickets again instead",
+        };
         return Err(ApiError::conflict("order_not_issued", message).log_index(seen.index));
     }
-    respond_with_held(&app, order.user, id).await
+    HeldOrder::of_holder(app, order.user, id).await
 }

@@ -92,7 +92,7 @@ impl ShowOrder {
         Ok(ShowOrder { id, order, details, own, email, issued_by, may_refund, awaits_capture, hides_people: false })
     }
 
-    /// Returns `None` unless the order is sold, and has tickets of the show.
+    /// Returns `None` unless the order is sold or a hold, and has tickets of the show.
     pub fn find(state: &Ledger, reader: Reader, id: OrderId) -> Result<Option<ShowOrder>, StoreError> {
         let order = query::order_of_show(state, reader.show, id)?;
         order.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()

@@ -10,6 +10,7 @@ use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query::{self, Page};
+use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
 use http::{HeaderMap, StatusCode, header};
 use serde::Deserialize;
@@ -44,7 +45,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["ticket_withdrawn", LOCKS, PASSES])
         .route(routes!(show), Need::Read, Load::Exempt)
         .original()
-        .route(routes!(cancel), Need::Buy, Load::Exempt)
+        .route(routes!(cancel), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
         .errors(&["order_complete order_refunded payment_in_progress"])
         .original()
@@ -122,7 +123,7 @@ pub async fn extend(
 }
 
 /// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. Also returns 204 if the order is already
-/// cancelled or expired.
+/// cancelled or expired. The show's staff release a hold in this way, which then cannot be confirmed.
 #[utoipa::path(
     delete, path = "/api/orders/{id}", tag = "orders", security(("session" = [])),
     params(IdempotencyParam, IfMatchParam),
@@ -138,7 +139,14 @@ pub async fn cancel(
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let command = Command::CancelOrder { order: path_id(&id, "orderId")?, version: if_match(&headers)? };
+    let (order, version) = (path_id(&id, "orderId")?, if_match(&headers)?);
+    let command = if is_hold(&app, order).await? {
+        caller.check_scope(Need::Sell)?;
+        Command::ReleaseHold { order, version, tagged: Default::default() }
+    } else {
+        caller.check_scope(Need::Buy)?;
+        Command::CancelOrder { order, version }
+    };
     let (decided_at, replayed) = match idempotency::once(&app, &caller, &headers, command).await? {
         Ok(done) => (done.decided_at, done.replayed),
         Err(rejected) => match rejected.refusal {
@@ -147,6 +155,15 @@ pub async fn cancel(
         },
     };
     Ok(marked(no_content(decided_at), replayed))
+}
+
+/// Returns whether an order is a hold. That never changes, so only a node that lacks the order contacts the leader.
+async fn is_hold(app: &App, id: OrderId) -> Result<bool, ApiError> {
+    let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
+    if seen.value.is_none() && seen.index < id.0.log_index() {
+        seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
+    }
+    Ok(seen.value.is_some_and(|order| order.is_hold()))
 }
 
 /// Returns the entity tag of an order. It covers the seats and the policy, which can change without a new order

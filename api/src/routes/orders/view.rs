@@ -7,6 +7,7 @@ use holdfast_events::wire::{Price, convert};
 use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::id::OrderId;
 
+use crate::model::line_category::LineCategory;
 use crate::model::orders::{LineView, OrderView, SeenTicket};
 use crate::model::refunds::TicketRefund;
 use crate::model::seat::SeatView;
@@ -23,6 +24,7 @@ impl<'a> OrderView<'a> {
             price: Price::new(line.price_minor, order.currency),
             version: line.ticket_version,
             seat: SeatView::default(),
+            category: LineCategory::default(),
             was: None,
             changed_after_sale: false,
             custody: None,
@@ -68,6 +70,8 @@ impl<'a> OrderView<'a> {
             },
             payment_id: order.payments.last().copied(),
             method: order.issued.map(|issued| issued.method.into()),
+            hold: order.is_hold(),
+            external_id: order.tagged.external_id.as_deref().map(Cow::from),
             name: None,
             email: None,
             issued_by: None,
@@ -80,6 +84,7 @@ impl<'a> OrderView<'a> {
     pub fn with(mut self, details: &'a OrderDetails) -> OrderView<'a> {
         for line in self.tickets.iter_mut().chain(&mut self.ticket) {
             line.seat = details.seat(line.id);
+            line.category = details.categories.get(&(self.id, line.id)).cloned().unwrap_or_default();
             if let Some(title) = details.titles.get(&(self.id, line.id)) {
                 line.title = Cow::from(title);
             }

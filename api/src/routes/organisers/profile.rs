@@ -4,8 +4,8 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::email;
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::{Actor, Command};
-use holdfast_ledger::entities::{Permission, Profile, ProfileDetails, ProfileFields};
+use holdfast_ledger::command::{Actor, Command, Edit, ProfileEdit};
+use holdfast_ledger::entities::{Permission, Profile};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
@@ -18,12 +18,13 @@ use super::links::{Claims, TokenBody};
 use super::views::given;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, Reading};
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, idempotency, language, precondition};
+use crate::extract::{Fresh, Limited, ReadQuery, acting, address_quota, change, idempotency, language, precondition};
 use crate::model::organisers::ProfileView;
 use crate::wire::error::ApiError;
-use crate::wire::fields::{self, FieldErrors, Members, Raw};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
 use crate::wire::headers::{json, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
@@ -33,27 +34,35 @@ use crate::wire::shapes::{IdempotencyParam, Problem};
 #[serde(rename_all = "camelCase")]
 struct ProfileBody<'a> {
     /// The name that buyers read.
-    #[serde(borrow)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     name: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     legal_name: Raw<'a>,
     /// The postal address. It may have several lines.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     address: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_number: Raw<'a>,
     /// A line for receipts, such as the reason for an exemption from tax. Requires cluster version 8.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
     /// The language of receipts, such as `de`. Requires cluster version 8.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     language: Raw<'a>,
     /// Gets a link that confirms it, unless it is the caller's own verified address.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     contact_email: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     terms_url: Raw<'a>,
+    #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     privacy_url: Raw<'a>,
 }
@@ -72,35 +81,40 @@ fn with_scheme(link: &str) -> String {
 
 impl ProfileBody<'_> {
     /// Returns the clean texts. The ledger checks their bounds.
-    fn details(&self) -> Result<(ProfileDetails, ProfileFields), ApiError> {
+    fn edit(&self) -> Result<ProfileEdit, ApiError> {
         let mut errors = FieldErrors::default();
-        let mut text = |raw: Raw<'_>, field: &'static str| {
-            errors.optional(raw, fields::text, field, "Must be a string").unwrap_or_default().trim().to_string()
+        let mut text = |raw: Raw<'_>, field: &'static str, clean: fn(&str) -> String| {
+            changed(raw, |raw| {
+                clean(errors.optional(raw, fields::text, field, "Must be a string").unwrap_or_default().trim())
+            })
         };
-        let address = text(self.address, "address");
-        let lines: Vec<String> = address.lines().map(tidy).filter(|line| !line.is_empty()).collect();
-        let mut details = ProfileDetails {
-            name: tidy(&text(self.name, "name")),
-            legal_name: tidy(&text(self.legal_name, "legalName")),
-            address: lines.join("\n"),
-            tax_number: tidy(&text(self.tax_number, "taxNumber")),
-            contact_email: text(self.contact_email, "contactEmail"),
-            terms_url: with_scheme(&text(self.terms_url, "termsUrl")),
-            privacy_url: with_scheme(&text(self.privacy_url, "privacyUrl")),
+        let mut edit = ProfileEdit {
+            name: text(self.name, "name", tidy),
+            legal_name: text(self.legal_name, "legalName", tidy),
+            address: text(self.address, "address", tidy_lines),
+            tax_number: text(self.tax_number, "taxNumber", tidy),
+            contact_email: text(self.contact_email, "contactEmail", str::to_string),
+            terms_url: text(self.terms_url, "termsUrl", with_scheme),
+            privacy_url: text(self.privacy_url, "privacyUrl", with_scheme),
+            tax_note: text(self.tax_note, "taxNote", tidy),
+            language: None,
         };
-        if !details.contact_email.is_empty() {
-            match email::read(&details.contact_email) {
-                Ok(address) => details.contact_email = address,
+        if let Some(contact) = edit.contact_email.as_mut().filter(|contact| !contact.is_empty()) {
+            match email::read(contact) {
+                Ok(address) => *contact = address,
                 Err(unread) => errors.add("contactEmail", "invalid", unread.message),
             }
         }
-        let tax_note =
-            errors.optional(self.tax_note, fields::text, "taxNote", "Must be a string").map(|note| tidy(&note));
         let read = |raw| language::installed(&fields::text(raw)?);
-        let chosen = self.language.filter(|raw| raw.get() != r#""""#);
-        let language = errors.optional(chosen, read, "language", "Must be a language such as de");
-        errors.settle(Some((details, ProfileFields { tax_note, language })))
+        edit.language = changed(self.language, |raw| {
+            errors.optional(raw.filter(|raw| raw.get() != r#""""#), read, "language", "Must be a language such as de")
+        });
+        errors.settle(Some(edit))
     }
+}
+
+fn tidy_lines(text: &str) -> String {
+    text.lines().map(tidy).filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
 fn respond(seen: Reading<(UserId, Option<Profile>)>) -> Response {
@@ -143,7 +157,8 @@ pub async fn show_profile(
 /// `PUT /api/organisers/me`: changes the profile of the organiser for whom the caller works. While the contact address
 /// is not confirmed, this sends its link again, at most every ten minutes. Requires cluster version 7.
 #[utoipa::path(
-    put, path = "/api/organisers/me", tag = "organisers", security(("session" = [])), params(IdempotencyParam),
+    put, path = "/api/organisers/me", tag = "organisers", security(("session" = [])), 
+    params(IdempotencyParam, VersionParam),
     request_body = ProfileBody, responses((status = 200, description = "The profile", body = ProfileView))
 )]
 pub async fn put_profile(
@@ -155,19 +170,14 @@ pub async fn put_profile(
 ) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::Shows, Consistency::Linearizable).await?;
     let saved = app.read(Consistency::Stale, |state| query::profile(state, organiser)).await?.value;
-    let whole = body.over::<ProfileBody, _>(&view((organiser, saved.clone())));
-    let (details, mut tagged) = whole.parse_known::<ProfileBody>()?.details()?;
-    if saved.as_ref().is_some_and(|saved| saved.tagged != ProfileFields::default()) {
-        tagged.tax_note.get_or_insert_default();
-    }
-    if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != details.contact_email {
+    let request = [b"profile", body.bytes()].concat();
+    let edit = body.without_read_only::<ProfileBody, ProfileView>().parse_known::<ProfileBody>()?.edit()?;
+    let contact = edit.contact_email.as_ref().or(saved.as_ref().map(|saved| &saved.details.contact_email));
+    if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != contact.map_or("", String::as_str) {
         address_quota::take_email(&app, limited).await?;
     }
-    let command = match tagged == ProfileFields::default() {
-        true => Command::PutProfile(Box::new(details)),
-        false => Command::PutTaggedProfile { details: Box::new(details), tagged },
-    };
-    let done = idempotency::once_for(&app, &caller, &headers, &[b"profile", body.bytes()].concat(), command).await??;
+    let command = change::command(&app, &caller, Edit::Profile(edit)).await?;
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     let read = |state: &Ledger| {
         let organiser = match done.reply {
             Reply::Organiser { organiser } => organiser,

@@ -33,7 +33,8 @@ fn view<'a>(id: OrderId, order: &Order, deliveries: impl Iterator<Item = &'a Del
     DeliveriesView { order_id: id, email: None, tickets: deliveries.filter_map(ticket).collect() }
 }
 
-/// `GET /api/sales/deliveries`: returns the orders that wait for the seller's tickets, oldest first.
+/// `GET /api/sales/deliveries`: returns the orders that wait for the seller's tickets, oldest first. A ticket with
+/// `sentAt` is to be sent again, because the buyer's address was corrected.
 #[utoipa::path(
     get, path = "/api/sales/deliveries", tag = "tickets", security(("session" = [])),
     params(PageQuery),
@@ -44,8 +45,8 @@ pub async fn awaited_deliveries(State(app): State<App>, caller: Caller, listing:
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
         let (page, mut rows) = (query::awaited_deliveries(state, seller, after, limit)?, Vec::new());
         for (id, order) in &page.rows {
-            let own = order.awaited_deliveries().filter(|it| it.seller == seller);
-            let email = query::personal(state, order.user)?.map(|personal| personal.email);
+            let own = order.open_deliveries().filter(|it| it.seller == seller);
+            let email = caller.buyer_of(state, *id, order)?.email;
             rows.push(DeliveriesView { email, ..view(*id, order, own) });
         }
         Ok(query::Page { rows, next: page.next })

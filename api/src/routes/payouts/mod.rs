@@ -17,7 +17,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(account::payout_account), Need::Read, Load::Exempt)
         .route(routes!(account::connect_payout_account), Need::SignIn, Load::Exempt)
         .errors(&["payout_account_pending payout_account_refused payouts_off too_many_payout_accounts"])
-        .route(routes!(deliveries::awaited_deliveries), Need::Read, Load::Exempt)
+        .route(routes!(deliveries::awaited_deliveries), Need::SellOrRead, Load::Exempt)
         .route(routes!(deliveries::mark_sent), Need::Sell, Load::Exempt)
         .errors(&["delivery_missed"])
         .route(routes!(deliveries::refund_sale), Need::Sell, Load::Exempt)

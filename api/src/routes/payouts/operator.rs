@@ -21,6 +21,7 @@ use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery, idempotency};
 use crate::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutView, SignedAmount};
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
 use crate::wire::fields::{FieldErrors, Members, Raw};
@@ -150,7 +151,7 @@ struct PayoutBody<'a> {
     #[schema(value_type = Option<String>)]
     reference: Raw<'a>,
     /// `provider` transfers all that is due.
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<choices::PayoutByProvider>)]
     channel: Raw<'a>,
 }
 

@@ -2,21 +2,20 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, Edit, RoomEdit};
 use holdfast_ledger::entities::{RoomMode, RoomSecrets};
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::query;
 use holdfast_ledger::storage::codec;
-use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::status::{ModeView, RoomReading, RoomView};
 use crate::app::App;
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
-use crate::extract::{PathText, idempotency};
+use crate::extract::{PathText, change, idempotency};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, marked, no_content};
@@ -38,17 +37,12 @@ pub(super) struct RoomBody<'a> {
 impl Members for RoomBody<'_> {}
 
 impl RoomBody<'_> {
-    fn mode(&self, saved: Option<RoomMode>) -> Result<RoomMode, ApiError> {
+    fn mode(&self) -> Result<RoomMode, ApiError> {
         let mut errors = FieldErrors::default();
         let created_before_ms =
             errors.time_ms(fields::filled(self.accounts_created_before), "accountsCreatedBefore", None);
         let mode = match fields::text(self.mode).as_deref() {
             Some("anonymous") => Some(RoomMode::Anonymous),
-            Some("account")
-                if self.accounts_created_before.is_none() && matches!(saved, Some(RoomMode::Account { .. })) =>
-            {
-                saved
-            }
             Some("account") => Some(RoomMode::Account { created_before_ms }),
             _ => None,
         };
@@ -71,7 +65,8 @@ async fn changed(app: &App, id: ShowId, index: u64) -> Result<RoomReading, ApiEr
 /// `PUT /api/shows/:id/room`: sells a show through a waiting room, or changes the room's mode, as its organiser or as an
 /// operator. The room opens with the sale. Its secret survives later requests.
 #[utoipa::path(
-    put, path = "/api/shows/{id}/room", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    put, path = "/api/shows/{id}/room", tag = "shows", security(("session" = [])),
+    params(IdempotencyParam, VersionParam),
     request_body = RoomBody, responses((status = 200, description = "The room", body = RoomView))
 )]
 pub async fn put(
@@ -82,13 +77,12 @@ pub async fn put(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let show = path_id(&id, "id")?;
-    let saved = app.read(Consistency::Linearizable, |state| query::room(state, show)).await?.value;
     let body = body.without_read_only::<RoomBody, RoomView>();
-    let mode = body.parse_known::<RoomBody>()?.mode(saved.map(|room| room.mode))?;
+    let sent = body.parse_known::<RoomBody>()?;
+    let (mode, keeps_cut_off) = (sent.mode()?, sent.accounts_created_before.is_none());
     let secrets = RoomSecrets { lottery: rand::random(), mailbox_key: rand::random() };
-    let request = codec::encode(&("room", show, mode));
-    let done =
-        idempotency::once_for(&app, &caller, &headers, &request, Command::PutRoom { show, mode, secrets }).await??;
+    let command = change::command(&app, &caller, Edit::Room(RoomEdit { show, mode, keeps_cut_off, secrets })).await?;
+    let done = idempotency::once_for(&app, &caller, &headers, &codec::encode(&("room", show, mode)), command).await??;
     Ok(marked(json(StatusCode::OK, &changed(&app, show, done.index).await?.view(), done.index), done.replayed))
 }
 

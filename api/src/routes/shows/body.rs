@@ -147,7 +147,7 @@ impl ShowBody<'_> {
         let date = self.applied_to_date(saved, is_correction, &mut errors);
         let rate = self.tax_rate.map(|_| tax_rate(filled(self.tax_rate), &mut errors).unwrap_or_default());
         let tax_rate = rate.filter(|rate| *rate != show.tax_rate());
-        let tagged = ChangeFields { tax_rate, is_correction: is_correction.then_some(()), times_in_zone: None };
+        let tagged = ChangeFields { tax_rate, is_correction: is_correction.then_some(()), ..ChangeFields::default() };
         let is_other_event = errors.flag(self.is_other_event, "isOtherEvent");
         errors.settle(Some((ShowChange { date, is_other_event, terms: None }, tagged)))
     }

@@ -18,6 +18,7 @@ use super::productions::{AllDatesQuery, creation, revision};
 use super::view::StockedShow;
 use super::visibility::{found, own_show, visible};
 use crate::app::{App, Done, Ledger, RefusedCommand};
+use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
@@ -57,7 +58,7 @@ impl Detailed {
         };
         let now_ms = app.ledger_clock.observe(state.meta().now_ms);
         let seller = crate::routes::organisers::views::seller_of(state, &show)?;
-        let sees_codes = is_staff && reader.is_some_and(|reader| reader.sees_secrets);
+        let sees_codes = is_staff && reader.is_some_and(Caller::sees_codes);
         Ok(Some(Detailed {
             stocked: StockedShow::read(app, state, id, show)?,
             categories,
@@ -163,7 +164,8 @@ pub async fn create(
 /// show: its tickets stay valid, and their buyers are notified. With `allDates`, each changed member but the start also
 /// changes on the other dates that had the same value. All of them change, or none.
 #[utoipa::path(
-    patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])), params(AllDatesQuery, IdempotencyParam),
+    patch, path = "/api/shows/{id}", tag = "shows", security(("session" = [])),
+    params(AllDatesQuery, IdempotencyParam, VersionParam),
     request_body = ShowBody, responses((status = 200, description = "The changed show", body = ShowView))
 )]
 pub async fn revise(
@@ -171,13 +173,15 @@ pub async fn revise(
     caller: Caller,
     PathText(id): PathText,
     QueryOf(query): QueryOf<AllDatesQuery>,
+    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let body = body.without_read_only::<ShowBody, ShowView>();
     let (sent, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
-    let change = sent.change(&show)?;
+    let mut change = sent.change(&show)?;
+    meaning.adapt(&app, &show, &mut change, query.is_set());
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.
     let mut request = codec::encode(&(id, expected, body.bytes())).to_vec();

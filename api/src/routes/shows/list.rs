@@ -26,6 +26,7 @@ use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf, acting};
 use crate::model::shows::ShowView;
 use crate::routes::tickets::PriceRange;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::shapes::Problem;
 
@@ -44,6 +45,7 @@ pub struct ShowsQuery {
     /// With `name`: only shows that start in this minute.
     starts_at: Option<String>,
     /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
+    #[param(value_type = Option<choices::OwnSeller>, inline)]
     seller: Option<String>,
     /// The earliest start (inclusive).
     from: Option<String>,

@@ -12,7 +12,7 @@ mod jobs;
 mod list;
 pub mod matching;
 mod moved_seats;
-mod offers;
+pub mod offers;
 mod orders;
 mod picture;
 mod plan;
@@ -69,6 +69,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(categories::create), Need::Sell, Load::Exempt)
         .errors(&["category_exists limit_too_low show_cancelled too_many_categories", ALL_DATES, PRICES])
         .route(routes!(categories::change), Need::Sell, Load::Exempt)
+        .takes_if_match()
         .errors(&["capacity_too_low category_exists category_not_found limit_too_low show_cancelled"])
         .errors(&[ALL_DATES, PRICES])
         .route(routes!(productions::delete_category), Need::Sell, Load::Exempt)

@@ -27,6 +27,7 @@ const QUANTITY_DEFAULT: u32 = 2;
 #[into_params(parameter_in = Query)]
 pub struct OffersQuery {
     /// The size of the party, 1 to 10. The default is 2.
+    #[param(value_type = Option<u32>, minimum = 1, maximum = 10)]
     quantity: Option<String>,
 }
 
@@ -38,10 +39,10 @@ impl OffersQuery {
     }
 }
 
-/// The best adjacent seats of one category.
+/// Free seats in one row and category.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
-struct SeatOffer<'a> {
+pub struct SeatOffer<'a> {
     #[schema(value_type = EntityId)]
     category_id: CategoryId,
     section: &'a str,
@@ -53,7 +54,7 @@ struct SeatOffer<'a> {
 }
 
 impl<'a> SeatOffer<'a> {
-    fn new((category_id, best): &'a (CategoryId, SegmentSeats)) -> SeatOffer<'a> {
+    pub fn new((category_id, best): &'a (CategoryId, SegmentSeats)) -> SeatOffer<'a> {
         let (seats, ticket_ids) = best.seats.iter().map(|(label, ticket)| (label.as_str(), *ticket)).unzip();
         SeatOffer { category_id: *category_id, section: &best.section, row: &best.row, seats, ticket_ids }
     }

@@ -36,8 +36,7 @@ pub struct PartyBody<'a> {
     /// Up to 8 categories, which are tried in this order.
     #[schema(value_type = Option<Vec<EntityId>>)]
     category_ids: Raw<'a>,
-    /// `best` (default) or `cheapest`.
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<Prefer>)]
     prefer: Raw<'a>,
     /// The maximum price of one ticket. Send the price that the buyer saw, so that a higher one is never locked.
     #[schema(value_type = Option<Amount>)]
@@ -45,18 +44,41 @@ pub struct PartyBody<'a> {
     /// The named price of all tickets.
     #[schema(value_type = Option<String>)]
     price_name: Raw<'a>,
-    /// One name for each ticket that is to have a named price. The others have the standard price.
+    /// One name for each ticket that is to have a named price. The others have the current price.
     #[schema(value_type = Option<Vec<String>>)]
     price_names: Raw<'a>,
     /// The code of the named prices that need one.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
-    /// Up to 10 objects with the members above, except `code`. Each gets a category of its own, and all become one order.
-    #[schema(value_type = Option<Vec<Object>>)]
+    /// Up to 10 parties. Each gets a category of its own, and all become one order.
+    #[schema(value_type = Option<Vec<OneParty>>)]
     parties: Raw<'a>,
 }
 
 impl Members for PartyBody<'_> {}
+
+/// The order in which categories are tried. The default is `best`.
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+enum Prefer {
+    Best,
+    Cheapest,
+}
+
+/// One of the parties of an order. Its members mean what they mean in an order of one party.
+#[derive(ToSchema)]
+#[schema(as = NewParty, rename_all = "camelCase")]
+#[expect(dead_code, reason = "`PartyBody` reads it")]
+struct OneParty {
+    #[schema(minimum = 1, maximum = 10)]
+    quantity: u32,
+    category_id: Option<EntityId>,
+    category_ids: Option<Vec<EntityId>>,
+    prefer: Option<Prefer>,
+    max_price: Option<Amount>,
+    price_name: Option<String>,
+    price_names: Option<Vec<String>>,
+}
 
 impl PartyBody<'_> {
     fn command(&self, show: ShowId) -> Result<Command, ApiError> {
@@ -100,10 +122,10 @@ impl PartyBody<'_> {
         match (self.category_id, self.category_ids, self.prefer) {
             (None, None, None) => Some(Preference::Best),
             (None, None, prefer) => {
-                let preference = match fields::text(prefer).as_deref() {
-                    Some("best") => Some(Preference::Best),
-                    Some("cheapest") => Some(Preference::Cheapest),
-                    _ => None,
+                let preference = match prefer.and_then(|raw| serde_json::from_str(raw.get()).ok()) {
+                    Some(Prefer::Best) => Some(Preference::Best),
+                    Some(Prefer::Cheapest) => Some(Preference::Cheapest),
+                    None => None,
                 };
                 errors.require(preference, "prefer", "prefer must be best or cheapest")
             }

@@ -20,6 +20,7 @@ use crate::app::{App, Ledger};
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Limited, PathText, PathTexts, QueryOf, body, idempotency};
 use crate::model::shows::ShowView;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::RESOURCE_POLICY;
@@ -110,7 +111,8 @@ pub struct PictureQuery {
 
 /// `GET /api/shows/:id/picture/:size`: returns the show's picture, `small` or `large`.
 #[utoipa::path(
-    get, path = "/api/shows/{id}/picture/{size}", tag = "shows", security((), ("session" = [])), params(PictureQuery),
+    get, path = "/api/shows/{id}/picture/{size}", tag = "shows", security((), ("session" = [])),
+    params(("size" = inline(choices::PictureSize), Path), PictureQuery),
     responses((status = 200, description = "The picture", body = File, content_type = "image/jpeg"))
 )]
 pub async fn show(

@@ -14,6 +14,7 @@ use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, QueryOf, acting};
 use crate::model::tickets::TicketView;
 use crate::routes::tickets::Views;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
@@ -22,8 +23,10 @@ use crate::wire::shapes::Problem;
 #[into_params(parameter_in = Query)]
 pub struct TicketsQuery {
     /// `available` (default), `locked` (with those offered to the next in line), `sold` or `withdrawn`.
+    #[param(value_type = Option<choices::StockStatus>, inline)]
     status: Option<String>,
     /// `me`: only the caller's own. A page may then be short, and still have a next one.
+    #[param(value_type = Option<choices::OwnSeller>, inline)]
     seller: Option<String>,
 }
 

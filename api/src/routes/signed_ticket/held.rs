@@ -25,6 +25,7 @@ use crate::extract::paging::Paging;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery};
 use crate::model::held::{HeldState, HeldView, ResaleView};
+use crate::model::line_category::LineCategory;
 use crate::model::seat::SeatView;
 use crate::routes::orders::owned;
 use crate::versions;
@@ -47,7 +48,13 @@ impl SignaturesQuery {
 }
 
 impl<'a> HeldView<'a> {
-    fn new(app: &App, held: &'a HeldTicket, completion: Completion, is_signed: bool) -> HeldView<'a> {
+    fn new(
+        app: &App,
+        held: &'a HeldTicket,
+        category: LineCategory,
+        completion: Completion,
+        is_signed: bool,
+    ) -> HeldView<'a> {
         let (Code { ticket, order, issue }, currency) = (held.code, held.ticket.currency);
         let has_code = held.no_code().is_none();
         let address = |kind| has_code.then(|| format!("/api/orders/{order}/tickets/{ticket}.{kind}"));
@@ -60,6 +67,7 @@ impl<'a> HeldView<'a> {
             price: held.paid_minor.map(|minor| Price::new(minor, currency)),
             currency,
             seat: SeatView::new(&held.ticket),
+            category,
             state: match held {
                 HeldTicket { admission: Some(_), .. } => HeldState::Admitted,
                 HeldTicket { resale: Some(_), .. } => HeldState::Listed,
@@ -92,15 +100,31 @@ impl<'a> HeldView<'a> {
 pub struct HeldOrder {
     pub held: HeldTickets,
     pub(super) completion: Completion,
+    /// One for each ticket.
+    categories: Vec<LineCategory>,
 }
 
 impl HeldOrder {
     pub fn read(state: &Ledger, held: HeldTickets) -> Result<HeldOrder, StoreError> {
-        Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, held })
+        let category = |it: &HeldTicket| LineCategory::read(state, &held.row, it.code.ticket, &it.ticket);
+        let categories = held.tickets.iter().map(category).collect::<Result<_, _>>()?;
+        Ok(HeldOrder { completion: Completion::read(state, held.order, &held.row)?, categories, held })
+    }
+
+    /// Returns the tickets of an order that `holder` holds, and the log index that was read. The caller has checked who
+    /// asks.
+    pub async fn of_holder(app: &App, holder: UserId, id: OrderId) -> Result<(HeldOrder, u64), ApiError> {
+        let find = |state: &Ledger| {
+            let held = query::held_of_order(state, holder, id, state.meta().now_ms)?;
+            held.map(|held| HeldOrder::read(state, held)).transpose()
+        };
+        let seen = app.read(Consistency::Stale, find).await?;
+        Ok((seen.value.ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?, seen.index))
     }
 
     pub fn views<'a>(&'a self, app: &'a App, is_signed: bool) -> impl Iterator<Item = HeldView<'a>> {
-        self.held.tickets.iter().map(move |held| HeldView::new(app, held, self.completion, is_signed))
+        let tickets = self.held.tickets.iter().zip(&self.categories);
+        tickets.map(move |(held, category)| HeldView::new(app, held, category.clone(), self.completion, is_signed))
     }
 }
 
@@ -136,17 +160,6 @@ pub(super) async fn held_of_order(
         return Err(conflict("order_refunded", "The order was refunded; its tickets are void"));
     }
     Ok((order, seen.index))
-}
-
-/// Responds with the signed tickets of an order that `holder` holds. The caller has checked who asks.
-pub async fn respond_with_held(app: &App, holder: UserId, id: OrderId) -> Result<Response, ApiError> {
-    let find = |state: &Ledger| {
-        let held = query::held_of_order(state, holder, id, state.meta().now_ms)?;
-        held.map(|held| HeldOrder::read(state, held)).transpose()
-    };
-    let seen = app.read(Consistency::Stale, find).await?;
-    let views: Vec<HeldView> = seen.value.iter().flat_map(|order| order.views(app, true)).collect();
-    Ok(json(StatusCode::OK, &views, seen.index))
 }
 
 /// `GET /api/orders/:orderId/tickets`: returns the signed tickets of a complete order that the caller holds. Its payer
@@ -210,10 +223,12 @@ pub(super) async fn held_ticket(
         let Some(held) = query::held_ticket(state, caller.signed_in.user, id, state.meta().now_ms)? else {
             return Ok(None);
         };
-        let order = query::order(state, held.code.order)?;
-        order.map(|order| Ok((Completion::read(state, held.code.order, &order)?, held))).transpose()
+        let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
+        let category = LineCategory::read(state, &order, id, &held.ticket)?;
+        Ok(Some((Completion::read(state, held.code.order, &order)?, category, held)))
     };
     let seen = app.read(freshness, find).await?;
-    let (completion, held) = seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
-    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, completion, true), seen.index))
+    let (completion, category, held) =
+        seen.value.ok_or_else(|| ApiError::not_found("ticket_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, &HeldView::new(&app, &held, category, completion, true), seen.index))
 }

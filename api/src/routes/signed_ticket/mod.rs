@@ -33,7 +33,7 @@ use http::{HeaderValue, header};
 use serde::{Deserialize, Serialize};
 
 pub use self::emailed::{CalendarKey, TicketsQuery, emailed};
-pub use self::held::{HeldOrder, respond_with_held};
+pub use self::held::HeldOrder;
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, ticket_code};
 use crate::extract::PathTexts;
@@ -136,19 +136,34 @@ async fn file(
     PathTexts(id, file): PathTexts,
 ) -> Result<Response, ApiError> {
     let id: OrderId = path_id(&id, "orderId")?;
-    let (ticket, kind) = file.rsplit_once('.').ok_or_else(|| ApiError::not_found("file_not_found"))?;
-    let ticket: TicketId = path_id(ticket, "ticketId")?;
+    let file = file_name(&file)?;
     let (order, index) = held::held_of_order(&app, &caller, id, Consistency::Linearizable).await?;
+    respond_with_file(&app, &order, file, index)
+}
+
+/// Splits the name of a ticket's file into the ticket and the extension.
+pub fn file_name(file: &str) -> Result<(TicketId, &str), ApiError> {
+    let (ticket, kind) = file.rsplit_once('.').ok_or_else(|| ApiError::not_found("file_not_found"))?;
+    Ok((path_id(ticket, "ticketId")?, kind))
+}
+
+/// Responds with the QR code or the signed form of one of an order's tickets.
+pub fn respond_with_file(
+    app: &App,
+    order: &HeldOrder,
+    (ticket, kind): (TicketId, &str),
+    index: u64,
+) -> Result<Response, ApiError> {
     let held = order.held.tickets.iter().find(|held| held.code.ticket == ticket);
     let held = held.ok_or_else(|| ApiError::not_found("ticket_not_found"))?;
     if let Some(obstacle) = held.no_code() {
         return Err(refused(&Refusal::of_ticket(ticket, obstacle), 0).log_index(index));
     }
-    let token = || order.completion.token(&app, held);
+    let token = || order.completion.token(app, held);
     let attachment = format!("attachment; filename=\"ticket-{ticket}.jws\"");
     let (content_type, disposition, body) = match kind {
         #[cfg(not(madsim))]
-        "svg" => ("image/svg+xml", "inline".to_string(), svg(&app, &code(&app, held.code).unwrap_or_else(token))?),
+        "svg" => ("image/svg+xml", "inline".to_string(), svg(app, &code(app, held.code).unwrap_or_else(token))?),
         "jws" => ("application/jose", attachment, token()),
         _ => return Err(ApiError::not_found("file_not_found")),
     };

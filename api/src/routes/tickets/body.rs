@@ -1,17 +1,18 @@
 //! The request body of a ticket.
 
 use holdfast_intake::text::tidy;
-use holdfast_ledger::command::NewTicket;
+use holdfast_ledger::command::{DetailsEdit, NewTicket, TicketEdit, TimingEdit};
 use holdfast_ledger::entities::TicketDetails;
 use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
-use super::price::{self, BAD_PRICE};
-use super::timing::{RequestedTiming, TimeMembers};
+use super::price::{self, BAD_PRICE, BAD_PRICE_EDIT};
+use super::timing::TimeMembers;
+use crate::extract::change::change_schema;
 use crate::model::payouts::DeliveryName;
-use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
+use crate::wire::fields::{self, FieldErrors, Members, Raw, changed};
 use crate::wire::shapes::{Amount, CurrencyCode, Time};
 
 const BAD_TITLE: &str = "Title is required";
@@ -21,10 +22,11 @@ const BAD_TITLE: &str = "Title is required";
 #[schema(as = NewTicket, example = json!({"title": "Concert", "price": 19.99}))]
 #[serde(rename_all = "camelCase")]
 pub struct TicketBody<'a> {
-    #[serde(borrow)]
-    #[schema(value_type = String)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = String, required = true)]
     title: Raw<'a>,
-    #[schema(value_type = Amount)]
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Amount, required = true)]
     pub price: Raw<'a>,
     #[schema(value_type = Option<CurrencyCode>)]
     currency: Raw<'a>,
@@ -67,11 +69,13 @@ pub struct TicketBody<'a> {
     delivery: Raw<'a>,
 }
 
+change_schema!(TicketChange of TicketBody);
+
 /// A ticket to be created.
 #[derive(Clone)]
 pub struct NewListing {
     pub new: NewTicket,
-    pub timing: RequestedTiming,
+    pub timing: TimingEdit,
     pub delivery: Option<DeliveryName>,
 }
 
@@ -123,37 +127,32 @@ impl TicketBody<'_> {
         errors.require(currency, "currency", "Currency must be an ISO 4217 code such as USD")
     }
 
-    /// Returns the details if the request has at least one.
-    pub fn details(&self, errors: &mut FieldErrors) -> Option<TicketDetails> {
-        let members =
-            [self.event_name, self.venue, self.section, self.row, self.seat, self.starts_at, self.sale_ends_at];
-        members.iter().any(Option::is_some).then(|| {
-            let mut text = |raw, field| short_text(errors, filled(raw), field);
-            let (event_name, venue) = (text(self.event_name, "eventName"), text(self.venue, "venue"));
-            let (section, row, seat) = (text(self.section, "section"), text(self.row, "row"), text(self.seat, "seat"));
-            let mut time = |raw, field| self.time_members().time_ms(filled(raw), field, errors);
-            let (starts_ms, sale_ends_ms) = (time(self.starts_at, "startsAt"), time(self.sale_ends_at, "saleEndsAt"));
-            TicketDetails { event_name, venue, section, row, seat, starts_ms, sale_ends_ms }
-        })
-    }
-
-    /// Completes the details of an edit with the saved ones that the request omits.
-    pub fn keep_omitted(&self, details: &mut TicketDetails, saved: &TicketDetails) {
-        fn keep<T: Clone>(sent: Raw, value: &mut T, saved: &T) {
-            if sent.is_none() {
-                value.clone_from(saved);
-            }
+    fn details(&self, errors: &mut FieldErrors) -> DetailsEdit {
+        let times = self.time_members();
+        DetailsEdit {
+            event_name: changed(self.event_name, |raw| short_text(errors, raw, "eventName")),
+            venue: changed(self.venue, |raw| short_text(errors, raw, "venue")),
+            section: changed(self.section, |raw| short_text(errors, raw, "section")),
+            row: changed(self.row, |raw| short_text(errors, raw, "row")),
+            seat: changed(self.seat, |raw| short_text(errors, raw, "seat")),
+            starts_ms: changed(self.starts_at, |raw| times.time_ms(raw, "startsAt", errors)),
+            sale_ends_ms: changed(self.sale_ends_at, |raw| times.time_ms(raw, "saleEndsAt", errors)),
         }
-        keep(self.event_name, &mut details.event_name, &saved.event_name);
-        keep(self.venue, &mut details.venue, &saved.venue);
-        keep(self.section, &mut details.section, &saved.section);
-        keep(self.row, &mut details.row, &saved.row);
-        keep(self.seat, &mut details.seat, &saved.seat);
-        keep(self.starts_at, &mut details.starts_ms, &saved.starts_ms);
-        keep(self.sale_ends_at, &mut details.sale_ends_ms, &saved.sale_ends_ms);
     }
 
-    pub fn timing(&self, errors: &mut FieldErrors) -> RequestedTiming {
+    /// Reads an edit, without its ticket and version. `currency` is that of the ticket.
+    pub fn edit(&self, currency: Option<Currency>, errors: &mut FieldErrors) -> TicketEdit {
+        TicketEdit {
+            title: self.title.and_then(|_| self.title(errors)),
+            price: self.price.and_then(|_| self.price(currency, BAD_PRICE_EDIT, errors)),
+            details: self.details(errors),
+            timing: self.timing(errors),
+            tagged: self.delivery(errors).map(DeliveryName::fields),
+            ..TicketEdit::default()
+        }
+    }
+
+    pub fn timing(&self, errors: &mut FieldErrors) -> TimingEdit {
         self.time_members().timing(errors)
     }
 
@@ -177,7 +176,8 @@ impl TicketBody<'_> {
         let currency = self.currency(&mut errors);
         let price = self.price(currency, BAD_PRICE, &mut errors);
         let external_id = external_id(&mut errors, self.external_id);
-        let (details, timing) = (self.details(&mut errors).unwrap_or_default(), self.timing(&mut errors));
+        let details = self.details(&mut errors).applied(&TicketDetails::default());
+        let timing = self.timing(&mut errors);
         let delivery = self.delivery(&mut errors);
         match (title, price, currency) {
             (Some(title), Some(price), Some(currency)) if errors.is_empty() => {

@@ -23,7 +23,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::body::{NewListing, TicketBody};
 use super::chargeable;
 use super::known::Wanted;
-use super::timing::{RequestedTiming, outdated_sale_end};
+use super::timing::{self, outdated_sale_end};
 use super::versioned::{self, Versioned};
 use super::view::Views;
 use crate::app::{App, Ledger};
@@ -202,7 +202,7 @@ fn creation(good: &[NewListing]) -> Versioned {
     let new = || good.iter().map(|listing| listing.new.clone());
     let timings: Vec<Timing> = good.iter().map(|listing| listing.timing.applied(&Timing::default(), false)).collect();
     let is_timed = timings.iter().any(|timing| *timing != Timing::default());
-    let asked: Vec<&RequestedTiming> = good.iter().map(|listing| &listing.timing).collect();
+    let asked: Vec<_> = good.iter().map(|listing| &listing.timing).collect();
     let second = if good.iter().any(|listing| listing.delivery == Some(DeliveryName::Seller)) {
         let tagged = |(it, timing): (&NewListing, Timing)| {
             (it.new.clone(), timing, it.delivery.map(DeliveryName::fields).unwrap_or_default())
@@ -211,11 +211,7 @@ fn creation(good: &[NewListing]) -> Versioned {
     } else {
         is_timed.then(|| Command::ListTickets(new().zip(timings).collect()))
     };
-    Versioned {
-        first: Command::CreateTickets(new().collect()),
-        second,
-        extra_identity: RequestedTiming::identity(&asked),
-    }
+    Versioned { first: Command::CreateTickets(new().collect()), second, extra_identity: timing::identity(&asked) }
 }
 
 /// Creates the new tickets, and compares or updates the existing ones.

@@ -1,12 +1,12 @@
 //! Compares a request with the existing ticket that has the same external id. Members that the request omits are not
 //! compared.
 
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, DetailsEdit, TicketEdit};
 use holdfast_ledger::entities::{Ticket, TicketDetails, Timing};
 use holdfast_ledger::id::TicketId;
 
 use super::body::NewListing;
-use super::edit::{other_delivery, with_delivery};
+use crate::model::payouts::DeliveryName;
 
 /// The requested state of an existing ticket.
 pub struct Wanted<'a> {
@@ -19,7 +19,7 @@ pub struct Wanted<'a> {
 impl<'a> Wanted<'a> {
     /// `is_second`: the cluster version is at least 2. Below that, no timing is stored, so none can differ.
     pub fn new(listing: &'a NewListing, ticket: &Ticket, is_second: bool) -> Wanted<'a> {
-        let details = merged(&listing.new.details, &ticket.details);
+        let details = DetailsEdit::from(listing.new.details.clone()).applied(&ticket.details);
         let is_moved = details.venue != ticket.details.venue;
         let timing = match is_second {
             true => listing.timing.applied(&ticket.timing, is_moved),
@@ -45,7 +45,7 @@ impl<'a> Wanted<'a> {
             ("startsAt", wanted.starts_ms != has.starts_ms),
             ("saleEndsAt", wanted.sale_ends_ms != has.sale_ends_ms),
             ("timeZone", has_other_zone),
-            ("delivery", other_delivery(self.listing.delivery, ticket).is_some()),
+            ("delivery", self.listing.delivery.is_some_and(|name| name.fields() != ticket.tagged)),
             ("sellsAfterStart", self.timing.sells_after_start != ticket.timing.sells_after_start),
         ];
         members.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
@@ -53,33 +53,16 @@ impl<'a> Wanted<'a> {
 
     /// Returns the command that makes the ticket match the request.
     pub fn command(self, id: TicketId, ticket: &Ticket, is_second: bool) -> Command {
-        let Wanted { listing, details, timing } = self;
-        let (title, price, version) = (listing.new.title.clone(), listing.new.price, Some(ticket.version));
-        if !is_second {
-            return Command::EditTicket { ticket: id, title, price, version, details: Some(details) };
-        }
-        let revision = Command::ReviseTicket {
+        let NewListing { new, timing, delivery } = self.listing.clone();
+        let edit = TicketEdit {
             ticket: id,
-            title: Some(title),
-            price: Some(price),
-            details: Some(details),
-            timing: Some(timing),
-            version,
+            version: Some(ticket.version),
+            title: Some(new.title),
+            price: Some(new.price),
+            details: new.details.into(),
+            timing,
+            tagged: delivery.map(DeliveryName::fields),
         };
-        with_delivery(revision, other_delivery(listing.delivery, ticket))
-    }
-}
-
-/// Returns the details of a request, completed by those of the ticket.
-fn merged(new: &TicketDetails, has: &TicketDetails) -> TicketDetails {
-    let text = |new: &Option<String>, has: &Option<String>| new.clone().or_else(|| has.clone());
-    TicketDetails {
-        event_name: text(&new.event_name, &has.event_name),
-        venue: text(&new.venue, &has.venue),
-        section: text(&new.section, &has.section),
-        row: text(&new.row, &has.row),
-        seat: text(&new.seat, &has.seat),
-        starts_ms: new.starts_ms.or(has.starts_ms),
-        sale_ends_ms: new.sale_ends_ms.or(has.sale_ends_ms),
+        edit.revision(ticket).filter(|_| is_second).unwrap_or_else(|| edit.plain(ticket))
     }
 }

@@ -16,6 +16,7 @@ use crate::extract::paging::LongListing;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, QueryOf, acting};
 use crate::model::tickets::TicketView;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::shapes::Problem;
@@ -37,8 +38,10 @@ pub struct ListQuery {
     /// An ISO 4217 code, such as `USD`.
     currency: Option<String>,
     /// `true`: the tickets that buyers hold now, instead of those that can be bought. With `q` or `event` alone.
+    #[param(value_type = Option<bool>)]
     held: Option<String>,
     /// `none`: only tickets that belong to no show. A page may then be short, and still have a next one.
+    #[param(value_type = Option<choices::NoShow>, inline)]
     show: Option<String>,
 }
 

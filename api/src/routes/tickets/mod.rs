@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::Command;
+use holdfast_ledger::command::{Command, Edit, TicketEdit};
 use holdfast_ledger::entities::{Ticket, Timing};
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
@@ -31,25 +31,24 @@ use http::{HeaderMap, StatusCode, header};
 use serde::de::IgnoredAny;
 use xxhash_rust::xxh3::xxh3_64;
 
-use self::body::{NewListing, TicketBody};
-use self::edit::Edit;
+use self::body::{NewListing, TicketBody, TicketChange};
 use self::price::{BAD_PRICE, BAD_PRICE_EDIT, RelistBody};
 pub use self::price::{PriceRange, price_or_free};
-use self::timing::RequestedTiming;
 use self::versioned::Versioned;
 pub use self::view::Views;
 use crate::app::{App, Done, Ledger};
+use crate::extract::api_version::VersionParam;
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
-use crate::extract::{Fresh, PathText, ReadQuery, idempotency};
+use crate::extract::{Fresh, PathText, ReadQuery, change, idempotency};
 use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
 use crate::wire::error::code_groups::{OUT_OF_STOCK, PRICES, UNTRANSFERABLE};
 use crate::wire::error::{ApiError, refused};
-use crate::wire::fields::{FieldErrors, path_id};
+use crate::wire::fields::{FieldErrors, filled, path_id};
 use crate::wire::headers::{Tag, json, located, marked};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, NextPrice, Problem};
 
@@ -122,18 +121,17 @@ pub async fn create(
         }
         _ => (timing != Timing::default()).then(|| Command::ListTicket { new: new.clone(), timing }),
     };
-    let request =
-        Versioned { first: Command::CreateTicket(new), second, extra_identity: RequestedTiming::identity(&[&asked]) };
+    let request = Versioned { first: Command::CreateTicket(new), second, extra_identity: timing::identity(&[&asked]) };
     let done = request.once(&app, &caller, &headers).await??;
     let Reply::Ticket { ticket, .. } = done.reply else { unreachable!("creating a ticket replies with its id") };
     Ok(located(respond_to_command(&app, &caller, StatusCode::CREATED, &done).await?, &format!("/api/tickets/{ticket}")))
 }
 
-/// `PUT /api/tickets/:id`: updates a ticket. An omitted detail stays, and `null` removes it. While a buyer has the
+/// `PUT /api/tickets/:id`: updates a ticket. An omitted member stays, and `null` removes it. While a buyer has the
 /// ticket, everything but its price can be corrected.
 #[utoipa::path(
     put, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
-    params(IdempotencyParam, IfMatchParam), request_body = TicketBody,
+    params(IdempotencyParam, IfMatchParam, VersionParam), request_body = TicketChange,
     responses(
         (status = 200, description = "The updated ticket", body = TicketView),
         (status = 410, description = "A ticket was taken off sale", body = Problem),
@@ -148,25 +146,13 @@ pub async fn edit(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let currency = currency_of(&app, &id).await?;
-    let body: TicketBody = body.parse_known()?;
-    let mut edit = Edit::read(&body, currency, if_match(&headers)?)?;
-    let id = path_id(&id, "id")?;
-    chargeable::new_price(&app, Some(edit.price), currency)?;
-    let find = |state: &crate::app::Ledger| {
-        let Some(ticket) = query::ticket(state, id)? else { return Ok(None) };
-        Ok(query::may(state, caller.principal(), ticket.seller, holdfast_ledger::entities::Permission::Shows)?
-            .then_some(ticket))
-    };
-    // The command depends on the ticket, which may just have changed through another node.
-    let own = app.read(Consistency::Linearizable, find).await?.value;
-    if let Some((details, ticket)) = edit.details.as_mut().zip(own.as_ref()) {
-        body.keep_omitted(details, &ticket.details);
-    }
-    own.as_ref().map_or(Ok(()), |ticket| edit.check_sale_end(ticket))?;
-    let second = own.and_then(|ticket| edit.revision(id, &ticket));
-    let request =
-        Versioned { first: edit.command(id), second, extra_identity: RequestedTiming::identity(&[&edit.timing]) };
-    let done = request.once(&app, &caller, &headers).await??;
+    let (sent, version) = (body.parse_known::<TicketBody>()?, if_match(&headers)?);
+    let mut errors = FieldErrors::default();
+    let edit = sent.edit(currency, &mut errors);
+    let edit = errors.settle(Some(edit))?;
+    let edit = TicketEdit { ticket: path_id(&id, "id")?, version, ..edit };
+    chargeable::new_price(&app, edit.price, currency)?;
+    let done = edit::propose(&app, &caller, &headers, edit).await?;
     respond_to_command(&app, &caller, StatusCode::OK, &done).await
 }
 
@@ -202,7 +188,7 @@ pub async fn relist(
 /// nobody holds the ticket. `{"price": null}` cancels it.
 #[utoipa::path(
     put, path = "/api/tickets/{id}/next-price", tag = "tickets", security(("session" = [])),
-    params(IdempotencyParam), request_body = NextPrice,
+    params(IdempotencyParam, VersionParam), request_body = NextPrice,
     responses(
         (status = 200, description = "The updated ticket", body = TicketView),
         (status = 410, description = "A ticket was taken off sale", body = Problem),
@@ -217,25 +203,23 @@ pub async fn schedule_price(
 ) -> Result<Response, ApiError> {
     let currency = currency_of(&app, &id).await?;
     let members: BTreeMap<String, IgnoredAny> = body.parse()?;
-    let mut price = {
+    let price = {
         // `null` cancels the planned price. A new one under another name, such as `nextPrice`, must not.
         let names_price = members.is_empty() || members.contains_key("price");
         let body: TicketBody = body.parse_known()?;
         let mut errors = FieldErrors::default();
-        let price = body.price.is_some().then(|| body.price(currency, BAD_PRICE, &mut errors)).flatten();
+        let price = filled(body.price).and_then(|_| body.price(currency, BAD_PRICE, &mut errors));
         if !names_price {
             errors.add("price", "invalid", BAD_PRICE_EDIT);
         }
         errors.settle(Some(price))?
     };
     let ticket = path_id(&id, "id")?;
-    if members.is_empty()
-        && let Some(saved) = app.read(Consistency::Linearizable, |state| query::ticket(state, ticket)).await?.value
-    {
-        price = saved.price_next_minor.map(|minor| saved.currency.display(minor));
-    }
     chargeable::new_price(&app, price, currency)?;
-    let command = Command::SchedulePrice { ticket, price };
+    let command = match members.is_empty() {
+        true => change::command(&app, &caller, Edit::NextPrice(ticket)).await?,
+        false => Command::SchedulePrice { ticket, price },
+    };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
 }

@@ -3,9 +3,9 @@
 
 use holdfast_intake::moment::{self, Zone};
 use holdfast_intake::{ParseError, yes_no};
+use holdfast_ledger::command::TimingEdit;
 use holdfast_ledger::entities::{TicketDetails, Timing};
 use holdfast_ledger::storage::codec;
-use serde::Serialize;
 
 use crate::wire::error::FieldError;
 use crate::wire::fields::{self, FieldErrors, Raw};
@@ -30,7 +30,7 @@ impl TimeMembers<'_> {
         errors.time_ms(raw, field, named.or_else(|| self.zone_of_venue()).as_ref())
     }
 
-    pub fn timing(&self, errors: &mut FieldErrors) -> RequestedTiming {
+    pub fn timing(&self, errors: &mut FieldErrors) -> TimingEdit {
         let mut keep = |field, unread: ParseError| errors.add(field, unread.code, unread.message);
         let no_text = |what: &str| ParseError { code: "invalid", message: format!("Must be {what}") };
         let zone = self.time_zone.map(|raw| match (raw.get(), fields::text(Some(raw))) {
@@ -47,7 +47,7 @@ impl TimeMembers<'_> {
         });
         let sells_after_start =
             sells_after_start.transpose().map_err(|unread| keep("sellsAfterStart", unread)).ok().flatten();
-        RequestedTiming { zone, sells_after_start, implied: self.implied_zone().map(|zone| zone.name().to_string()) }
+        TimingEdit { zone, sells_after_start, implied: self.implied_zone().map(|zone| zone.name().to_string()) }
     }
 
     /// Returns the time zone of an event whose request does not name one.
@@ -61,39 +61,12 @@ impl TimeMembers<'_> {
     }
 }
 
-/// A ticket's timing, as far as a request has it.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-pub struct RequestedTiming {
-    /// The zone's name, or that there is none. `None`: it is left out.
-    pub zone: Option<Option<String>>,
-    pub sells_after_start: Option<bool>,
-    /// The zone of the venue's city, or of the offset that the start was written with.
-    #[serde(skip)]
-    pub implied: Option<String>,
-}
-
-impl RequestedTiming {
-    fn is_given(&self) -> bool {
-        self.zone.is_some() || self.sells_after_start.is_some()
-    }
-
-    /// Returns the timing of a ticket that had `has` before. Fields that the request omits are unchanged, unless the
-    /// event has moved to another venue whose zone is known.
-    pub fn applied(&self, has: &Timing, is_moved: bool) -> Timing {
-        let (implied, kept) = (self.implied.clone(), has.zone.clone());
-        let zone = match &self.zone {
-            Some(zone) => zone.clone(),
-            None if is_moved => implied.or(kept),
-            None => kept.or(implied),
-        };
-        Timing { zone, sells_after_start: self.sells_after_start.unwrap_or(has.sells_after_start) }
-    }
-
-    /// Returns the part of a request's identity that describes the timing. Empty without any timing. Idempotency keys
-    /// are compared with it.
-    pub fn identity(timings: &[&RequestedTiming]) -> Vec<u8> {
-        if timings.iter().any(|timing| timing.is_given()) { codec::encode(&timings).to_vec() } else { Vec::new() }
-    }
+/// Returns the part of a request's identity that describes the timing. Empty without any timing. Idempotency keys are
+/// compared with it.
+pub fn identity(timings: &[&TimingEdit]) -> Vec<u8> {
+    let given: Vec<_> = timings.iter().map(|timing| (&timing.zone, timing.sells_after_start)).collect();
+    let is_given = given.iter().any(|(zone, sells_after_start)| zone.is_some() || sells_after_start.is_some());
+    if is_given { codec::encode(&given).to_vec() } else { Vec::new() }
 }
 
 /// Reports an error if the event is moved to before the unchanged end of its sale, which was no later than the old
@@ -106,25 +79,4 @@ pub fn outdated_sale_end(old: &TicketDetails, new: &TicketDetails, timing: &Timi
         "The sale would end after the new start. Move its end too, or keep the ticket on sale after the start";
     (old_end <= old_start && start < old_start && start < end && is_kept && !timing.sells_after_start)
         .then(|| FieldError::on("saleEndsAt", "sale_ends_after_start", message))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn omitted_times_are_unchanged() {
-        let zone = |name: &str| Some(name.to_string());
-        let has = Timing { zone: zone("America/Los_Angeles"), sells_after_start: true };
-        let asked = RequestedTiming { implied: zone("America/New_York"), ..RequestedTiming::default() };
-        assert_eq!(asked.applied(&has, false), has);
-        assert_eq!(asked.applied(&has, true).zone, zone("America/New_York"), "the event has moved");
-        assert_eq!(asked.applied(&Timing::default(), false).zone, zone("America/New_York"));
-        let cleared = RequestedTiming { zone: Some(None), sells_after_start: Some(false), ..asked.clone() };
-        assert_eq!(cleared.applied(&has, true), Timing::default());
-        assert!(
-            RequestedTiming::identity(&[&asked]).is_empty()
-                && !RequestedTiming::identity(&[&asked, &cleared]).is_empty()
-        );
-    }
 }

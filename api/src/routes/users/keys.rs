@@ -1,4 +1,4 @@
-//! The caller's API keys: creating, listing and revoking them.
+//! The caller's API keys: creating, listing, pinning and revoking them.
 
 use std::borrow::Cow;
 
@@ -20,16 +20,17 @@ use super::credentials::{check_password, present_password};
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::session::{Caller, api_key};
-use crate::extract::{PathText, precondition};
-use crate::model::users::KeyView;
+use crate::extract::{PathText, api_version, precondition};
+use crate::model::users::{KeyView, VersionName};
 use crate::versions;
+use crate::wire::choices;
 use crate::wire::error::{ApiError, refused};
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{json, no_content};
 use crate::wire::shapes::{IfMatchParam, Problem};
 
 /// The names of the scopes.
-const SCOPES: [&str; 3] = ["read", "sell", "buy"];
+const SCOPES: [&str; 3] = choices::KeyScope::WORDS;
 
 impl<'a> KeyView<'a> {
     fn new(id: ApiKeyId, key: &'a ApiKey, token: Option<String>) -> KeyView<'a> {
@@ -41,6 +42,7 @@ impl<'a> KeyView<'a> {
             name: Cow::from(&key.name),
             scopes: scopes.map(Into::into).collect(),
             created_at: rfc3339(key.created_ms),
+            api_version: key.tagged.api_version.map(Into::into),
             token,
         }
     }
@@ -57,6 +59,7 @@ pub(super) struct NewKey<'a> {
     /// `read`: the user's tickets, orders and sales. `sell`: creates and changes tickets, and admits their holders.
     /// `buy`: places and pays orders, and requests refunds. Door codes need both `read` and `buy`.
     #[serde(default)]
+    #[schema(value_type = Vec<choices::KeyScope>, required = true, min_items = 1)]
     scopes: Vec<String>,
     /// The caller's password. It is checked if it is sent.
     #[schema(value_type = Option<String>)]
@@ -131,6 +134,50 @@ pub async fn create(
     let key =
         stored.unwrap_or(ApiKey { name, scopes, token_hash, created_ms: done.now_ms, tagged: Default::default() });
     Ok(json(StatusCode::CREATED, &KeyView::new(id, &key, Some(token)), done.index))
+}
+
+/// A change of an API key.
+#[derive(Deserialize, ToSchema)]
+#[schema(as = ApiKeyChange, example = json!({"apiVersion": "0.3"}))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct KeyChange<'a> {
+    /// The version of those of its requests that have no `Holdfast-Version`.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<VersionName>)]
+    api_version: Raw<'a>,
+}
+
+impl Members for KeyChange<'_> {}
+
+/// `PUT /api/users/me/keys/:id`: pins an API key to a version of the API, so that its program needs no change. Requires
+/// cluster version 9.
+#[utoipa::path(
+    put, path = "/api/users/me/keys/{id}", tag = "users", security(("session" = [])), request_body = KeyChange,
+    responses((status = 200, description = "The key", body = KeyView))
+)]
+pub async fn pin(
+    State(app): State<App>,
+    caller: Caller,
+    PathText(id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    let body = body.without_read_only::<KeyChange, KeyView>();
+    let mut errors = FieldErrors::default();
+    let read = |raw| api_version::read(&fields::scalar(raw)?);
+    let sent = body.parse_known::<KeyChange>()?.api_version;
+    let version = fields::changed(sent, |raw| errors.optional(raw, read, "apiVersion", api_version::UNKNOWN));
+    let (version, key) = (errors.settle(Some(version))?, path_id(&id, "id")?);
+    let find = |state: &Ledger| query::api_key(state, caller.signed_in.user, key);
+    let seen = match version {
+        Some(version) => {
+            let command = Command::PinApiKey { key, version, tagged: Default::default() };
+            app.read_own(precondition::propose(&app, &caller, &headers, command).await??.index, find).await?
+        }
+        None => app.read(Consistency::Linearizable, find).await?,
+    };
+    let stored = seen.value.ok_or_else(|| ApiError::not_found("key_not_found").log_index(seen.index))?;
+    Ok(json(StatusCode::OK, &KeyView::new(key, &stored, None), seen.index))
 }
 
 /// `DELETE /api/users/me/keys/:id`: revokes an API key. Requests with its token are rejected from then on.

@@ -206,6 +206,8 @@ fn field_name(field: Field) -> &'static str {
         Field::Doors => "doorsAt",
         Field::Street => "address",
         Field::Ends => "endsAt",
+        Field::Order => "orderId",
+        Field::Method => "method",
         Field::SaleStarts => "saleStartsAt",
         Field::Description => "description",
         Field::RefundRule => "refundRule",

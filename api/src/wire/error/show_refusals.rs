@@ -105,6 +105,10 @@ fn rule(field: Field) -> Option<String> {
         }
         Field::PriceName => "Name at most one of the category's prices for each ticket".into(),
         Field::Categories => "Each party of an order needs a category of its own".into(),
+        Field::Order => {
+            "Only an order with nothing but the organiser's own tickets for this show can be confirmed".into()
+        }
+        Field::Method => "An order keeps its locked prices, so it cannot become complimentary".into(),
         Field::Doors => "The doors cannot open after the start".into(),
         Field::Move => "A move needs another start, venue or city".into(),
         Field::Ends => "The end must be after the start".into(),

@@ -33,6 +33,12 @@ pub fn filled(raw: Raw<'_>) -> Raw<'_> {
     raw.filter(|raw| raw.get() != "null")
 }
 
+/// Reads a member of a change that was deserialized by [`given`]. Returns `None` if it is omitted; `read` gets `None` for
+/// `null`.
+pub fn changed<'a, T>(raw: Raw<'a>, read: impl FnOnce(Raw<'a>) -> T) -> Option<T> {
+    raw.map(|_| read(filled(raw)))
+}
+
 /// Returns the elements of an array member; `None` if it is missing, not an array, or longer than `rows_max`.
 pub fn array(raw: Raw<'_>, rows_max: usize) -> Option<Vec<&RawValue>> {
     serde_json::Deserializer::from_str(raw?.get()).deserialize_seq(BoundedArray { rows_max }).ok()?

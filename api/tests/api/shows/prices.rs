@@ -189,3 +189,20 @@ async fn different_wrong_codes_are_limited_by_address_on_every_route() {
     other.get(&show.path("?code=a")).await.is(200);
     show.order(&other, party("fans")).await.is(201);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_category_names_its_current_price_and_an_order_gets_it() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let prices = json!([{"name": "Early bird", "price": 10, "limit": 7}, {"name": "Student", "price": 6}]);
+    show.category(json!({"name": "Floor", "price": 18, "capacity": 300, "prices": prices})).await;
+    show.publish().await;
+    for wish in
+        [json!({"quantity": 2}), json!({"quantity": 2, "prefer": "cheapest"}), json!({"quantity": 2, "maxPrice": 10})]
+    {
+        assert_eq!(show.order(&Client::new().await, wish).await.is(201).body["total"], 20);
+    }
+    let floor = &Client::new().await.get(&show.path("")).await.is(200).body["categories"][0];
+    let current = json!([{"name": "Early bird", "price": 10, "left": 1}, [{"price": 18}], true, null]);
+    let automatic = |at: usize| &floor["prices"][at]["automatic"];
+    assert_eq!(json!([floor["currentPrice"], floor["nextPrices"], automatic(0), automatic(1)]), current);
+}

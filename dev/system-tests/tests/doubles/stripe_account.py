@@ -166,10 +166,8 @@ class Account:
 
     def confirm(self, intent_id: str | None, params: Params, _: bool) -> Thing:
         intent, back = self.intent(intent_id), params.get("return_url")
-        if back is not None and urllib.parse.urlparse(back).scheme not in (
-            "http",
-            "https",
-        ):
+        # An app's own scheme is allowed: https://docs.stripe.com/api/payment_intents/confirm
+        if back is not None and not urllib.parse.urlparse(back).scheme:
             # https://docs.stripe.com/error-codes#url-invalid
             raise invalid(
                 "url_invalid",

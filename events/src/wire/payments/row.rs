@@ -39,6 +39,9 @@ pub struct PaymentRow {
     pub fence: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
+    /// The page to which the buyer returns after a 3-D Secure challenge, if it is not the order's page in the shop.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub return_url: Option<String>,
     /// A guest's address, until there is a charge. The charge keeps it through a restore.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guest_email: Option<String>,

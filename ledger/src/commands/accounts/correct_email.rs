@@ -30,6 +30,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId, e
             entry.replace_codes(id)?;
         }
         entry.send_tickets(id)?;
+        entry.readdress_deliveries(id)?;
     }
     Ok(reply)
 }

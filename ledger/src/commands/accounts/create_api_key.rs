@@ -34,7 +34,7 @@ pub(crate) fn run<S: Write>(
     }
     let organiser =
         entry.has(Feature::NamedOrganisers).then(|| entry.workplace(caller, Permission::View)).transpose()?;
-    let tagged = ApiKeyFields { organiser };
+    let tagged = ApiKeyFields { organiser, api_version: None };
     let key = ApiKeyId(entry.mint());
     let row = ApiKey { name: name.to_string(), scopes, token_hash: *token_hash, created_ms: entry.now_ms(), tagged };
     entry.state.insert(Table::ApiKeys, &keys::pair(user.0, key.0), &row)?;

@@ -61,6 +61,7 @@ pub(crate) fn change<S: Write>(entry: &mut Entry<S>, id: UserId, session: Option
             tell_former_address(entry, id, &personal.email)?;
         }
         entry.send_tickets(id)?;
+        entry.readdress_deliveries(id)?;
     }
     Ok(Reply::Done)
 }

@@ -62,6 +62,7 @@ pub(crate) fn change<S: Write>(
             entry.report_moved(order.user, Some(id))?;
         }
         entry.send_tickets(holder)?;
+        entry.readdress_deliveries(holder)?;
     }
     Ok(Reply::Holder { user: holder })
 }

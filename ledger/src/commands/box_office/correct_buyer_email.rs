@@ -6,7 +6,7 @@
 //! tickets stay valid.
 //!
 //! Below version 8, all that the buyer has gets the address. So they must be a guest who has nothing but orders of this
-//! organiser.
+//! organiser. Since version 9, the same holds for a first address, because staff confirm the orders of guests without one.
 //!
 //! Stories: "staff correct an address", "an address belongs to an order".
 
@@ -33,9 +33,10 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::UserNotFound.into());
     }
     let organiser = entry.show_required(show)?.organiser;
-    let is_correctable = match entry.has(Feature::OrderAddresses) {
+    let is_for_all = entry.has(Feature::Holds) && entry.state.address_of(buyer)?.is_empty();
+    let is_correctable = match entry.has(Feature::OrderAddresses) && !is_for_all {
         true => is_only_from(entry, &order, organiser)? && was_bought_as_guest(entry, &order)?,
-        false => user.guest.is_some_and(|guest| guest.received == 0) && buys_only_from(entry, buyer, organiser)?,
+        false => is_guest_of_only(entry, buyer, organiser)?,
     };
     if !is_correctable {
         return Err(Refusal::AddressNotCorrectable.into());
@@ -51,8 +52,15 @@ pub(crate) fn run<S: Write>(
     Ok(reply)
 }
 
-/// Returns whether all live and sold orders of a guest are of one seller.
-fn buys_only_from<S: Write>(entry: &Entry<S>, guest: UserId, seller: Option<UserId>) -> Result<bool, StoreError> {
+/// Returns whether a user is a guest who has nothing but orders of one seller.
+pub(super) fn is_guest_of_only<S: Write>(
+    entry: &mut Entry<S>,
+    guest: UserId,
+    seller: Option<UserId>,
+) -> Result<bool, StoreError> {
+    if entry.user_required(guest)?.guest.is_none_or(|guest| guest.received > 0) {
+        return Ok(false);
+    }
     for id in entry.state.ids_under(Table::OrdersByUser, guest.as_bytes(), GUEST_ORDERS_MAX as usize)? {
         let order = entry.order_required(OrderId(id))?;
         if (order.is_sold() || order.status.holds_tickets()) && !is_only_from(entry, &order, seller)? {

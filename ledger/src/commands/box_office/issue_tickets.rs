@@ -1,26 +1,29 @@
-//! `IssueTickets`: locks and completes an order without the payment provider. By staff who may issue. Since version 7
-//! of the cluster.
+//! `IssueTickets` and `IssueOrHold`: lock an order, and complete it without the payment provider. By staff who may issue.
+//! Since version 7 of the cluster; holds and external ids since version 9.
 //!
 //! - Staff name seats, also those kept back, or take the best available. Seats of one category are adjacent.
 //! - The show must be published. The period of its sale, its waiting room and its limit for each buyer do not apply.
 //! - The stock does: a seat that is locked, offered or sold is rejected, and so is stock that a waiting party fits.
-//! - A named price keeps its period and its limit, but needs no code. Complimentary tickets cost 0.
+//! - A named price keeps its period and its limit, but needs no code. Since version 9, the other tickets get the current
+//!   price. Complimentary tickets cost 0, and use no limit unless they name its price.
 //! - The buyer is a new guest, so the tickets are ordinary ones. They join whoever proves the guest's address.
+//! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
 //!
-//! Story: "the box office issues tickets".
+//! Stories: "the box office issues tickets", "a hold is confirmed or released".
 
 use std::collections::BTreeMap;
 
 use crate::best_available::{preferred, shortage};
-use crate::command::{Issue, IssueItem, IssueStock, Preference};
+use crate::command::{IssueFields, IssueItem, IssueStock, Preference, StaffOrder};
 use crate::email;
 use crate::entities::{
-    Category, Holding, IssueMethod, Issued, Permission, PriceAccess, Show, ShowStatus, Ticket, Till,
+    Category, Holding, IssueMethod, Issued, Order, OrderFields, Permission, PriceAccess, Show, ShowStatus, Ticket, Till,
 };
 use crate::entry::box_office::buyer_names::checked_name;
+use crate::entry::box_office::external_ids::check_external_id;
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
-use crate::id::{CategoryId, ShowId, TicketId};
+use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::outcome::{Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
@@ -30,34 +33,61 @@ use crate::validate::{check_in_stock, check_loose};
 /// The items of each category.
 type Plan<'a> = BTreeMap<CategoryId, Vec<&'a IssueItem>>;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, issue: &Issue) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    issue: &StaffOrder,
+    tagged: &IssueFields,
+) -> Decided {
     let staff = caller.user()?;
     let show = entry.permitted_show(caller, issue.show, Permission::Issue)?;
-    let name = checked_name(&issue.name)?;
-    if issue.email.as_ref().is_some_and(|address| !email::is_plausible(address)) {
-        return Err(Refusal::Invalid { field: Field::Email }.into());
-    }
+    let name = checked_buyer(&issue.name, issue.email.as_deref(), tagged)?;
     check_items(&issue.items)?;
     check_open(entry, issue.show, &show)?;
     let plan = plan(entry, issue, &show)?;
+    let is_free = issue.method == Some(IssueMethod::Complimentary);
+    let mut price_names = Vec::new();
     for (category, items) in &plan {
-        check_prices(entry, *category, items, &show)?;
+        price_names.extend(checked_prices(entry, *category, items, &show, is_free)?);
     }
 
-    let mut picks = picks(entry, &plan)?;
-    if issue.method == IssueMethod::Complimentary {
+    let mut picks = picks(entry, &plan, &price_names)?;
+    if is_free {
         picks.iter_mut().for_each(|pick| pick.price_minor = 0);
     }
+    let organiser = picks[0].ticket.seller;
     let buyer = entry.create_guest(issue.email.as_deref().unwrap_or_default())?;
-    let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
-    let Reply::Order { order: id, .. } = entry.lock(buyer, picks, ttl_ms)? else { unreachable!("a lock is an order") };
-    let mut order = entry.order_required(id)?;
-    order.issued = Some(Issued { method: issue.method, staff });
+    let hold = issue.method.is_none().then_some(());
+    let fields = OrderFields { hold, external_id: tagged.external_id.clone(), ..OrderFields::default() };
+    let id = entry.lock_tagged(buyer, picks, entry.state.meta.policy.lock_ttl_ms, fields)?;
+    if let Some(external_id) = &tagged.external_id {
+        entry.index_external_id((organiser, id), None, external_id)?;
+    }
     entry.set_buyer_name(buyer, id, &name)?;
+    let order = entry.order_required(id)?;
+    match issue.method {
+        Some(method) => complete(entry, id, order, Issued { method, staff }),
+        None => Ok(Reply::Order { order: id, version: order.version }),
+    }
+}
+
+/// Checks what staff say about a buyer, and returns the name as it is stored.
+pub(super) fn checked_buyer(name: &str, address: Option<&str>, tagged: &IssueFields) -> Result<String, Refusal> {
+    let name = checked_name(name)?;
+    if address.is_some_and(|address| !email::is_plausible(address)) {
+        return Err(Refusal::Invalid { field: Field::Email });
+    }
+    check_external_id(tagged.external_id.as_deref())?;
+    Ok(name)
+}
+
+/// Sells the tickets of an order, and counts its money in the till of the member of staff.
+pub(super) fn complete<S: Write>(entry: &mut Entry<S>, id: OrderId, mut order: Order, issued: Issued) -> Decided {
+    order.issued = Some(issued);
     entry.complete_order(id, &mut order)?;
     let taken =
         Till { orders: 1, tickets: order.lines.len() as u64, taken_minor: order.total_minor(), repaid_minor: 0 };
-    entry.count_in_till(&order, staff, taken)?;
+    entry.count_in_till(&order, issued.staff, taken)?;
     Ok(Reply::Order { order: id, version: order.version })
 }
 
@@ -82,7 +112,16 @@ fn check_items(items: &[IssueItem]) -> Result<(), Refusal> {
     Ok(())
 }
 
+/// Checks that staff can take new tickets of a show.
 pub(super) fn check_open<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
+    check_published(entry, id, show)?;
+    if entry.state.outbox_waiting() >= entry.state.meta.policy.outbox_events_hard_max {
+        return Err(Refusal::OutboxFull.into());
+    }
+    Ok(())
+}
+
+pub(super) fn check_published<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show) -> Result<(), Stop> {
     let organiser = show.organiser.ok_or(Refusal::ShowNotFound)?;
     let closed = match show.status {
         ShowStatus::Draft => Some(Closed::Draft),
@@ -90,17 +129,11 @@ pub(super) fn check_open<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show
         ShowStatus::Published if show.suspended => Some(Closed::Suspended),
         ShowStatus::Published => (!entry.user_required(organiser)?.in_good_standing()).then_some(Closed::Organiser),
     };
-    if let Some(reason) = closed {
-        return Err(Refusal::NotOnSale { show: id, reason }.into());
-    }
-    if entry.state.outbox_waiting() >= entry.state.meta.policy.outbox_events_hard_max {
-        return Err(Refusal::OutboxFull.into());
-    }
-    Ok(())
+    closed.map_or(Ok(()), |reason| Err(Refusal::NotOnSale { show: id, reason }.into()))
 }
 
 /// Finds the category of each item, and checks the stock.
-fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a Issue, show: &Show) -> Result<Plan<'a>, Stop> {
+fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a StaffOrder, show: &Show) -> Result<Plan<'a>, Stop> {
     let unplaced = issue.items.iter().filter(|item| item.stock == IssueStock::Best(None)).count() as u32;
     let best = if unplaced > 0 { Some(best_category(entry, show, unplaced)?) } else { None };
     let mut plan = Plan::new();
@@ -161,39 +194,54 @@ pub(super) fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: Ticke
     Err(refusal.into())
 }
 
-/// Checks that a category offers the prices of its items now, and that they are those which the member of staff saw.
-fn check_prices<S: Write>(entry: &mut Entry<S>, id: CategoryId, items: &[&IssueItem], show: &Show) -> Result<(), Stop> {
-    let category = entry.category_required(id)?;
-    for item in items {
-        let price_minor = category.price_of(item.price_name.as_deref());
+/// Returns the name of each item's price. The category must offer them now, at the amounts that the member of staff saw.
+fn checked_prices<S: Write>(
+    entry: &mut Entry<S>,
+    id: CategoryId,
+    items: &[&IssueItem],
+    show: &Show,
+    is_free: bool,
+) -> Result<Vec<Option<String>>, Stop> {
+    // Prices that are named use a limit before the current price does.
+    let mut names: Vec<_> = items.iter().map(|item| item.price_name.clone()).collect();
+    for (at, item) in items.iter().enumerate() {
+        let seen_minor = item.price_seen.and_then(|seen| seen.to_minor(show.currency).ok());
+        let name = entry.price_name(id, (item.price_name.as_deref(), seen_minor), &names)?;
+        let price_minor = entry.category_required(id)?.price_of(name.as_deref());
         let price_minor = price_minor.ok_or(Refusal::Invalid { field: Field::PriceName })?;
         if item.price_seen.is_some_and(|seen| seen.compared_with(price_minor, show.currency).is_ne()) {
             return Err(Refusal::CounterPriceChanged { price_minor, currency: show.currency }.into());
         }
+        if !is_free {
+            names[at] = name;
+        }
     }
-    let names: Vec<_> = items.iter().map(|item| item.price_name.as_deref()).collect();
-    entry.check_prices(id, &names, PriceAccess::Staff { now_ms: entry.now_ms() }, None)
+    entry.check_prices(id, &names, PriceAccess::Staff { now_ms: entry.now_ms() }, None)?;
+    Ok(names)
 }
 
-/// Returns the tickets of a checked plan, free and on sale.
-fn picks<S: Write>(entry: &mut Entry<S>, plan: &Plan) -> Result<Vec<Pick>, Stop> {
+/// Returns the tickets of a checked plan, free and on sale. `price_names` has one name for each of its items.
+fn picks<S: Write>(entry: &mut Entry<S>, plan: &Plan, price_names: &[Option<String>]) -> Result<Vec<Pick>, Stop> {
     let mut picks = Vec::new();
     for (category, items) in plan {
         let seats = items.iter().filter_map(|item| seat_of(item)).map(|id| Ok((id, released(entry, id)?)));
         let seats = seats.collect::<Result<Vec<_>, StoreError>>()?;
         let tickets = if seats.is_empty() { entry.tickets_for(*category, items.len() as u32)? } else { seats };
-        for ((id, ticket), item) in tickets.into_iter().zip(items) {
-            picks.push(entry.pick(id, ticket, item.price_name.as_deref())?);
+        for (id, ticket) in tickets {
+            picks.push(entry.pick(id, ticket, price_names[picks.len()].as_deref())?);
         }
     }
     Ok(picks)
 }
 
-/// Returns a seat, after putting it on sale if it was kept back.
-fn released<S: Write>(entry: &mut Entry<S>, id: TicketId) -> Result<Ticket, StoreError> {
+/// Returns a seat that the caller locks or sells. If it was kept back, it is on sale now, but only for this order.
+pub(super) fn released<S: Write>(entry: &mut Entry<S>, id: TicketId) -> Result<Ticket, StoreError> {
     let mut ticket = entry.ticket_required(id)?;
     if ticket.withdrawn {
-        entry.change_ticket(id, &mut ticket, None, |ticket| (ticket.withdrawn, ticket.refunded) = (false, None))?;
+        entry.change_ticket(id, &mut ticket, None, |ticket| {
+            (ticket.withdrawn, ticket.withdraw_at_release) = (false, true);
+            ticket.refunded = None;
+        })?;
     }
     Ok(ticket)
 }

@@ -1,11 +1,13 @@
 //! The commands by which an organiser's staff issue tickets and help buyers, and the buyer's name.
 
+pub(crate) mod confirm_hold;
 pub(super) mod correct_buyer_email;
 pub(super) mod exchange_tickets;
 pub(super) mod issue_tickets;
 pub(super) mod record_repaid;
 pub(super) mod record_unpaid;
 pub(super) mod refund_show_order;
+pub(crate) mod release_hold;
 pub(super) mod relist_refunded;
 pub(super) mod resend_order;
 pub(super) mod set_buyer_name;

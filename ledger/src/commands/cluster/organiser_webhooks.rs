@@ -3,9 +3,10 @@
 //!
 //! - URL and secret follow the rules of an operator's webhook. A change enables a disabled webhook.
 //! - Only events about tickets, orders, refunds, shows and categories can be chosen.
+//! - All organisers share a limit, so since version 9 an account that may not sell, such as a guest's, adds none.
 //! - Another organiser's webhook, or an operator's, counts as not found. Operators see and remove all webhooks.
 //!
-//! Story: "organisers have webhooks of their own".
+//! Stories: "organisers have webhooks of their own", "only sellers add webhooks".
 
 use super::put_webhook::{Put, check, write};
 use super::remove_webhook::remove_rows;
@@ -17,6 +18,7 @@ use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::query;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn put<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: Option<WebhookId>, put: &Put) -> Decided {
     let organiser = entry.workplace(caller, Permission::Shows)?;
@@ -28,6 +30,9 @@ pub(crate) fn put<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: Option<We
     if let Some(id) = id {
         let before = Webhook { disabled: None, ..own(entry, organiser, id)? };
         return write(entry, Some((id, before)), Some(organiser), put);
+    }
+    if entry.has(Feature::SellersWebhooks) && !entry.user_required(organiser)?.roles.seller {
+        return Err(Refusal::Forbidden.into());
     }
     let owners: Vec<_> = query::webhooks(entry.state)?.into_iter().filter_map(|(_, it)| it.organiser).collect();
     let own = owners.iter().filter(|owner| **owner == organiser).count();

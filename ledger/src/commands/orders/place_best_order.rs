@@ -5,6 +5,7 @@
 //! - The first preferred category that seats the whole party within its price is taken. A party is never split; the
 //!   refusal names the largest that fits. `best_available.rs` chooses the seats.
 //! - Several parties of one show become one order, all or none. Each gets a category of its own.
+//! - Since version 9, tickets without the name of a price get the current one. `current_price.rs` chooses it.
 //! - A named price must be within its period and its limit, and needs its code. Before the show's sale starts, only
 //!   prices with a code and a start of their own can be locked.
 //! - Expired locks of other buyers count as live until the sweep has ended them.
@@ -12,9 +13,9 @@
 //! - An active waiting room requires a pass once the sale has started.
 //!
 //! Stories: "a party gets the best adjacent seats", "standing tickets are counted", "a buyer has a limit", "prices have
-//! periods limits and codes".
+//! periods limits and codes", "an order gets the current price".
 
-use crate::best_available::{check_quantity, choose_category, price_names};
+use crate::best_available::{check_quantity, choose_category};
 use crate::command::Party;
 use crate::entities::PriceAccess;
 use crate::entry::{Caller, Decided, Entry};
@@ -41,13 +42,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, parties: &[Pa
     ids.iter().try_for_each(|id| entry.category_required(*id).map(drop))?;
     let categories: Vec<_> =
         ids.into_iter().filter_map(|id| Some((id, entry.cached.categories.peek(*id.as_bytes())?))).collect();
-    let mut chosen: Vec<(CategoryId, Vec<Option<&str>>)> = Vec::with_capacity(parties.len());
+    let mut chosen: Vec<(CategoryId, Vec<Option<String>>)> = Vec::with_capacity(parties.len());
     for party in parties {
-        let category = choose_category(party, currency, &categories, access)?;
+        let (category, names) = choose_category(party, currency, &categories, access, entry.state.meta.version)?;
         if chosen.iter().any(|(other, _)| *other == category) {
             return Err(invalid.into());
         }
-        chosen.push((category, price_names(party).collect()));
+        chosen.push((category, names));
     }
     if early.is_some() {
         chosen.iter().try_for_each(|(id, names)| entry.check_prices(*id, names, access, early.as_ref()))?;

@@ -6,18 +6,22 @@
 //!   price.
 //! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
 //!   rejects new locks while the outbox is full.
-//! - A seat of an organised show takes its category's price, standard or named. The show must be on sale, and its
-//!   limit for each buyer applies. Its waiting room requires a pass. Standing tickets cannot be named.
+//! - A seat of an organised show takes a price of its category. Since version 9 that is the current one, unless the buyer
+//!   names another or its amount.
+//! - The show must be on sale, and its limit for each buyer applies. Its waiting room requires a pass. Standing tickets
+//!   cannot be named.
 //! - Named prices have the rules that `place_best_order.rs` lists.
 //!
 //! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
 //! "seller cannot buy own ticket", "cool down after expiries", "the next in line is offered the ticket".
 
+use std::collections::BTreeMap;
+
 use crate::command::{Seen, Wanted, WantedSeat};
 use crate::entities::{Holding, PriceAccess, Ticket};
 use crate::entry::orders::locks::{Pick, count_by_show};
 use crate::entry::{Caller, Decided, Entry, Stop};
-use crate::id::{OrderId, TicketId, UserId};
+use crate::id::{CategoryId, OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::lineage::is_before_restore;
 use crate::meta::Meta;
@@ -37,8 +41,8 @@ pub(crate) fn run<S: Write>(
     check_list(&wanted)?;
     let mut picks = Vec::with_capacity(wanted.len());
     let mut seller_checked = None;
-    let names: Vec<Option<&str>> = wanted.iter().map(|(_, price_name)| *price_name).collect();
-    for (wanted, price_name) in wanted {
+    let mut names = named_prices(entry, seats)?;
+    for (wanted, named) in wanted {
         let id = wanted.ticket;
         let ticket = entry.ticket_seen(id)?.ok_or(Refusal::TicketNotFound { ticket: id })?;
         if ticket.is_standing() {
@@ -48,8 +52,16 @@ pub(crate) fn run<S: Write>(
         entry.check_not_suspended(ticket.show)?;
         check_lockable(entry, user, id, &ticket, &mut seller_checked)?;
         entry.check_listing(user, id, &ticket)?;
-        let ticket = checked_in_show(entry, user, (wanted, price_name), code, ticket)?;
-        let pick = entry.pick(id, ticket, price_name)?;
+        let mut price_name = named.map(String::from);
+        if let Some(allocation) = ticket.stock_allocation().filter(|_| named.is_none()) {
+            let earlier = names.entry(allocation.category).or_default();
+            let amount_minor =
+                if let Seen::Price(price) = wanted.seen { price.to_minor(ticket.currency).ok() } else { None };
+            price_name = entry.price_name(allocation.category, (named, amount_minor), earlier)?;
+            earlier.push(price_name.clone());
+        }
+        let ticket = checked_in_show(entry, user, (wanted, &price_name), code, ticket)?;
+        let pick = entry.pick(id, ticket, price_name.as_deref())?;
         check_seen(&entry.state.meta, wanted, &pick)?;
         picks.push(pick);
     }
@@ -57,13 +69,27 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::CurrenciesDiffer.into());
     }
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
-    entry.check_picks(&picks, &names, access)?;
+    names.iter().try_for_each(|(category, names)| entry.check_prices(*category, names, access, None))?;
     for (show, quantity) in count_by_show(picks.iter().map(|pick| &pick.ticket)) {
         entry.check_buyer(show, user, quantity)?;
     }
     entry.check_limits(user, picks.len() as u32)?;
     let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
     Ok(entry.lock(user, picks, ttl_ms)?)
+}
+
+/// Returns the prices that the seats name, by category. They use a limit before the current price does.
+fn named_prices<S: Write>(
+    entry: &Entry<S>,
+    seats: &[WantedSeat],
+) -> Result<BTreeMap<CategoryId, Vec<Option<String>>>, Stop> {
+    let mut names: BTreeMap<CategoryId, Vec<Option<String>>> = BTreeMap::new();
+    for seat in seats.iter().filter(|seat| seat.price_name.is_some()) {
+        if let Some(allocation) = entry.ticket(seat.wanted.ticket)?.and_then(|ticket| ticket.stock_allocation()) {
+            names.entry(allocation.category).or_default().push(seat.price_name.clone());
+        }
+    }
+    Ok(names)
 }
 
 /// Checks that the show of a category's seat sells it now, at this price.
@@ -73,7 +99,7 @@ pub(crate) fn run<S: Write>(
 fn checked_in_show<S: Write>(
     entry: &mut Entry<S>,
     user: UserId,
-    (wanted, price_name): (&Wanted, Option<&str>),
+    (wanted, price_name): (&Wanted, &Option<String>),
     code: Option<&str>,
     mut ticket: Ticket,
 ) -> Result<Ticket, Stop> {
@@ -87,7 +113,7 @@ fn checked_in_show<S: Write>(
     }
     // This comes before the check of the amount, whose refusal would reveal a hidden price.
     let access = PriceAccess::Buyer { now_ms: entry.now_ms(), code };
-    entry.check_prices(allocation.category, &[price_name], access, early.as_ref())?;
+    entry.check_prices(allocation.category, std::slice::from_ref(price_name), access, early.as_ref())?;
     let category = entry.category_required(allocation.category)?;
     let price_minor = category.price_minor;
     if category.is_promised() {

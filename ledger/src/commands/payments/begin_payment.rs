@@ -1,14 +1,17 @@
-//! `BeginPayment`: begins an attempt to pay. From then on the order waits for the bank. By the order's buyer.
+//! `BeginPayment` and `BeginTaggedPayment`: begin an attempt to pay. From then on the order waits for the bank. By the
+//! order's buyer.
 //!
 //! - The first payment of an order extends its lock once, to now plus the grace, if that is later. So a slow bank does
 //!   not cost the buyer the seat.
 //! - An order has one payment at a time. A repeated command returns the payment that has begun or is complete.
 //! - After a decline, another attempt may follow while the lock lives, as often as the policy allows.
 //! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is rejected once.
+//! - The return URL is erased with the token. The proposer checks its origin, because a node's flags may allow one.
 //!
-//! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs".
+//! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs",
+//! "a payment has a return url".
 
-use crate::entities::{Order, OrderStatus, Payment};
+use crate::entities::{Order, OrderStatus, Payment, is_return_url};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::{OrderId, PaymentId};
@@ -18,9 +21,18 @@ use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::check_provider_text;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, token: &str) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    id: OrderId,
+    token: &str,
+    return_url: Option<&str>,
+) -> Decided {
     let user = caller.user()?;
     check_provider_text(token, Field::Token)?;
+    if return_url.is_some_and(|url| !is_return_url(url)) {
+        return Err(Refusal::Invalid { field: Field::Url }.into());
+    }
     let mut order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
     if order.user != user {
         return Err(Refusal::NotOwner.into());
@@ -48,11 +60,17 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     entry.check_has_email(user)?;
     entry.check_as_seen(id, &mut order)?;
     entry.keep_proven_session(caller)?;
-    let payment = begin(entry, id, &mut order, token)?;
+    let payment = begin(entry, id, &mut order, token, return_url)?;
     Ok(Reply::Payment { payment, order: id })
 }
 
-fn begin<S: Write>(entry: &mut Entry<S>, id: OrderId, order: &mut Order, token: &str) -> Result<PaymentId, StoreError> {
+fn begin<S: Write>(
+    entry: &mut Entry<S>,
+    id: OrderId,
+    order: &mut Order,
+    token: &str,
+    return_url: Option<&str>,
+) -> Result<PaymentId, StoreError> {
     let payment_id = PaymentId(entry.mint());
     let created_ms = entry.now_ms();
     let grace_until_ms = created_ms + entry.state.meta.policy.payment_grace_ms;
@@ -71,7 +89,9 @@ fn begin<S: Write>(entry: &mut Entry<S>, id: OrderId, order: &mut Order, token: 
             amount_minor += entry.ticket_required(line.ticket)?.price_minor;
         }
     }
-    let payment = Payment { amount_minor, token: Some(token.to_string()), ..Payment::requested(id, order, created_ms) };
+    let mut payment =
+        Payment { amount_minor, token: Some(token.to_string()), ..Payment::requested(id, order, created_ms) };
+    payment.tagged.return_url = return_url.map(String::from);
     entry.create_payment(payment_id, payment)?;
     Ok(payment_id)
 }

@@ -40,7 +40,7 @@ pub(crate) fn run<S: Write>(
         entry.reclaim_user(order.user)?;
         let order = entry.order_required(id)?;
         let mut last = None;
-        for payment in &order.payments {
+        for payment in order.attempts() {
             let row: Payment = entry.state.row_required(Table::Payments, payment.as_bytes())?;
             if row.intent_id.as_deref() == Some(intent_id) {
                 return Ok(Reply::Payment { payment: *payment, order: id });

@@ -1,8 +1,9 @@
 //! `MarkSent`: records that a seller has sent their tickets of an order. An operator does so for all its sellers.
 //!
 //! After the deadline it is too late, unless payouts are paused or an operator has withdrawn the buyer's claim.
+//! A ticket that is sent again to a corrected address has no deadline, and keeps the time of its first sending.
 //!
-//! Story: "a seller sends a ticket or refunds it".
+//! Stories: "a seller sends a ticket or refunds it", "a seller learns of a corrected address".
 
 use crate::entities::{DeliveryStage, Permission};
 use crate::entry::{Caller, Decided, Entry, settle, unchanged};
@@ -19,9 +20,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
         return Err(seller.err().unwrap_or(Refusal::NotOwner).into());
     }
     let (at_ms, is_paused, mut sent) = (entry.now_ms(), entry.state.payout_control()?.policy.paused, Vec::new());
-    for delivery in order.awaited_deliveries().filter(|it| own.contains(it)) {
+    for delivery in order.open_deliveries().filter(|it| own.contains(it)) {
         let is_in_time = at_ms < delivery.deadline_ms || is_paused || delivery.stage == DeliveryStage::Missed;
-        if is_in_time && entry.state.refundable(id, delivery.ticket)? > 0 {
+        if delivery.sent_ms().is_some() || is_in_time && entry.state.refundable(id, delivery.ticket)? > 0 {
             sent.push(*delivery);
         }
     }
@@ -29,7 +30,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
         let is_repeated = own.iter().any(|it| it.sent_ms().is_some());
         return if is_repeated { unchanged() } else { Err(PayoutRefusal::DeliveryMissed.into()) };
     }
-    entry.change_deliveries(id, &sent, |it| it.stage = DeliveryStage::Sent { at_ms })?;
+    entry.change_deliveries(id, &sent, |it| it.stage = DeliveryStage::Sent { at_ms: it.sent_ms().unwrap_or(at_ms) })?;
     entry.notify(order.user, News::DeliverySent(id))?;
     Ok(Reply::Order { order: id, version: entry.order_required(id)?.version })
 }

@@ -69,13 +69,13 @@ pub(crate) fn run<S: Write>(
     let (mut others, mut kept) = (Vec::new(), Vec::new());
     for (other_id, other) in entry.other_dates(id, &show, all_dates)? {
         let mut target = OtherDate::new(&show, &other);
-        let date = match entry.has(Feature::DateChanges) {
+        let date = match entry.has(Feature::DateChanges) && tagged.overwrites.is_none() {
             true => target.details(&own.date),
             false => copied_details(&show, &own.date, &other),
         };
         let tax_rate = tagged.tax_rate.map(|rate| target.value(&show.tax_rate(), &rate, &other.tax_rate()));
         let tax_rate = tax_rate.filter(|rate| *rate != other.tax_rate());
-        let tagged = ChangeFields { tax_rate, is_correction: tagged.is_correction, times_in_zone: None };
+        let tagged = ChangeFields { tax_rate, is_correction: tagged.is_correction, ..ChangeFields::default() };
         kept.extend(target.has_kept.then_some(other_id));
         let is_same = (&date.details, &date.extras) == (&other.details, &other.extras) && tax_rate.is_none();
         if is_same && date.production.is_none_or(|wanted| Some(wanted) == other.production()) {

@@ -3,9 +3,10 @@
 //! - Since version 8, a field is copied only if it has changed, and only to dates that had the same old value. Times
 //!   are compared by their distance to the start. The place is copied only to dates at the same venue.
 //! - A new named price is added to every date that lacks its name.
-//! - At version 7, they get the state of the changed date.
+//! - At version 7, and for a change that `overwrites`, they get the state of the changed date.
 //!
-//! Stories: "other dates get only the change", "all coming dates change or none".
+//! Stories: "other dates get only the change", "all coming dates change or none", "a change overwrites
+//! all dates".
 
 use crate::command::{DateDetails, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};

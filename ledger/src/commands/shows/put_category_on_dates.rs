@@ -3,15 +3,16 @@
 //!
 //! - The category of another date is the one with the same name before the change, or else after it. A date without
 //!   one gets a new category only if the named show does.
-//! - `other_dates.rs` has what they get. At version 7 that is the whole category, but the capacity only if it changes.
+//! - `other_dates.rs` has what they get. At version 7, and for a change that `overwrites`, that is the whole category,
+//!   but the capacity only if it changes.
 //!
 //! Story: "all coming dates change or none".
 
 use super::create_show::own_show;
 use super::other_dates::OtherDate;
 use super::put_category::{CategoryPut, check, write};
-use crate::command::PricedCategory;
-use crate::entities::Shift;
+use crate::command::{Dates, PricedCategory};
+use crate::entities::{Category, Shift};
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{CategoryId, ShowId};
@@ -25,22 +26,25 @@ pub(crate) fn run<S: Write>(
     show_id: ShowId,
     id: Option<CategoryId>,
     priced: &PricedCategory,
-    all_dates: bool,
+    dates: Dates,
 ) -> Decided {
     let show = own_show(entry, caller, show_id)?;
     let own = check(entry, caller, show_id, id, &priced.new, Some(priced))?;
     let old = id.map(|id| entry.category_required(id).cloned()).transpose()?;
     let keeps_capacity = old.as_ref().is_some_and(|old| old.capacity() == priced.new.capacity);
     let (mut puts, mut kept) = (Vec::new(), Vec::new());
-    for (other_id, other) in entry.other_dates(show_id, &show, all_dates)? {
+    for (other_id, other) in entry.other_dates(show_id, &show, dates != Dates::One)? {
         let by_old_name = old.as_ref().map(|old| entry.category_named(&other, &old.name)).transpose()?.flatten();
         let namesake = by_old_name.or(entry.category_named(&other, &priced.new.name)?);
         let theirs = namesake.map(|id| entry.category_required(id).cloned()).transpose()?;
         let mut target = OtherDate::new(&show, &other);
         let copy = match (&old, &own, theirs) {
             (Some(_), _, None) => None,
-            (.., theirs) if !entry.has(Feature::DateChanges) => {
+            (.., theirs) if !entry.has(Feature::DateChanges) || dates == Dates::Overwritten => {
                 let mut copy = priced.clone().moved(show.shifts_to(&other).0, Shift::default());
+                if let Some(theirs) = theirs.as_ref().filter(|_| dates == Dates::Overwritten) {
+                    keep_meanings(&mut copy, theirs);
+                }
                 copy.new.capacity = theirs.filter(|_| keeps_capacity).map_or(copy.new.capacity, |it| it.capacity());
                 Some(copy)
             }
@@ -62,4 +66,13 @@ pub(crate) fn run<S: Write>(
     let reply = write(entry, own)?;
     puts.into_iter().try_for_each(|put| write(entry, put).map(drop))?;
     Ok(reply.with_kept(kept))
+}
+
+/// Lets the prices of an overwritten category keep their tagged fields, which version 7 did not have.
+fn keep_meanings(copy: &mut PricedCategory, own: &Category) {
+    for ((name, _), terms) in copy.new.prices.iter().zip(&mut copy.terms) {
+        if let Some(price) = own.named_price(terms.previous_name.as_deref().unwrap_or(name)) {
+            terms.rules.tagged = price.rules.tagged.clone();
+        }
+    }
 }

@@ -101,6 +101,7 @@ fn method_of(order: &Order) -> BookingMethod {
     match order.issued.map(|issued| issued.method) {
         Some(IssueMethod::Cash) => BookingMethod::Cash,
         Some(IssueMethod::Terminal) => BookingMethod::Terminal,
+        Some(IssueMethod::External) => BookingMethod::External,
         Some(IssueMethod::Invoice) => BookingMethod::Invoice,
         Some(IssueMethod::Complimentary) => BookingMethod::Complimentary,
         None if order.payments.is_empty() => BookingMethod::Free,

@@ -2,6 +2,7 @@
 
 pub(crate) mod buyer_names;
 mod exchanges;
+pub(crate) mod external_ids;
 mod relisting;
 pub(crate) mod tills;
 

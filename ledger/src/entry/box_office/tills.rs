@@ -40,7 +40,7 @@ impl<S: Write> Entry<'_, S> {
     /// Takes money that never arrived out of the till in which its order was issued.
     pub fn remove_from_till(&mut self, order: &Order, amount_minor: u64) -> Result<(), StoreError> {
         let (Some(issued), Some(show)) = (order.issued, order.till_show()) else { return Ok(()) };
-        let key = till_key(show, order.created_ms, issued.staff, issued.method);
+        let key = till_key(show, order.issued_ms(), issued.staff, issued.method);
         let till: Till = self.state.row_required(Table::Tills, &key)?;
         self.state.put(Table::Tills, &key, &Till { taken_minor: till.taken_minor - amount_minor, ..till })
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Fence, Holding, Order, OrderLine, OrderStatus, PlaceStatus, PriceId, Ticket};
+use crate::entities::{Fence, Holding, Order, OrderFields, OrderLine, OrderStatus, PlaceStatus, PriceId, Ticket};
 use crate::entry::shows::why_closed;
 use crate::entry::{Decided, Entry, Stop};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
@@ -97,7 +97,7 @@ impl<S: Write> Entry<'_, S> {
         &mut self,
         user: UserId,
         show: ShowId,
-        parties: &[(CategoryId, Vec<Option<&str>>)],
+        parties: &[(CategoryId, Vec<Option<String>>)],
         ttl_ms: u64,
     ) -> Decided {
         let quantity = parties.iter().map(|(_, prices)| prices.len() as u32).sum();
@@ -106,7 +106,7 @@ impl<S: Write> Entry<'_, S> {
         let mut picks = Vec::new();
         for (category, prices) in parties {
             for ((id, ticket), name) in self.tickets_for(*category, prices.len() as u32)?.into_iter().zip(prices) {
-                picks.push(self.pick(id, ticket, *name)?);
+                picks.push(self.pick(id, ticket, name.as_deref())?);
             }
         }
         Ok(self.lock(user, picks, ttl_ms)?)
@@ -114,6 +114,18 @@ impl<S: Write> Entry<'_, S> {
 
     /// Creates an order that holds these tickets for `ttl_ms`. The caller has made all checks.
     pub fn lock(&mut self, user: UserId, picks: Vec<Pick>, ttl_ms: u64) -> Result<Reply, StoreError> {
+        let order = self.lock_tagged(user, picks, ttl_ms, OrderFields::default())?;
+        Ok(Reply::Order { order, version: 0 })
+    }
+
+    /// Like [`Entry::lock`], for an order that has tagged fields from its first event on.
+    pub fn lock_tagged(
+        &mut self,
+        user: UserId,
+        picks: Vec<Pick>,
+        ttl_ms: u64,
+        tagged: OrderFields,
+    ) -> Result<OrderId, StoreError> {
         let fence = Fence { index: self.state.meta.index, ordinal: self.next_ordinal() };
         let id = OrderId(self.mint());
         let shows = count_by_show(picks.iter().map(|pick| &pick.ticket));
@@ -148,7 +160,7 @@ impl<S: Write> Entry<'_, S> {
             relist: Vec::new(),
             price_ids: picks.iter().map(|pick| pick.price_id).collect(),
             terms,
-            tagged: Default::default(),
+            tagged,
         };
         self.create_order(id, order)?;
         for Pick { id: ticket, ticket: mut row, title, price_minor, price_id } in picks {
@@ -162,6 +174,6 @@ impl<S: Write> Entry<'_, S> {
                 row.allocate(Some(user), &title, price_minor);
             })?;
         }
-        Ok(Reply::Order { order: id, version: 0 })
+        Ok(id)
     }
 }

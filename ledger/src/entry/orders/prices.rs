@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::locks::Pick;
 use crate::entities::{CategoryPrice, Order, PriceAccess, PriceId, Ticket};
 use crate::entry::{Entry, Stop};
 use crate::id::{CategoryId, ShowId, UserId};
 use crate::outcome::{Closed, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Checks like [`check_on_sale`](Entry::check_on_sale), but lets a buyer with a code pass before the sale starts.
@@ -35,15 +35,15 @@ impl<S: Write> Entry<'_, S> {
     pub fn check_prices(
         &mut self,
         id: CategoryId,
-        names: &[Option<&str>],
+        names: &[Option<String>],
         access: PriceAccess,
         early: Option<&Refusal>,
     ) -> Result<(), Stop> {
         // Prices need no index of runs, and indexing at another moment would change what is stored.
         let category = self.cached.categories.required(self.state, *id.as_bytes())?;
         category.check_prices(names, access).map_err(Refusal::from)?;
-        let is_presale = |name: &Option<&str>| {
-            name.and_then(|name| category.named_price(name)).is_some_and(CategoryPrice::is_presale)
+        let is_presale = |name: &Option<String>| {
+            name.as_deref().and_then(|name| category.named_price(name)).is_some_and(CategoryPrice::is_presale)
         };
         match early {
             Some(refusal) if !names.iter().all(is_presale) => Err(refusal.clone().into()),
@@ -51,15 +51,19 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    /// Checks the prices of the tickets of one order. `names` has the price name of each pick.
-    pub fn check_picks(&mut self, picks: &[Pick], names: &[Option<&str>], access: PriceAccess) -> Result<(), Stop> {
-        let mut by_category: BTreeMap<CategoryId, Vec<Option<&str>>> = BTreeMap::new();
-        for (pick, name) in picks.iter().zip(names) {
-            if let Some(allocation) = pick.ticket.stock_allocation() {
-                by_category.entry(allocation.category).or_default().push(*name);
-            }
+    /// Returns the name of the price of an order's next ticket in a category: the one that it has `named`, or else the
+    /// current one. `earlier` has the names of the order's other tickets in the category.
+    pub fn price_name(
+        &mut self,
+        id: CategoryId,
+        (named, amount_minor): (Option<&str>, Option<u64>),
+        earlier: &[Option<String>],
+    ) -> Result<Option<String>, StoreError> {
+        if named.is_some() || !self.has(Feature::CurrentPrices) {
+            return Ok(named.map(String::from));
         }
-        by_category.iter().try_for_each(|(id, names)| self.check_prices(*id, names, access, None))
+        let now_ms = self.now_ms();
+        Ok(self.cached.categories.required(self.state, *id.as_bytes())?.current_price(now_ms, amount_minor, earlier))
     }
 
     /// Returns whether the limits of an expired order's prices allow its sale. `tickets` has one ticket for each line.
@@ -67,7 +71,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn limits_allow(&mut self, order: &Order, tickets: &[Ticket]) -> Result<bool, StoreError> {
         let mut wanted: BTreeMap<(CategoryId, PriceId), u32> = BTreeMap::new();
         for (ticket, price) in tickets.iter().zip(&order.price_ids) {
-            if let Some((allocation, price)) = ticket.stock_allocation().zip(*price) {
+            if let Some((allocation, price)) = ticket.allocation.zip(*price) {
                 *wanted.entry((allocation.category, price)).or_default() += 1;
             }
         }

@@ -11,10 +11,11 @@ use crate::planted::{Bug, at_work};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn index_rows(id: OrderId, order: &Order) -> IndexRows {
     let mut rows = IndexRows::new();
-    for delivery in order.awaited_deliveries() {
+    for delivery in order.open_deliveries() {
         rows.insert((Table::DeliveriesBySeller, keys::pair(delivery.seller.0, id.0).to_vec()));
         rows.extend(delivery.timer_ms().map(|ms| (Table::DeliveriesByTime, keys::deadline(ms, id.0).to_vec())));
     }
@@ -73,6 +74,28 @@ impl<S: Write> Entry<'_, S> {
         self.change_deliveries(order, &moved, |it| {
             (it.deadline_ms, it.stage) = (deadline_ms(it), DeliveryStage::Awaited)
         })
+    }
+
+    /// Tells the sellers who send a buyer's tickets that the address was corrected. A ticket that was sent is listed
+    /// for them again, unless its event has begun.
+    pub fn readdress_deliveries(&mut self, buyer: UserId) -> Result<(), StoreError> {
+        if !self.has(Feature::ReaddressedDeliveries) {
+            return Ok(());
+        }
+        for (id, order) in self.state.purchases(buyer)? {
+            let mut affected = Vec::new();
+            for delivery in order.kept_deliveries() {
+                let starts_ms = self.ticket_required(delivery.ticket)?.details.starts_ms;
+                affected.extend(starts_ms.is_none_or(|starts_ms| self.now_ms() < starts_ms).then_some(*delivery));
+            }
+            let mut sent = affected.clone();
+            sent.retain(|it| matches!(it.stage, DeliveryStage::Sent { .. }));
+            self.change_deliveries(id, &sent, |it| {
+                it.stage = it.sent_ms().map_or(it.stage, |sent_ms| DeliveryStage::Readdressed { sent_ms });
+            })?;
+            self.tell_senders(&affected, News::DeliveryReaddressed(id))?;
+        }
+        Ok(())
     }
 
     pub(super) fn remind_or_refund(&mut self, id: OrderId) -> Result<(), StoreError> {

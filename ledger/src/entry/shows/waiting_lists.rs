@@ -4,8 +4,9 @@
 //! and at least `offer_ttl_ms`. The sweep serves a bounded number of parties in each entry, and nobody else can buy in
 //! the category while one fits. A party whose order would be rejected loses its place.
 //!
-//! The party gets the lowest price that anybody could lock for all its tickets then, such as an advance price.
+//! The party gets the current prices, like any other. Below version 9, it gets one price for all its tickets.
 
+use crate::best_available::price_names;
 use crate::entities::{PriceAccess, Ticket, WaitingParty};
 use crate::entry::{Entry, settle};
 use crate::event::{EventType, More};
@@ -154,11 +155,15 @@ impl<S: Write> Entry<'_, S> {
     fn serve(&mut self, user: UserId, id: CategoryId) -> Result<(), StoreError> {
         self.reclaim_user(user)?;
         let (quantity, now_ms) = (self.remove_party(user, id)?, self.now_ms());
-        let with_free = !self.has(Feature::PriceMeanings);
+        let version = self.state.meta.version;
         let category = self.category_required(id)?;
-        let (show, name) =
-            (category.show, category.best_public_price(quantity, now_ms, with_free).map(|it| it.name.clone()));
-        let prices = vec![name.as_deref(); quantity as usize];
+        let show = category.show;
+        let prices = if Feature::CurrentPrices.enabled(version) {
+            price_names(category, quantity, &[], now_ms, version)
+        } else {
+            let price = category.price_for_whole_party(quantity, now_ms, !Feature::PriceMeanings.enabled(version));
+            vec![price.map(|price| price.name.clone()); quantity as usize]
+        };
         let ttl_ms = self.offer_ms(show)?;
         let access = PriceAccess::Buyer { now_ms, code: None };
         let checked = self.check_on_sale(show, user).and_then(|()| self.check_prices(id, &prices, access, None));

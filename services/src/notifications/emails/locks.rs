@@ -27,10 +27,10 @@ struct OriginView {
 }
 
 /// Returns the expiry time of the lock that an event creates, unless that has passed. The service may start long after
-/// the nodes.
+/// the nodes. The customer of a hold pays elsewhere, and gets no email about it.
 fn lock_end_ms(mailer: &Mailer, received: &Received) -> Option<u64> {
     let (EventType::OrderCreated, Body::Order(order)) = received.kind() else { return None };
-    Some(order.expires_at.ms).filter(|end_ms| *end_ms > mailer.api.now_s() * 1_000)
+    Some(order.expires_at.ms).filter(|end_ms| order.hold.is_none() && *end_ms > mailer.api.now_s() * 1_000)
 }
 
 /// Notifies a party from a waiting list immediately: the ledger has placed their order, and they may not be at the

@@ -37,6 +37,7 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
                     .await,
             )
         }
+        (EventType::OrderCancelled, _) if body.hold.is_some() => Ok(()),
         (EventType::OrderCancelled, Some(CancelReason::Expired)) => {
             mailer.tell_buyer(id, |order| expired(about, order.purchase(), is_restored)).await
         }

@@ -76,6 +76,7 @@ async fn delivery_of(
 ) -> Result<Option<EmailContent>, HandlerError> {
     let wanted = |deadline: Time, is_sent: bool| match kind {
         NewsKind::DeliverySent => is_sent,
+        NewsKind::DeliveryReaddressed => is_sent || deadline.ms > about.time_ms,
         NewsKind::DeliveryMissed => !is_sent && deadline.ms <= about.time_ms,
         _ => !is_sent && deadline.ms > about.time_ms,
     };
@@ -95,9 +96,20 @@ async fn delivery_of(
             let buyer =
                 found(mailer.api.get::<ContactView>(&format!("/api/services/users/{}/contact", order.buyer)).await)?;
             let Some(address) = buyer.and_then(|buyer| buyer.email) else { return Ok(None) };
-            email(if kind == NewsKind::DeliveryAwaited { "Send your tickets" } else { "Reminder to send your tickets" })
-                .says(format!("Send these tickets to {address}, and then mark them as sent."))
+            let send = format!("Send these tickets to {address}, and then mark them as sent.");
+            if kind == NewsKind::DeliveryReaddressed {
+                email("The buyer's address was corrected")
+                    .says(send)
+                    .says("Send them also if you have sent them before.")
+            } else {
+                email(if kind == NewsKind::DeliveryAwaited {
+                    "Send your tickets"
+                } else {
+                    "Reminder to send your tickets"
+                })
+                .says(send)
                 .says(format!("You have until {deadline}. After that, the buyer is refunded."))
+            }
         }
     };
     Ok(Some(match reader == order.buyer {

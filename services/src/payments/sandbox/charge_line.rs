@@ -43,6 +43,8 @@ pub struct ChargeLine {
     pub money_back_at: Option<Instant>,
     /// The means of payment with which the charge was created.
     pub(super) token: Option<String>,
+    /// The page that its confirmation has named for the buyer's return.
+    pub(super) return_url: Option<String>,
     guest_email: Option<String>,
     capture_fails: bool,
     /// When the buyer completes the 3-D Secure challenge, and whether they succeeded; `None` with `Waits`: never.
@@ -67,6 +69,7 @@ impl ChargeLine {
             dispute: None,
             money_back_at: None,
             token: None,
+            return_url: None,
             guest_email: None,
             capture_fails: false,
             decision: None,

@@ -56,9 +56,10 @@ impl Sandbox {
     }
 
     /// Returns the page to which a buyer returns after the challenge, if it is known.
-    pub fn order_page(&self, intent_id: &str) -> Option<String> {
-        let order = self.book().get(intent_id)?.order_id()?;
-        self.site.as_ref().map(|site| format!("{site}/orders/{order}"))
+    pub fn return_url(&self, intent_id: &str) -> Option<String> {
+        let book = self.book();
+        let line = book.get(intent_id)?;
+        line.return_url.clone().or_else(|| Some(format!("{}/orders/{}", self.site.as_ref()?, line.order_id()?)))
     }
 
     /// Returns all charges, by intent id.
@@ -182,10 +183,11 @@ impl PaymentProvider for Sandbox {
         _key: &'a str,
         intent_id: &'a str,
         token: &'a str,
+        return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         async move {
             let Some(behaviour) = behaviour(token) else { return declined(MISSING) };
-            self.line(intent_id, |_| ());
+            self.line(intent_id, |line| line.return_url = return_url.map(String::from));
             if let Behaviour::PaysAfter(ms) = behaviour {
                 sleep(Duration::from_millis(ms)).await;
             }
@@ -285,7 +287,7 @@ mod tests {
         assert_ne!(id(&first), now(second.create_intent("o1:2:intent:key", &charge("tok_visa"))).unwrap());
         // Another process may capture what one has authorised.
         let id = id(&first);
-        now(first.authorize("o1:1:authorize", &id, "tok_visa")).unwrap();
+        now(first.authorize("o1:1:authorize", &id, "tok_visa", None)).unwrap();
         now(second.capture("o1:1:capture", &id)).unwrap();
         assert_eq!(second.charges()[0].standing, ChargeStatus::Captured);
     }
@@ -294,7 +296,7 @@ mod tests {
     fn a_capture_that_fails_leaves_the_money_held_for_the_second_try() {
         let sandbox = Sandbox::default();
         let id = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_captureFails"))).unwrap();
-        now(sandbox.authorize("o1:1:authorize:key", &id, "tok_captureFails")).unwrap();
+        now(sandbox.authorize("o1:1:authorize:key", &id, "tok_captureFails", None)).unwrap();
         for _ in 0..2 {
             assert!(now(sandbox.capture("o1:1:capture:key", &id)).is_err());
             assert_eq!(now(sandbox.inspect(&id)).unwrap().standing, ChargeStatus::Held);
@@ -307,7 +309,7 @@ mod tests {
     fn money_goes_back_in_parts_and_never_twice() {
         let sandbox = Sandbox::default();
         let id = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_visa"))).unwrap();
-        now(sandbox.authorize("o1:1:authorize:key", &id, "tok_visa")).unwrap();
+        now(sandbox.authorize("o1:1:authorize:key", &id, "tok_visa", None)).unwrap();
         now(sandbox.capture("o1:1:capture:key", &id)).unwrap();
         assert_eq!(sandbox.give_back(&id, Some(500)).map(|it| it.amount_minor), Ok(500));
         let part = now(sandbox.inspect(&id)).unwrap();
@@ -324,7 +326,7 @@ mod tests {
         let sandbox = Sandbox::default();
         for _ in 0..2 {
             let id = now(sandbox.create_intent("o1:1:intent:key", &charge("tok_visa"))).unwrap();
-            now(sandbox.authorize("o1:1:authorize", &id, "tok_visa")).unwrap();
+            now(sandbox.authorize("o1:1:authorize", &id, "tok_visa", None)).unwrap();
             now(sandbox.capture("o1:1:capture", &id)).unwrap();
         }
         let charges = sandbox.charges();

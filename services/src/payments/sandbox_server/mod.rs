@@ -14,6 +14,7 @@ mod connect;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use axum::extract::rejection::FormRejection;
 use axum::extract::{DefaultBodyLimit, Form, Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 
@@ -22,6 +23,7 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
+use holdfast_ledger::entities::is_return_url;
 use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -200,8 +202,10 @@ async fn challenge(State(sandbox): State<Arc<Sandbox>>, Path(id): Path<String>) 
     };
     let asks = "<p>Is it you who pays? No money moves.</p><form method=post><button name=answer value=yes>Yes, it is me</button> \
         <button name=answer value=no>No, it is not</button></form>";
-    let answered = match sandbox.order_page(&id) {
-        Some(url) => format!("<p>You have answered. <a href=\"{url}\">Back to your order</a></p>"),
+    let answered = match sandbox.return_url(&id) {
+        Some(url) => {
+            format!("<p>You have answered. <a href=\"{}\">Back to your order</a></p>", url.replace('&', "&amp;"))
+        }
         None => "<p>You have answered. Go back to your order.</p>".into(),
     };
     let rest = if intent.standing == ChargeStatus::Waits { asks } else { &answered };
@@ -219,7 +223,7 @@ async fn decide(
     Form(form): Form<Fields>,
 ) -> Result<Response, ErrorResponse> {
     sandbox.decide(&id, field(&form, "answer") == Some("yes"));
-    match sandbox.order_page(&id) {
+    match sandbox.return_url(&id) {
         Some(url) => Ok(Redirect::to(&url).into_response()),
         None => Ok(challenge(State(sandbox), Path(id)).await?.into_response()),
     }
@@ -262,13 +266,17 @@ async fn step(
     State(sandbox): State<Arc<Sandbox>>,
     headers: HeaderMap,
     Path((id, step)): Path<(String, String)>,
+    form: Result<Form<Fields>, FormRejection>,
 ) -> Result<Json<Value>, ErrorResponse> {
     signed_in(&headers)?;
     sandbox.known(&id)?;
     match step.as_str() {
         "confirm" => {
             let token = sandbox.token(&id).ok_or_else(|| invalid("resource_missing"))?;
-            sandbox.authorize("", &id, &token).await?;
+            // A step needs no body.
+            let form = form.map(|Form(form)| form).unwrap_or_default();
+            let return_url = field(&form, "return_url").filter(|url| is_return_url(url));
+            sandbox.authorize("", &id, &token, return_url).await?;
         }
         "capture" => sandbox.capture(key_of(&headers), &id).await?,
         "cancel" => sandbox.void("", &id).await?,

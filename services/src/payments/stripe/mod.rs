@@ -120,8 +120,8 @@ impl Stripe {
         Ok(stripe.sharing(ACCOUNT_RATE))
     }
 
-    /// Redirects buyers to `{public_url}/orders/{order}` after a 3-D Secure challenge. Without it, Stripe declines
-    /// cards that require one.
+    /// Redirects buyers to `{public_url}/orders/{order}` after a 3-D Secure challenge, unless their payment names
+    /// another page. With neither, Stripe declines cards that require one.
     ///
     /// # Errors
     /// An address that Stripe would reject.
@@ -221,6 +221,26 @@ impl Stripe {
     ) -> Result<IntentBody, ProviderError> {
         let path = format!("/v1/payment_intents/{}/{step}", path_part(intent_id)?);
         self.post(endpoint, &path, key, form).await?.read()
+    }
+
+    /// Confirms an intent. A buyer chooses `return_url`, so its rejection must not become a fault of the shop.
+    async fn confirm(&self, key: &str, intent_id: &str, return_url: Option<&str>) -> Result<IntentBody, ProviderError> {
+        let step = (intent_id, "confirm");
+        if let Some(url) = return_url {
+            // Stripe rejects a key that comes again with other parameters.
+            match self.step(Endpoint::Confirm, step, &format!("{key}:return"), &[("return_url", url)]).await {
+                Err(ProviderError::Fault(why)) if why.ends_with("(return_url)") => {
+                    warn!(intent_id, why, "Stripe rejects the payment's returnUrl, so its buyer returns to the shop");
+                }
+                confirmed => return confirmed,
+            }
+        }
+        // Keys begin with the order.
+        let order = key.split(':').next().unwrap_or_default();
+        let back = self.return_url.as_ref().map(|url| format!("{url}/orders/{order}"));
+        // A buyer who cannot be shown a challenge learns at once that they need another card.
+        let form = [back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()))];
+        self.step(Endpoint::Confirm, step, key, &form).await
     }
 
     async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ProviderError> {
@@ -329,15 +349,10 @@ impl PaymentProvider for Stripe {
         key: &'a str,
         intent_id: &'a str,
         _token: &'a str,
+        return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         async move {
-            // Keys begin with the order.
-            let order = key.split(':').next().unwrap_or_default();
-            let back = self.return_url.as_ref().map(|url| format!("{url}/orders/{order}"));
-            // A buyer who cannot be shown a challenge learns at once that they need another card.
-            let form =
-                [back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()))];
-            let intent = self.step(Endpoint::Confirm, (intent_id, "confirm"), key, &form).await?.intent();
+            let intent = self.confirm(key, intent_id, return_url).await?.intent();
             match intent.standing {
                 ChargeStatus::Held | ChargeStatus::Captured => Ok(Authorization::Held),
                 ChargeStatus::Waits => Ok(Authorization::Waits { action_url: intent.action_url }),

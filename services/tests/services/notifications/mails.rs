@@ -249,6 +249,20 @@ async fn emails_about_locks_and_offers_that_are_over_are_not_sent() {
     assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_customer_of_a_hold_hears_only_of_its_confirmation() {
+    let routes = Routes::with_buyer("Floor");
+    let post = SentEmails::default();
+    let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
+    for event in [locked(), expired(), confirmed()] {
+        let more = More::StaffOrder { is_hold: true, external_id: None, more: Box::new(event.more.clone()) };
+        running.publish(&Event { more, ..event }).await;
+        running.has_handled_all().await;
+    }
+    running.end().await;
+    assert_eq!(post.names(), [format!("confirmed.{}.2", order())]);
+}
+
 /// The broker delivers events twice and in the wrong order.
 #[tokio::test(start_paused = true)]
 async fn events_that_are_delivered_twice_are_mailed_once() {

@@ -228,6 +228,8 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
     for (user, news, send_by, sent_at, sentence) in [
         (seller(), News::DeliveryAwaited(order()), later, None, Some("You have until Fri 12 Feb 2027, 19:30")),
         (seller(), News::DeliveryReminder(order()), later, Some(past), None),
+        (seller(), News::DeliveryReaddressed(order()), past, Some(past), Some("if you have sent them before")),
+        (seller(), News::DeliveryReaddressed(order()), past, None, None),
         (buyer(), News::DeliverySent(order()), later, Some(past), Some("they have sent you")),
         (buyer(), News::DeliveryMissed(order()), past, None, Some("you get your money back")),
         (seller(), News::DeliveryMissed(order()), past, None, Some("Do not send them now")),

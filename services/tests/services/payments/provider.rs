@@ -50,8 +50,9 @@ impl PaymentProvider for Forgetful {
         key: &'a str,
         intent_id: &'a str,
         token: &'a str,
+        return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
-        self.once(key, self.bank.authorize(key, intent_id, token)).boxed()
+        self.once(key, self.bank.authorize(key, intent_id, token, return_url)).boxed()
     }
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
@@ -162,11 +163,12 @@ impl PaymentProvider for Scripted {
         key: &'a str,
         intent_id: &'a str,
         token: &'a str,
+        return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         self.script.confirmations.fetch_add(1, Ordering::Relaxed);
         match self.script.refusal.lock().unwrap().clone() {
             Some(refusal) => std::future::ready(Err(refusal)).boxed(),
-            None => self.bank.authorize(key, intent_id, token),
+            None => self.bank.authorize(key, intent_id, token, return_url),
         }
     }
 

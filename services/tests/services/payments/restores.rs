@@ -40,7 +40,7 @@ pub async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> S
 /// The same, and captures it.
 async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
     let id = created(sandbox, order, payment).await;
-    sandbox.authorize("", &id, "tok_visa").await.expect("authorised");
+    sandbox.authorize("", &id, "tok_visa", None).await.expect("authorised");
     sandbox.capture("", &id).await.expect("captured");
     id
 }

@@ -21,8 +21,9 @@ use holdfast_services::payments::reconcile::{Kind, reconcile};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
 use holdfast_services::payments::stripe::Stripe;
-use holdfast_testkit::world::short_locks;
+use holdfast_testkit::world::{settings, short_locks};
 use holdfast_testkit::{clock, network};
+use reqwest::redirect::Policy;
 use serde_json::json;
 
 use super::world::{World, key, usual};
@@ -83,7 +84,7 @@ async fn payments_over_http_leave_two_equal_books() {
         guest_email: None,
     };
     let id = provider.create_intent("stray:1:intent", &stray).await.unwrap();
-    provider.authorize("stray:1:authorize", &id, "tok_visa").await.unwrap();
+    provider.authorize("stray:1:authorize", &id, "tok_visa", None).await.unwrap();
     let report = reconcile(&world.signed(Service::Payments), &*stripe).await.unwrap();
     let kinds: Vec<_> = report.differences.iter().map(|difference| difference.kind).collect();
     assert_eq!(kinds, [Kind::UnknownToLedger]);
@@ -106,7 +107,7 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
         guest_email: None,
     };
     let id = provider.create_intent("lost:1:intent", &charge).await.unwrap();
-    provider.authorize("lost:1:authorize", &id, "tok_visa").await.unwrap();
+    provider.authorize("lost:1:authorize", &id, "tok_visa", None).await.unwrap();
     while buyer.order_status(&order).await != "cancelled" {
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
@@ -117,26 +118,42 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
     assert_eq!(kinds, [Kind::StillHeld]);
 }
 
+/// Rejects a return URL with a brace, as Stripe rejects an invalid one: <https://docs.stripe.com/error-codes#url-invalid>.
+fn strict_about_urls(routes: axum::Router) -> axum::Router {
+    routes.layer(from_fn(|request: Request, next: Next| async move {
+        let (parts, body) = request.into_parts();
+        let body = to_bytes(body, usize::MAX).await.unwrap();
+        if body.starts_with(b"return_url=") && String::from_utf8_lossy(&body).contains("%7B") {
+            let error = json!({"type": "invalid_request_error", "code": "url_invalid", "param": "return_url"});
+            return (StatusCode::BAD_REQUEST, Json(json!({ "error": error }))).into_response();
+        }
+        next.run(Request::from_parts(parts, Body::from(body))).await
+    }))
+}
+
 #[tokio::test(start_paused = true)]
-async fn the_response_at_the_bank_ends_the_payment() {
+async fn the_response_at_the_bank_ends_the_payment_and_leads_to_its_return_url() {
     let world = World::new(usual()).await;
-    let provider = Arc::new(Sandbox::default());
-    let url = serve(sandbox_server::routes(provider.clone())).await;
+    let url = serve(strict_about_urls(sandbox_server::routes(Arc::default()))).await;
     let stripe = Stripe::new(&url, "sk_test_1").unwrap().returning_to("https://tickets.example").unwrap();
     world.start(Arc::new(stripe));
-    let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).build().unwrap();
-    for (response, end) in [("yes", "captured"), ("no", "declined")] {
-        let (mut buyer, _, payment) = world.paid_with("tok_3dsNever").await;
-        let asked_at = loop {
-            let shown = buyer.get(&format!("/api/payments/{payment}")).await;
-            match shown["nextAction"]["url"].as_str() {
-                Some(asked_at) => break asked_at.to_string(),
-                None => tokio::time::sleep(std::time::Duration::from_millis(20)).await,
-            }
-        };
+    let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).redirect(Policy::none()).build().unwrap();
+    let [thanks, invalid] = ["thanks?a=1&b=2", "{order}"].map(|path| format!("{}/{path}", settings().own_url));
+    for (response, end, return_url, back) in [
+        ("yes", "captured", None, None),
+        ("yes", "captured", Some(&thanks), Some(&thanks)),
+        ("no", "declined", Some(&thanks), Some(&thanks)),
+        ("yes", "captured", Some(&invalid), None),
+    ] {
+        let (mut buyer, order) = world.order().await;
+        let body = json!({"orderId": order, "token": "tok_3dsNever", "returnUrl": return_url});
+        let payment = buyer.send("POST", "/api/payments", Some(body)).await.is(202).id();
+        let row = world.payment_until(&payment, |row| row["actionUrl"].is_string()).await;
+        let asked_at = row["actionUrl"].as_str().unwrap();
         assert!(asked_at.starts_with(&url), "{asked_at}");
         let answered = http.post(asked_at).form(&[("answer", response)]).send().await.unwrap();
-        assert!(answered.status().is_success());
+        let order_page = format!("https://tickets.example/orders/{order}");
+        assert_eq!(answered.headers()["location"], back.unwrap_or(&order_page));
         let settled = buyer.settled(&payment, end).await;
         assert!(settled["nextAction"].is_null(), "{settled}");
     }

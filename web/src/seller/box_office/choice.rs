@@ -1,15 +1,18 @@
 //! The tickets that the counter's form offers, and the request for those that were chosen.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
+use crate::ui::steps::{self, Step, Steps};
 use crate::ui::views::{Category, NamedPrice, Show};
 use crate::ui::when::{Moment, MomentExt};
 
-/// The form has a field `count:CATEGORY:NAME` for the number of tickets at each price, and `price:CATEGORY:NAME` for the
-/// amount that it shows. The standard price has an empty name.
+/// The form has a field `count:KEY` for the number of tickets at each price, and `price:KEY` for the amount that it shows.
+/// A key is `CATEGORY:NAME`. The current price has an empty name, and the standard price, if it differs, only `CATEGORY`.
 const COUNT: &str = "count:";
 const PRICE: &str = "price:";
 /// The field of the ticked seats. Its values are `TICKET:CATEGORY`.
@@ -17,17 +20,19 @@ const SEAT: &str = "ticket";
 
 /// One price of one category.
 pub struct Offer {
-    /// `CATEGORY:NAME`
     key: String,
+    pub category_id: String,
     pub name: String,
     /// `€12.00 · 40 left`
     pub details: String,
     pub amount: String,
-    pub is_standard: bool,
+    pub is_current: bool,
     pub is_sold_out: bool,
     pub minor: u64,
-    /// The standard price of its category.
-    pub standard_minor: u64,
+    /// Present for a current price that is not the standard one.
+    pub steps: Option<Steps>,
+    /// The [amounts](steps::amounts) of its category's next tickets.
+    pub current_amounts: String,
 }
 
 impl Offer {
@@ -35,26 +40,54 @@ impl Offer {
     pub fn all<'a>(show: &Show, categories: impl Iterator<Item = &'a Category>, now_ms: u64) -> Vec<Offer> {
         let mut offers = Vec::new();
         for category in categories {
-            offers.push(Offer::new(show, category, None));
-            let open = category.prices.iter().filter(|named| is_open(named, now_ms));
-            offers.extend(open.map(|named| Offer::new(show, category, Some(named))));
+            let current = Offer::current(show, category);
+            let has_steps = current.steps.is_some();
+            offers.push(current);
+            if has_steps {
+                offers.push(Offer::new(show, category, (category.id.clone(), "standard price"), &category.price, None));
+            }
+            for named in category.prices.iter().filter(|named| !named.is_step && is_open(named, now_ms)) {
+                let key = format!("{}:{}", category.id, named.name);
+                offers.push(Offer::new(show, category, (key, &named.name), &named.price, named.left));
+            }
         }
         offers
     }
 
-    fn new(show: &Show, category: &Category, named: Option<&NamedPrice>) -> Offer {
-        let price = named.map_or(&category.price, |named| &named.price);
-        let minor = |amount: &Amount| amount.minor_in(&show.currency).unwrap_or_default();
-        let left = category.counts.free.0.min(named.and_then(|named| named.left).map_or(u64::MAX, u64::from));
+    fn current(show: &Show, category: &Category) -> Offer {
+        let price_name = category.current_prices().next().and_then(|it| it.name.as_deref()).unwrap_or_default();
+        let mut offer =
+            Offer::new(show, category, (format!("{}:", category.id), price_name), category.current_amount(), None);
+        for pair in category.current.windows(2) {
+            let (left, next) = (pair[0].left.unwrap_or_default(), show.price(&pair[1].price));
+            offer.details += &format!(" · {next} after {left} more");
+        }
+        Offer { is_current: true, steps: Steps::of(show, category), ..offer }
+    }
+
+    fn new(
+        show: &Show,
+        category: &Category,
+        (key, price_name): (String, &str),
+        price: &Amount,
+        limit: Option<u32>,
+    ) -> Offer {
+        let left = category.counts.free.0.min(limit.map_or(u64::MAX, u64::from));
         Offer {
-            key: format!("{}:{}", category.id, named.map_or("", |named| named.name.as_str())),
-            name: named.map_or_else(|| category.name.clone(), |named| format!("{} ({})", category.name, named.name)),
+            key,
+            category_id: category.id.clone(),
+            name: if price_name.is_empty() {
+                category.name.clone()
+            } else {
+                format!("{} ({price_name})", category.name)
+            },
             details: format!("{} · {left} left", show.price(price)),
             amount: price.plain(&show.currency),
-            is_standard: named.is_none(),
+            is_current: false,
             is_sold_out: left == 0,
-            minor: minor(price),
-            standard_minor: minor(&category.price),
+            minor: price.minor_in(&show.currency).unwrap_or_default(),
+            steps: None,
+            current_amounts: steps::amounts(show, category),
         }
     }
 
@@ -73,52 +106,69 @@ fn is_open(named: &NamedPrice, now_ms: u64) -> bool {
     named.from.as_ref().is_none_or(has_come) && !named.until.as_ref().is_some_and(has_come) && named.left != Some(0)
 }
 
-/// Returns the category, the price's name and the number of each count above 0.
+fn category_of(key: &str) -> &str {
+    key.split_once(':').map_or(key, |(category, _)| category)
+}
+
+/// Returns the category, the key and the number of each count above 0.
 pub fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
     let mut counts = Vec::new();
     for (field, value) in form.fields().iter().filter(|(_, value)| !value.trim().is_empty()) {
-        let Some((category, name)) = field.strip_prefix(COUNT).and_then(|key| key.split_once(':')) else { continue };
+        let Some(key) = field.strip_prefix(COUNT) else { continue };
         match value.trim().parse::<usize>() {
             Ok(0) => {}
-            Ok(count) => counts.push((category, name, count)),
+            Ok(count) => counts.push((category_of(key), key, count)),
             Err(_) => return Err(PageError::bad("invalid", "Enter the number of tickets as a whole number")),
         }
     }
     Ok(counts)
 }
 
-/// Returns `stock` with its price, as the form has shown it.
-fn priced(form: &Form, category: &str, name: &str, mut stock: Value) -> Value {
-    if !name.is_empty() {
-        stock["priceName"] = name.into();
+/// Returns the parts for `count` tickets of an offer, at the prices that the form has shown. They have these `seats`, or
+/// else the best available.
+fn priced(form: &Form, key: &str, count: usize, seats: Option<&[&str]>) -> Vec<Value> {
+    let (category, name) = (category_of(key), key.split_once(':').map(|(_, name)| name));
+    let is_current = name == Some("");
+    let mut prices = if is_current { steps::shown(form, category, count) } else { Vec::new() };
+    // A complimentary ticket must not use up the limit of the current price.
+    if prices.is_empty() || form.get("method") == "complimentary" {
+        let price = if prices.is_empty() { form.get(&format!("{PRICE}{key}")) } else { "" };
+        let name = name.filter(|_| !is_current).map(String::from);
+        prices = vec![(Step { price: price.into(), name, left: None }, count)];
     }
-    match form.get(&format!("{PRICE}{category}:{name}")) {
-        "" => {}
-        amount => stock["price"] = amount.into(),
-    }
-    stock
+    let mut seats = seats.map(|seats| seats.iter());
+    let part = |(step, count): (Step, usize)| {
+        let mut part = match &mut seats {
+            Some(seats) => json!({ "ticketIds": seats.by_ref().take(count).collect::<Vec<_>>() }),
+            None => json!({ "categoryId": category, "quantity": count }),
+        };
+        part["priceName"] = step.name.into();
+        part["price"] = Some(step.price).filter(|price| !price.is_empty()).into();
+        part
+    };
+    prices.into_iter().map(part).collect()
 }
 
 /// Returns the `parts` of the form's order. With ticked seats, a count says how many of them have that price.
 fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
+    let mut seats: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     let ticked = form.fields().iter().filter(|(field, _)| field == SEAT);
-    let mut seats: Vec<(&str, &str)> = ticked.filter_map(|(_, value)| value.split_once(':')).collect();
-    let (names_seats, mut parts) = (!form.get("seats").is_empty(), Vec::new());
-    for (category, name, count) in counts(form)? {
-        let stock = if names_seats || seats.iter().any(|(_, of)| *of == category) {
-            let own = seats.iter().filter(|(_, of)| *of == category).map(|(seat, _)| *seat);
-            let own: Vec<&str> = own.take(count).collect();
-            if own.len() < count {
-                return Err(PageError::bad("invalid", &format!("Tick a seat for each ticket at the price “{name}”")));
-            }
-            seats.retain(|(seat, _)| !own.contains(seat));
-            json!({ "ticketIds": own })
-        } else {
-            json!({ "categoryId": category, "quantity": count })
-        };
-        parts.push(priced(form, category, name, stock));
+    for (seat, category) in ticked.filter_map(|(_, value)| value.split_once(':')) {
+        seats.entry(category).or_default().push(seat);
     }
-    parts.extend(seats.into_iter().map(|(seat, category)| priced(form, category, "", json!({ "ticketIds": [seat] }))));
+    let (names_seats, mut parts) = (!form.get("seats").is_empty(), Vec::new());
+    for (category, key, count) in counts(form)? {
+        let own = if names_seats { Some(seats.entry(category).or_default()) } else { seats.get_mut(category) };
+        if own.as_ref().is_some_and(|own| own.len() < count) {
+            let name = key.split_once(':').map_or("standard price", |(_, name)| name);
+            return Err(PageError::bad("invalid", &format!("Tick a seat for each ticket at the price “{name}”")));
+        }
+        let own: Option<Vec<&str>> = own.map(|own| own.drain(..count).collect());
+        parts.extend(priced(form, key, count, own.as_deref()));
+    }
+    for (category, own) in seats.iter().filter(|(_, own)| !own.is_empty()) {
+        parts.extend(priced(form, &format!("{category}:"), own.len(), Some(own)));
+    }
     if parts.is_empty() { Err(PageError::bad("required", "Choose at least one ticket")) } else { Ok(parts) }
 }
 

@@ -133,13 +133,18 @@ async fn refund_ticked(visit: &Visit, ids: &Ids, form: &Form) -> Result<(), Page
     let (api, key) = (format!("/api{}", path(ids)), form.key_for(&["ticket"]));
     let order: Order =
         visit.api.post(format!("{api}/refund"), json!({ "ticketIds": ticked })).once(&key).json().await?;
-    let off_sale = order.tickets.iter().filter(|line| line.off_sale && ticked.contains(&line.id));
-    let seats: Vec<TicketId> = off_sale.map(|line| line.id).collect();
-    if !seats.is_empty() && !form.get("relist").is_empty() {
-        // If this fails, the refund stands, and the page offers the seats again.
-        let _ = visit.api.post(format!("{api}/relist"), json!({ "ticketIds": seats })).uncounted().send().await;
-    }
+    relist_if_ticked(visit, ids, form, order.tickets.iter().filter(|line| ticked.contains(&line.id)).collect()).await;
     Ok(())
+}
+
+/// Puts the seats among these void tickets on sale again, if the form says so.
+async fn relist_if_ticked(visit: &Visit, ids: &Ids, form: &Form, lines: Vec<&Line>) {
+    let seats: Vec<TicketId> = lines.into_iter().filter(|line| line.off_sale).map(|line| line.id).collect();
+    if !seats.is_empty() && !form.get("relist").is_empty() {
+        // If this fails, the tickets stay void, and the page offers the seats again.
+        let relist = format!("/api{}/relist", path(ids));
+        let _ = visit.api.post(relist, json!({ "ticketIds": seats })).uncounted().send().await;
+    }
 }
 
 /// `POST /sell/shows/{id}/orders/{order}/refund`
@@ -177,7 +182,10 @@ pub async fn record_repaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Re
 
 /// `POST /sell/shows/{id}/orders/{order}/unpaid`
 pub async fn record_unpaid(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
-    let done = visit.api.post(format!("/api{}/unpaid", path(&ids)), json!({})).send().await;
+    let done: Result<Order, _> = visit.api.post(format!("/api{}/unpaid", path(&ids)), json!({})).json().await;
+    if let Ok(order) = &done {
+        relist_if_ticked(&visit, &ids, &form, order.tickets.iter().collect()).await;
+    }
     settled(&visit, &ids, &form, done.map(|_| "unpaid")).await
 }
 

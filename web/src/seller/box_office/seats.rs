@@ -7,6 +7,7 @@ use serde::Deserialize;
 use crate::client::api::Api;
 use crate::client::error::PageError;
 use crate::ui::money::AmountExt;
+use crate::ui::steps;
 use crate::ui::views::{Category, Show, Ticket, seat_label};
 
 /// Pages of 100 segments of the section that are read.
@@ -47,8 +48,9 @@ pub struct Row {
     /// `Row C · Stalls, €58.00`
     pub name: String,
     pub category: String,
-    pub label: String,
     pub minor: u64,
+    /// The [amounts](steps::amounts) of its category's next tickets.
+    pub amounts: String,
     pub seats: Vec<Seat>,
 }
 
@@ -73,7 +75,7 @@ impl Section {
                 let value = format!("{ticket_id}:{}", category.id);
                 Seat { label, value, is_kept, is_taken: !free && !is_kept, follows_gap: false }
             });
-            let price = format!("{}, {}", category.name, show.price(&category.price));
+            let price = format!("{}, {}", category.name, show.price(category.current_amount()));
             let name = match segment.row.as_str() {
                 "" => price,
                 row => format!("{} · {price}", seat_label(None, Some(row), None)),
@@ -82,8 +84,9 @@ impl Section {
                 last.seats.extend(seats.enumerate().map(|(at, seat)| Seat { follows_gap: at == 0, ..seat }));
                 continue;
             }
-            let minor = category.price.minor_in(&show.currency).unwrap_or_default();
-            rows.push(Row { name, label: segment.row, category: category.id.clone(), minor, seats: seats.collect() });
+            let minor = category.current_amount().minor_in(&show.currency).unwrap_or_default();
+            let amounts = steps::amounts(show, category);
+            rows.push(Row { name, category: category.id.clone(), minor, amounts, seats: seats.collect() });
         }
         Ok(Section { name: name.into(), rows, is_cut: !has_all_seats || !has_all_kept })
     }

@@ -1,6 +1,7 @@
 //! Orders by quantity. A kind of ticket is one price of one category, and one order can have a number of each kind.
 //!
-//! Prices that follow one another, such as early bird, advance and the standard one, are *steps*. They are one kind.
+//! Prices that follow one another, such as early bird, advance and the standard one, are *steps*. They are one kind,
+//! whose amounts the ledger has chosen.
 
 use holdfast_api::model::prices::PriceClosed;
 use holdfast_language::t;
@@ -10,6 +11,7 @@ use super::code::{BuyersShow, CODE};
 use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
+use crate::ui::steps::amounts;
 use crate::ui::views::{Category, NamedPrice, Order, Show};
 use crate::ui::visit::Visit;
 
@@ -41,7 +43,7 @@ pub struct Kind {
     /// Whether anybody who sees it may take it, unlike a concession.
     is_for_all: bool,
     pub needs_code: bool,
-    /// The amounts of a party's first, second … ticket, separated by spaces. Empty if they are all `minor`.
+    /// The [amounts] of a party's first, second … ticket. Empty if the category has no steps.
     pub steps: String,
 }
 
@@ -64,32 +66,15 @@ fn minor(show: &Show, price: &Amount) -> u64 {
     price.minor_in(&show.currency).unwrap_or_default()
 }
 
-/// Returns the named prices that every buyer gets before the standard one, the lowest first.
+/// Returns the steps of a category, also those that are not on sale, the lowest first.
 fn steps<'a>(show: &Show, category: &'a Category) -> Vec<&'a NamedPrice> {
-    let is_lower = |named: &NamedPrice| (1..minor(show, &category.price)).contains(&minor(show, &named.price));
-    let is_step =
-        |named: &&NamedPrice| category.sells_standard && !named.is_concession() && !named.needs_code && is_lower(named);
-    let mut steps: Vec<_> = category.prices.iter().filter(is_step).collect();
+    let mut steps: Vec<_> = category.prices.iter().filter(|named| named.is_step && category.sells_standard).collect();
     steps.sort_by_key(|named| minor(show, &named.price));
     steps
 }
 
-/// Returns the step of each ticket of a party, as far as the steps reach. The other tickets have the standard price.
-fn current_steps<'a>(show: &Show, category: &'a Category, tickets: usize) -> Vec<&'a NamedPrice> {
-    let open = steps(show, category).into_iter().filter(|named| named.closed.is_none());
-    open.flat_map(|named| std::iter::repeat_n(named, named.left.map_or(tickets, |left| left as usize)))
-        .take(tickets)
-        .collect()
-}
-
-/// Returns the amount of each ticket of a party that chooses no concession.
-fn current_amounts(show: &Show, category: &Category, tickets: usize) -> Vec<u64> {
-    let named = current_steps(show, category, tickets).into_iter().map(|named| &named.price);
-    named.chain(std::iter::repeat(&category.price)).take(tickets).map(|price| minor(show, price)).collect()
-}
-
 /// Names the current step, and the later ones: `Early bird. Only 3 left at this price. Later: Advance €15.00, then €20.00`.
-fn steps_note(show: &Show, category: &Category) -> String {
+pub fn steps_note(show: &Show, category: &Category) -> String {
     let all = steps(show, category);
     let current = all.iter().find(|named| named.closed.is_none());
     let later = all.iter().filter(|named| current.is_none_or(|current| current.name != named.name));
@@ -141,31 +126,17 @@ impl Kind {
         category.sells_standard.then_some(standard).into_iter().chain(named).collect()
     }
 
-    /// Returns the kinds for an order by quantity. The first has the current price, in place of all steps.
-    pub fn by_quantity(show: &Show, category: &Category) -> Vec<Kind> {
+    /// Returns the kinds that a buyer chooses from. The first has the current price, in place of all steps.
+    pub fn of(show: &Show, category: &Category) -> Vec<Kind> {
         let (mut kinds, steps) = (Kind::all(show, category), steps(show, category));
         if !steps.is_empty() {
             kinds.retain(|kind| steps.iter().all(|step| step.name != kind.name));
-            let price = current_steps(show, category, 1).pop().map_or(&category.price, |step| &step.price);
-            let amounts: Vec<String> = current_amounts(show, category, PARTY_MAX).iter().map(u64::to_string).collect();
             kinds[0] = Kind {
                 note: steps_note(show, category),
-                steps: amounts.join(" "),
-                ..Kind::new(show, standard_field(category), price)
+                steps: amounts(show, category),
+                ..Kind::new(show, standard_field(category), category.current_amount())
             };
         }
-        kinds
-    }
-
-    /// Returns the kinds for one seat, without the later steps that no party can reach.
-    pub fn of_seat(show: &Show, category: &Category) -> Vec<Kind> {
-        let (steps, reached) = (steps(show, category), current_steps(show, category, party_max(show)));
-        let has = |steps: &[&NamedPrice], kind: &Kind| steps.iter().any(|step| step.name == kind.name);
-        let mut kinds = Kind::all(show, category);
-        kinds.retain(|kind| match kind.name.as_str() {
-            "" => reached.len() < party_max(show),
-            _ => has(&reached, kind) || !has(&steps, kind),
-        });
         kinds
     }
 
@@ -191,7 +162,7 @@ fn named_field(category: &Category, number: usize) -> String {
 pub fn fingerprint(show: &Show, category: &Category) -> String {
     let named = category.prices.iter().map(|named| format!("{}:{}", named.name, named.price.plain(&show.currency)));
     let standard = if category.sells_standard { category.price.plain(&show.currency) } else { String::new() };
-    let current = current_steps(show, category, 1).pop().map(|step| step.name.clone());
+    let current = category.current_prices().next().and_then(|price| price.name.as_deref()).map(String::from);
     std::iter::once(format!("{}={standard}", category.id)).chain(named).chain(current).collect::<Vec<_>>().join(",")
 }
 
@@ -252,13 +223,14 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
     if named.len() > tickets {
         return Err(PageError::bad("invalid", &t!("event-chose-prices-tickets", count = named.len(), tickets)));
     }
-    let amounts = current_amounts(show, category, tickets - named.len());
-    named.extend(current_steps(show, category, amounts.len()));
-    let prices = named.iter().map(|named| &named.price).chain((named.len() < tickets).then_some(&category.price));
+    let current: Vec<_> = category.current_prices().take(tickets - named.len()).collect();
+    let standard = (named.len() + current.len() < tickets).then_some(&category.price);
+    let prices = named.iter().map(|named| &named.price).chain(current.iter().map(|it| &it.price)).chain(standard);
     let highest = prices.max_by_key(|price| price.minor_in(&show.currency)).map(|price| price.plain(&show.currency));
-    let names: Vec<&str> = named.iter().map(|named| named.name.as_str()).collect();
+    let names = named.iter().map(|named| named.name.as_str()).chain(current.iter().filter_map(|it| it.name.as_deref()));
+    let names: Vec<&str> = names.collect();
     let party = json!({ "quantity": tickets, "categoryId": category.id, "maxPrice": highest, "priceNames": names });
-    Ok(Some((party, amounts.first() != amounts.last())))
+    Ok(Some((party, current.first().map(|it| &it.name) != current.last().map(|it| &it.name))))
 }
 
 /// Locks the tickets of a form, at the prices that it has shown. The second value tells whether some have a later step.

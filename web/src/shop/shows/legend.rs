@@ -54,9 +54,9 @@ impl Legend {
     pub fn of_categories(show: &Show) -> Legend {
         let mut legend = Legend::default();
         for category in show.categories.iter().filter(|category| category.seated && category.capacity.0 > 0) {
-            let minor = category.price.minor_in(&show.currency).unwrap_or_default();
+            let minor = category.current_amount().minor_in(&show.currency).unwrap_or_default();
             legend.add_class(category.id.clone(), minor, &show.currency);
-            legend.add_swatch(&category.name, show.price(&category.price));
+            legend.add_swatch(&category.name, show.price(category.current_amount()));
         }
         legend
     }

@@ -75,7 +75,7 @@ impl Offer {
     }
 
     pub fn new(show: &Show, category: &Category, wanted: usize, best: &[BestSeats]) -> Offer {
-        let kinds = Kind::by_quantity(show, category);
+        let kinds = Kind::of(show, category);
         let shortage = shortage(category, wanted);
         let best = best.iter().find(|best| best.category_id == category.id);
         let place = best.map(|best| {

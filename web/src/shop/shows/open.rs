@@ -222,17 +222,17 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
 pub async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, PageError> {
     let line = |(id, price): (&str, &str)| json!({ "ticketId": id, "price": price });
     let tickets: Vec<Value> = lines_of(field).into_iter().map(line).collect();
-    place(visit, json!({ "tickets": tickets }), key).await
+    place(visit, json!({ "tickets": tickets }), key, "").await
 }
 
-/// Sends an order for specific tickets, and leads to it.
-pub async fn place(visit: &Visit, body: Value, key: &str) -> Result<Response, PageError> {
+/// Sends an order for specific tickets, and leads to its page with `query`.
+pub async fn place(visit: &Visit, body: Value, key: &str, query: &str) -> Result<Response, PageError> {
     let order = match visit.api.post("/api/orders", body).once(key).json::<Order>().await {
         Ok(order) => order.id.to_string(),
         Err(error) if error.code() == "ticket_reserved_by_you" => error.member("orderId").unwrap_or_default(),
         Err(error) => return Err(error),
     };
-    Ok(go(&format!("/orders/{}", encoded(&order))))
+    Ok(go(&format!("/orders/{}{query}", encoded(&order))))
 }
 
 /// `POST /shows/{id}/hold`: locks the chosen group. Tickets without seat numbers that another buyer has just taken are

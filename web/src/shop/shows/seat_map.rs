@@ -23,6 +23,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money;
 use crate::ui::refusal_message::refusal_message;
+use crate::ui::steps::STEPS;
 use crate::ui::views::{Show, seats_label};
 use crate::ui::visit::{Visit, go, sign_in_to};
 
@@ -111,10 +112,12 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
             return ok(&shown);
         }
     }
-    let body = json!({ "tickets": order_lines(&form, &seats), CODE: form.get(CODE) });
+    let (lines, passes_limit) = order_lines(&visit, &form, &seats).await;
+    let body = json!({ "tickets": lines, CODE: form.get(CODE) });
+    let query = if passes_limit { "?done=next-price" } else { "" };
     let locked = match seats.is_empty() {
         true => Err(PageError::bad("required", t!("event-choose-at-least-one-seat"))),
-        false => place(&visit, body, &form.key_for(&["seat", PRICE, CODE])).await,
+        false => place(&visit, body, &form.key_for(&["seat", PRICE, STEPS, CODE]), query).await,
     };
     let error = match locked {
         Err(error) if error.is_correctable() => error,

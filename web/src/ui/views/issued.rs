@@ -12,10 +12,13 @@ pub fn method_label(method: IssueMethod) -> &'static str {
         IssueMethod::Cash => t!("cash"),
         IssueMethod::Terminal => t!("card-terminal"),
         IssueMethod::Invoice => t!("invoice"),
+        IssueMethod::External => t!("paid-to-the-organiser"),
     }
 }
 
 pub trait IssuedExt {
+    /// Returns whether it is a hold that staff have not confirmed.
+    fn is_unconfirmed(&self) -> bool;
     /// Returns how it was paid.
     fn paid_by(&self) -> &'static str;
     /// Returns its buyer for staff: the name, or else the address.
@@ -27,7 +30,14 @@ pub trait IssuedExt {
 }
 
 impl IssuedExt for Order {
+    fn is_unconfirmed(&self) -> bool {
+        self.hold && self.method.is_none()
+    }
+
     fn paid_by(&self) -> &'static str {
+        if self.is_unconfirmed() {
+            return "Not confirmed";
+        }
         self.method.map_or(if self.is_free() { t!("free") } else { t!("card-online") }, method_label)
     }
 

@@ -14,6 +14,8 @@ pub struct NamedPrice {
     /// Whether `until` moves with the show's start.
     pub follows_start: Option<bool>,
     pub by_name_only: bool,
+    /// Tickets get it without naming it, when its turn has come.
+    pub is_step: bool,
     pub limit: Option<u32>,
     /// The number of tickets that the limit still allows.
     pub left: Option<u32>,
@@ -33,6 +35,7 @@ impl From<NamedPriceView<'_>> for NamedPrice {
             until: view.until,
             follows_start: view.follows_start,
             by_name_only: view.by_name_only == Some(true),
+            is_step: view.automatic == Some(true),
             limit: view.limit,
             left: view.left,
             needs_code: view.needs_code == Some(true),

@@ -43,11 +43,11 @@ impl LineExt for Line {
     }
 
     fn kind(&self) -> String {
-        self.seat.kind_in(&self.title)
+        self.seat.kind_in(&self.title, &self.category)
     }
 
     fn name(&self) -> String {
-        self.seat.name_in(&self.title)
+        self.seat.name_in(&self.title, &self.category)
     }
 }
 
@@ -292,6 +292,7 @@ impl OrderExt for Order {
 
     fn state_at_desk(&self) -> &'static str {
         match self.reason {
+            Some(CancelReason::Buyer) if self.hold => "Released",
             Some(CancelReason::Buyer) => "Cancelled by the buyer",
             Some(CancelReason::Banned) => "Cancelled by a ban",
             _ => self.state(),

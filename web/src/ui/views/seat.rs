@@ -1,8 +1,9 @@
 //! The seat that a ticket is for. API responses about tickets, orders, lines and sales include it alongside their own
 //! members.
 
+use holdfast_api::model::line_category::LineCategory;
 use holdfast_api::model::seat::SeatView;
-use holdfast_intake::display::ticket_kind;
+use holdfast_intake::display::{category_kind, ticket_kind};
 use holdfast_intake::moment::Zone;
 use holdfast_language::t;
 
@@ -24,10 +25,11 @@ pub trait SeatExt {
     fn event_beside(&self, title: &str) -> String;
     /// Returns event, venue and place in one line, without the parts that `title` already contains.
     fn details_beside(&self, title: &str) -> String;
-    /// Returns what a ticket's title adds to the event's name and the seat, such as `Reduced`.
-    fn kind_in(&self, title: &str) -> String;
+    /// Returns what a ticket's category and price add to the seat, such as `Reduced`. A loose ticket and an old order
+    /// have that only in their title.
+    fn kind_in(&self, title: &str, category: &LineCategory) -> String;
     /// Returns a ticket's title, without a category that only repeats the seat.
-    fn name_in(&self, title: &str) -> String;
+    fn name_in(&self, title: &str, category: &LineCategory) -> String;
     /// Returns the path of its event's page, if it names the event and the start.
     fn event_page(&self) -> Option<String>;
     /// Returns the end of a path that names its event without an id: `/Cubs%20at%20Dodgers/2027-07-26T02:10Z`.
@@ -73,17 +75,23 @@ impl SeatExt for Seat {
         event_label(title, self.event_name.as_deref(), self.venue.as_deref())
     }
 
-    fn kind_in(&self, title: &str) -> String {
-        let (event, place) = (self.event_name.as_deref().unwrap_or_default(), self.place());
-        if place.is_empty() {
-            return title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into();
+    fn kind_in(&self, title: &str, category: &LineCategory) -> String {
+        let event = self.event_name.as_deref().unwrap_or_default();
+        let place = [&self.section, &self.row, &self.seat].map(Option::as_deref);
+        match &category.category_name {
+            // Without a seat, the category is all that tells the ticket from others.
+            Some(name) if self.place().is_empty() => category_kind(name, category.price_name.as_deref(), "", place),
+            Some(name) => category_kind(name, category.price_name.as_deref(), event, place),
+            None if self.place().is_empty() => {
+                title.strip_prefix(event).and_then(|rest| rest.strip_prefix(", ")).unwrap_or(title).into()
+            }
+            None => ticket_kind(title, event, place).into(),
         }
-        ticket_kind(title, event, [&self.section, &self.row, &self.seat].map(Option::as_deref)).into()
     }
 
-    fn name_in(&self, title: &str) -> String {
+    fn name_in(&self, title: &str, category: &LineCategory) -> String {
         let event = self.event_name.as_deref().filter(|event| title.starts_with(&format!("{event}, ")));
-        match (event, self.kind_in(title)) {
+        match (event, self.kind_in(title, category)) {
             (None, _) => title.to_string(),
             (Some(event), kind) if kind.is_empty() => event.to_string(),
             (Some(event), kind) => format!("{event}, {kind}"),
@@ -140,5 +148,26 @@ impl SeatExt for Seat {
 
     fn starts_plain(&self) -> Option<String> {
         Some(self.zone().field(self.starts_ms()?)?.replace('T', " "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_kind_comes_from_the_category_whatever_the_title_says() {
+        for (section, category, price, kind) in [
+            (Some("Stalls"), "Stalls", None, ""),
+            (Some("Stalls"), "Stalls A-F", Some("Child (under 12)"), "Child (under 12)"),
+            (Some("Stalls"), "Stalls (side view)", None, "Stalls (side view)"),
+            (Some("Stalls"), "Premium", Some("Reduced"), "Premium (Reduced)"),
+            (None, "Gala", None, "Gala"),
+        ] {
+            let seat = Seat { event_name: Some("Gala".into()), section: section.map(Into::into), ..Seat::default() };
+            let category_name = Some(category.into());
+            let category = LineCategory { category_id: None, category_name, price_name: price.map(Into::into) };
+            assert_eq!(seat.kind_in("Another title", &category), kind);
+        }
     }
 }

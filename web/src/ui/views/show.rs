@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use holdfast_api::model::prices::CurrentPriceView;
 use holdfast_api::model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
 use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_language::t;
@@ -60,6 +61,8 @@ impl Counts {
     }
 }
 
+pub type CurrentPrice = CurrentPriceView<'static>;
+
 /// One stock of an organised show.
 #[derive(Debug, Clone)]
 pub struct Category {
@@ -68,6 +71,8 @@ pub struct Category {
     pub seated: bool,
     pub price: Amount,
     pub prices: Vec<NamedPrice>,
+    /// The current price, and those that follow it.
+    pub current: Vec<CurrentPrice>,
     pub capacity: Count,
     pub counts: Counts,
     /// The largest party that its free stock seats together.
@@ -84,6 +89,17 @@ pub struct Category {
 }
 
 impl Category {
+    /// Returns the price of each of the next tickets, without an end. A category that sells only by code has none.
+    pub fn current_prices(&self) -> impl Iterator<Item = &CurrentPrice> {
+        let prices = self.current.iter().filter(|_| self.sells_standard);
+        prices.flat_map(|price| std::iter::repeat_n(price, price.left.map_or(usize::MAX, |left| left as usize)))
+    }
+
+    /// Returns the amount of the next ticket.
+    pub fn current_amount(&self) -> &Amount {
+        self.current_prices().next().map_or(&self.price, |current| &current.price)
+    }
+
     /// Returns the named prices at which the visitor can buy now.
     pub fn open_prices(&self) -> impl Iterator<Item = &NamedPrice> {
         self.prices.iter().filter(|named| named.closed.is_none())
@@ -153,14 +169,15 @@ pub struct Show {
     pub may_have_resale_offers: bool,
 }
 
-impl From<CategoryView<'_>> for Category {
-    fn from(view: CategoryView<'_>) -> Category {
+impl From<CategoryView<'static>> for Category {
+    fn from(view: CategoryView<'static>) -> Category {
         Category {
             id: view.id.to_string(),
             name: view.name.into_owned(),
             seated: view.seated,
             price: view.price,
             prices: view.prices.into_iter().map(NamedPrice::from).collect(),
+            current: view.current_price.into_iter().chain(view.next_prices).collect(),
             capacity: view.capacity.grouped(),
             counts: Counts::of(view.free, view.locked, view.sold),
             largest_group: view.largest_group as usize,
@@ -174,8 +191,8 @@ impl From<CategoryView<'_>> for Category {
 }
 
 /// Strings and lists that a response omits become empty ones.
-impl From<ShowView<'_>> for Show {
-    fn from(view: ShowView<'_>) -> Show {
+impl From<ShowView<'static>> for Show {
+    fn from(view: ShowView<'static>) -> Show {
         let text = |text: Option<Cow<str>>| text.unwrap_or_default().into_owned();
         let own =
             |own: OwnStock| Counts { withdrawn: own.withdrawn.grouped(), ..Counts::of(own.free, own.locked, own.sold) };

@@ -104,7 +104,7 @@ fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: ho
         if ticket.seat.delivery.is_some() { holdfast_intake::display::sellers_code().into() } else { refund_rule };
     pdf::Ticket {
         show: ticket.name().into(),
-        kind: ticket.kind().into(),
+        kind: ticket.kind(),
         starts,
         doors,
         venue: shows.venue(&ticket),

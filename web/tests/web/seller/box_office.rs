@@ -105,6 +105,34 @@ async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn only_paid_tickets_at_the_current_price_use_its_limit() {
+    let mut theatre = Theatre::open().await;
+    let early = json!({"prices": [{"name": "Advance", "price": 10, "limit": 1}]});
+    theatre.show.send("PUT", &format!("/categories/{}", theatre.floor), early).await.is(200);
+    let (current, standard) = (format!("count:{}:", theatre.floor), format!("count:{}", theatre.floor));
+    for (field, method, issued) in [
+        (&current, "complimentary", "Issued: 2 tickets · Complimentary"),
+        (&standard, "cash", "Issued: 2 tickets · $30.00"),
+        (&current, "cash", "Issued: 2 tickets · $25.00"),
+    ] {
+        let counter = theatre.get("/box-office").await.has("Floor (Advance)").has("$15.00 after 1 more");
+        let sent = theatre
+            .organiser
+            .answer(counter, &theatre.page("/box-office/issue"), &[(field, "2"), ("method", method)])
+            .await;
+        theatre.follow(sent).await.has(issued);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hold_is_found_by_its_external_id_and_is_no_sale() {
+    let mut theatre = Theatre::open().await;
+    let hold = theatre.issue(json!({"quantity": 1, "hold": true, "externalId": "basket-1"})).await;
+    theatre.get("/orders?q=basket-1").await.has(&format!("/orders/{hold}"));
+    theatre.get(&format!("/orders/{hold}")).await.has("basket-1").has("Not confirmed").has_not("Refund tickets");
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_counter_shows_the_aisles_of_a_row() {
     let mut theatre = Theatre::open().await;
     theatre.get("/box-office?section=Stalls").await.has_not("Aisle");
@@ -235,6 +263,17 @@ async fn staff_end_an_unpaid_invoice_and_withdraw_a_repayment() {
         theatre.follow(done).await.has(state).has_not("<i>").has_not("Repaid").has_not("Mark as repaid");
     }
     theatre.get("/orders?repayment=due").await.has("Nobody is owed anything");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_seats_of_an_unpaid_invoice_go_on_sale_unless_staff_untick_that() {
+    let mut theatre = Theatre::open().await;
+    for (relist, free) in [("yes", 13), ("", 11)] {
+        let order = theatre.issue(json!({"quantity": 2, "categoryId": theatre.stalls, "method": "invoice"})).await;
+        let page = theatre.page(&format!("/orders/{order}"));
+        theatre.organiser.submit(&page, &format!("{page}/unpaid"), &[("relist", relist)]).await.is(303);
+        assert_eq!(theatre.show.stock().await[0], free);
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,6 +1,8 @@
 //! A private sale, from its form to its payout or refund.
 
+use holdfast_testkit::client::nobody;
 use holdfast_testkit::world::World;
+use serde_json::json;
 
 use crate::browser::Browser;
 
@@ -50,4 +52,22 @@ async fn without_payouts_both_sides_are_warned_and_the_seller_can_refund() {
     buyer.get(&order).await.has("This code is from the seller");
     seller.submit("/sell/sales", "/sell/sales/refund", &[]).await.is(303);
     buyer.get(&order).await.has("no longer");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sent_ticket_is_listed_again_with_the_corrected_address() {
+    let (seller, mut client) = Browser::with_client().await;
+    let ticket = client.post("/api/tickets", json!({"title": "Cup", "price": 9, "delivery": "seller"})).await.id();
+    let mut guest = nobody();
+    guest.post("/api/users/guest", json!({})).await.is(201);
+    let order = guest.order(&ticket).await;
+    guest
+        .post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": "gus@example.con"}))
+        .await
+        .is(201);
+    seller.submit("/sell/sales", "/sell/sales/sent", &[]).await.is(303);
+    guest.put(&format!("/api/orders/{order}/email"), json!({"email": "gus@example.com"})).await.is(200);
+    seller.get("/sell/sales").await.has("gus@example.com").has("send it again").has_not("the buyer is refunded");
+    seller.submit("/sell/sales", "/sell/sales/sent", &[]).await.is(303);
+    seller.get("/sell/sales").await.has_not("gus@example.com");
 }

@@ -12,6 +12,7 @@ mod refunds;
 mod reminders;
 mod room;
 mod sale_ends;
+mod same_total;
 mod search;
 mod seat_map;
 pub mod shows;

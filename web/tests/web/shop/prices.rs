@@ -5,7 +5,7 @@ use holdfast_testkit::shows::{Show, segment};
 use serde_json::{Value, json};
 
 use super::shows::page;
-use crate::browser::{Browser, Page};
+use crate::browser::{Browser, Page, filled};
 
 const PAST: &str = "2020-01-01T00:00:00Z";
 
@@ -77,6 +77,19 @@ async fn each_ticked_seat_gets_a_choice_of_price_before_it_is_held() {
     let again = browser.answer(asked, &map, &priced("20.00=Reduced")).await.is(409).has("A price has changed");
     let order = browser.answer(again, &map, &priced("24.00=Reduced")).await.is(303).location;
     browser.get(&order).await.is(200).has("Pay $56.00").has("Reduced");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_map_has_the_current_price_and_a_pair_passes_its_limit() {
+    let (show, _) = theatre(json!({}), json!([{"name": "Early", "price": 20, "limit": 1}])).await;
+    let (browser, map) = (Browser::signed_up().await.0, format!("{}/seats", page(&show)));
+    let open =
+        browser.get(&map).await.is(200).has("Seat 1, Stalls, $20.00").has("Only 1 left at this price. Later: $32.00");
+    let (all, hidden) = (seats(&open), open.form(&map));
+    let fields = filled(&hidden, &[("seat", &all[0]), ("seat", &all[1])]);
+    let order = browser.post(&map, &fields).await.is(303).location;
+    assert_eq!(browser.post(&map, &fields).await.is(303).location, order, "a second click leads to the same order");
+    browser.get(&order).await.is(200).has("Pay $52.00").has("the rest have the next one");
 }
 
 #[tokio::test(start_paused = true)]

@@ -11,7 +11,9 @@ pub(super) mod stock;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_intake::plan::{Changes, Plan, ShowCategory, Stock};
-use holdfast_ledger::command::{Command, NewCategory, NewSegment, PlannedSegment, PricedCategory, SegmentPoints};
+use holdfast_ledger::command::{
+    Command, Dates, NewCategory, NewSegment, PlannedSegment, PricedCategory, SegmentPoints,
+};
 use holdfast_ledger::entities::Placement;
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::money::Currency;
@@ -195,7 +197,8 @@ async fn add_categories(
 ) -> Result<(Vec<CategoryId>, u64), ApiError> {
     let mut index = 0;
     for new in categories {
-        let done = app.propose(caller.actor(), None, new.command(show, None, false, app.cluster_version())).await??;
+        let done =
+            app.propose(caller.actor(), None, new.command(show, None, Dates::One, app.cluster_version())).await??;
         let Reply::Category { category, .. } = done.reply else {
             unreachable!("a command on a category replies with its id")
         };

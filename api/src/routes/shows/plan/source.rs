@@ -13,6 +13,7 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::faults;
+use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::EntityId;
@@ -39,10 +40,10 @@ pub struct PlanBody<'a> {
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
     /// `consecutive`, `odd-even`, `centre` or `listed`, for all rows of a table that do not name their own.
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<choices::SeatNumbering>)]
     numbering: Raw<'a>,
     /// The side of a plan with coordinates on which the stage is: `top`, `bottom`, `left`, `right` or `middle`.
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<choices::StageSide>)]
     front: Raw<'a>,
     /// Whether a row's only number in the column `seats` is their count, and not the label of one seat.
     #[schema(value_type = Option<bool>)]

@@ -39,3 +39,24 @@ async fn each_seat_on_the_map_has_its_own_price() {
     }
     browser.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_seat_past_the_limit_of_the_current_price_shows_the_next_one() {
+    let shop = Storefront::open(1).await;
+    let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
+    let stalls = shop.ask(ApiRequest::get(format!("/api{play}")), 200).await["categories"][0]["id"].clone();
+    let path = format!("/api{play}/categories/{}", stalls.as_str().expect("an id"));
+    let prices = json!([{ "name": "Early", "price": 45, "limit": 1 }, { "name": "Reduced", "price": 40 }]);
+    shop.ask(ApiRequest::put(path, json!({ "price": 58, "prices": prices })).by(&shop.seller), 200).await;
+    let browser = shop.visitor(DESK).await;
+    let mut taps = Taps::from_page(&browser, &format!("{play}/seats?section=Stalls")).await;
+    let seat = |number: u32| format!("[data-section=Stalls] [data-row=A] [aria-label^='Seat {number},']");
+    let shown = "return [...document.querySelectorAll('#chosen option:checked')].map((option) => option.text)";
+    browser.click(&seat(8)).await;
+    taps.tap(&seat(9), "2 tickets · £103.00").await;
+    assert_eq!(browser.run(shown).await, json!(["Early, £45.00", "£58.00"]));
+    taps.pick("#chosen select", "40.00=Reduced").await;
+    assert_eq!(browser.run(shown).await, json!(["Reduced, £40.00", "Early, £45.00"]));
+    taps.tap("#hold", "Pay £85.00").await;
+    browser.close().await;
+}

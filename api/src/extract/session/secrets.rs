@@ -1,0 +1,35 @@
+//! Buyers' names and addresses, and the codes of prices. An API key gets them only with the scope `sell`.
+//!
+//! A route that also takes a `read` key gets them from here, and cannot see the scope itself. The test
+//! `a_key_without_sell_gets_no_secret` searches the responses of all routes for them.
+
+use holdfast_ledger::entities::Order;
+use holdfast_ledger::id::OrderId;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
+
+use super::Caller;
+use crate::app::Ledger;
+
+/// An order's buyer, as far as the caller may know them.
+#[derive(Default)]
+pub struct Buyer {
+    pub email: Option<String>,
+    pub name: Option<String>,
+}
+
+impl Caller {
+    /// Returns the buyer of an order that the caller has sold.
+    pub fn buyer_of(&self, state: &Ledger, id: OrderId, order: &Order) -> Result<Buyer, StoreError> {
+        if !self.sees_secrets {
+            return Ok(Buyer::default());
+        }
+        let email = query::personal(state, order.user)?.map(|personal| personal.email);
+        Ok(Buyer { email, name: query::buyer_name(state, id, order)? })
+    }
+
+    /// Returns whether the caller gets the codes of prices, in a show on whose staff they are.
+    pub fn sees_codes(&self) -> bool {
+        self.sees_secrets
+    }
+}

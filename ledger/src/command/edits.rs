@@ -1,0 +1,157 @@
+//! Changes that name only some fields of an entity. Since version 9 of the cluster.
+//!
+//! The ledger merges an edit with the stored entity when it applies the entry, so concurrent edits of different fields
+//! all stay. The result is the command that replaces the whole entity, whose rules then decide. In an edit, `None` keeps
+//! a field, and `Some(None)` removes it.
+
+use serde::{Deserialize, Serialize};
+
+use super::{CategoryEdit, Command, TicketEdit};
+use crate::entities::{
+    Branding, BrandingChange, Language, Profile, ProfileFields, RoomMode, RoomSecrets, Sellers, Webhook,
+};
+use crate::event_type::EventType;
+use crate::id::{CategoryId, ShowId, TicketId, UserId, WebhookId};
+
+/// An edit of one entity.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Edit {
+    /// Rejected if `version` is given and the category has another one.
+    Category {
+        show: ShowId,
+        category: CategoryId,
+        version: Option<u64>,
+        dates: Dates,
+        edit: CategoryEdit,
+    },
+    Ticket(TicketEdit),
+    /// Schedules the price that a ticket has scheduled already.
+    NextPrice(TicketId),
+    /// The profile of the organiser for whom the actor works.
+    Profile(ProfileEdit),
+    Branding(BrandingEdit),
+    Webhook(WebhookEdit),
+    Room(RoomEdit),
+    ShowPolicy {
+        approval_required: Option<bool>,
+        shows_per_organiser_max: Option<u32>,
+        sellers: Option<Sellers>,
+    },
+    Organiser {
+        user: UserId,
+        approved: Option<bool>,
+        shows_max: Option<Option<u32>>,
+    },
+}
+
+/// The dates of a production that get the change of one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Dates {
+    One,
+    /// All coming dates, apart from their own values.
+    All,
+    /// All coming dates get the values of the changed one.
+    Overwritten,
+}
+
+/// Replaces `field` if the edit has a `new` value for it.
+fn merge<T: Clone>(field: &mut T, new: &Option<T>) {
+    if let Some(new) = new {
+        field.clone_from(new);
+    }
+}
+
+/// An edit of a profile. An empty text removes its field.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProfileEdit {
+    pub name: Option<String>,
+    pub legal_name: Option<String>,
+    pub address: Option<String>,
+    pub tax_number: Option<String>,
+    pub contact_email: Option<String>,
+    pub terms_url: Option<String>,
+    pub privacy_url: Option<String>,
+    pub tax_note: Option<String>,
+    pub language: Option<Option<Language>>,
+}
+
+impl ProfileEdit {
+    pub(crate) fn whole(&self, saved: Option<Profile>) -> Command {
+        let (mut details, saved) = saved.map(|profile| (profile.details, profile.tagged)).unwrap_or_default();
+        merge(&mut details.name, &self.name);
+        merge(&mut details.legal_name, &self.legal_name);
+        merge(&mut details.address, &self.address);
+        merge(&mut details.tax_number, &self.tax_number);
+        merge(&mut details.contact_email, &self.contact_email);
+        merge(&mut details.terms_url, &self.terms_url);
+        merge(&mut details.privacy_url, &self.privacy_url);
+        let tax_note = self.tax_note.clone().filter(|note| *note != saved.tax_note.as_deref().unwrap_or_default());
+        let language = self.language.unwrap_or(saved.language);
+        if tax_note.is_none() && language == saved.language {
+            return Command::PutProfile(Box::new(details));
+        }
+        Command::PutTaggedProfile { details: Box::new(details), tagged: ProfileFields { tax_note, language } }
+    }
+}
+
+/// An edit of the shop's name, colour and languages.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BrandingEdit {
+    pub name: Option<Option<String>>,
+    pub colour: Option<Option<[u8; 3]>>,
+    pub languages: Option<Vec<Language>>,
+}
+
+impl BrandingEdit {
+    pub(crate) fn whole(&self, saved: Branding) -> Command {
+        let (name, colour) = (self.name.clone().unwrap_or(saved.name), self.colour.unwrap_or(saved.colour));
+        let has_languages = saved.tagged.languages.is_some();
+        Command::SetBranding(match self.languages.clone().filter(|new| has_languages || !new.is_empty()) {
+            Some(languages) => BrandingChange::WithLanguages { name, colour, languages },
+            None => BrandingChange::NameAndColour { name, colour },
+        })
+    }
+}
+
+/// An edit of a webhook.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WebhookEdit {
+    pub webhook: WebhookId,
+    /// Whether the actor changes it for an organiser, and not as an operator.
+    pub is_for_organiser: bool,
+    pub url: Option<String>,
+    pub secret: Option<String>,
+    pub event_types: Option<Vec<EventType>>,
+}
+
+impl WebhookEdit {
+    pub(crate) fn whole(&self, saved: Webhook) -> Command {
+        let (webhook, secret) = (Some(self.webhook), self.secret.clone());
+        let url = self.url.clone().unwrap_or(saved.url);
+        let event_types = self.event_types.clone().unwrap_or(saved.event_types);
+        match self.is_for_organiser {
+            true => Command::PutOrganiserWebhook { webhook, url, secret, event_types },
+            false => Command::PutWebhook { webhook, url, secret, event_types },
+        }
+    }
+}
+
+/// An edit of a waiting room, which it also creates.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RoomEdit {
+    pub show: ShowId,
+    pub mode: RoomMode,
+    /// Whether a room that stays in account mode keeps its cut-off, in place of the one in `mode`.
+    pub keeps_cut_off: bool,
+    pub secrets: RoomSecrets,
+}
+
+impl RoomEdit {
+    pub(crate) fn whole(&self, saved: Option<RoomMode>) -> Command {
+        let mode = match (self.mode, saved) {
+            (RoomMode::Account { .. }, Some(saved @ RoomMode::Account { .. })) if self.keeps_cut_off => saved,
+            (mode, _) => mode,
+        };
+        Command::PutRoom { show: self.show, mode, secrets: self.secrets }
+    }
+}

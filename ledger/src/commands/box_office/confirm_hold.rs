@@ -1,0 +1,169 @@
+//! `ConfirmHold`: completes an order whose buyer has paid the organiser. By staff who may issue. Since version 9 of the
+//! cluster.
+//!
+//! - The order is a hold, or a buyer's own order that has only the organiser's tickets for this show. It keeps its locked
+//!   prices, and is an issued order from then on.
+//! - It is rejected while a payment may still take the buyer's money, and after a release or a cancellation.
+//! - After its deadline, its seats must be free or kept back. Standing tickets need only room in their category. Stock
+//!   that a waiting party fits is not free, and the limits of prices apply.
+//! - The address is for a hold, or for a guest who has none yet. It is ignored if the guest has another seller's tickets.
+//! - A repeated command changes nothing. One with another method or external id is rejected.
+//!
+//! Stories: "a hold is confirmed or released", "a late confirmation needs free stock", "staff confirm a buyers order".
+
+use std::collections::BTreeMap;
+
+use super::correct_buyer_email::is_guest_of_only;
+use super::issue_tickets::{check_published, check_seat, checked_buyer, complete, has_room, released};
+use crate::command::{Confirmation, IssueFields};
+use crate::commands::accounts::set_guest_email;
+use crate::entities::{
+    CancelReason, Holding, IssueMethod, Issued, Order, OrderStatus, Payment, PaymentStatus, Permission, Ticket,
+};
+use crate::entry::{Caller, Decided, Entry, Stop, settle};
+use crate::id::{CategoryId, OrderId, ShowId};
+use crate::outcome::{Field, Refusal, Reply};
+use crate::planted::{Bug, at_work};
+use crate::storage::store::{StoreError, Write};
+use crate::storage::tables::Table;
+
+/// The positions of an order's lines in each standing category.
+type StandingLines = BTreeMap<CategoryId, Vec<usize>>;
+
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    confirmation: &Confirmation,
+    tagged: &IssueFields,
+) -> Decided {
+    let Confirmation { show: show_id, order: id, method, .. } = *confirmation;
+    let staff = caller.user()?;
+    let show = entry.permitted_show(caller, show_id, Permission::Issue)?;
+    let name = checked_buyer(&confirmation.name, confirmation.email.as_deref(), tagged)?;
+    let buyer = entry.order(id)?.filter(|order| order.shows.contains(&show_id)).ok_or(Refusal::OrderNotFound)?.user;
+    entry.reclaim_user(buyer)?;
+    let mut order = entry.order_required(id)?;
+    let is_repeated = order.issued.is_some_and(|issued| issued.method == method)
+        && (tagged.external_id.is_none() || tagged.external_id == order.tagged.external_id);
+    let is_late = match order.status {
+        OrderStatus::Created => false,
+        OrderStatus::Cancelled(CancelReason::Expired) => true,
+        OrderStatus::Cancelled(CancelReason::Buyer) if at_work(Bug::ConfirmAfterRelease) => true,
+        OrderStatus::Complete if is_repeated => return Ok(Reply::Order { order: id, version: order.version }),
+        status => return Err(status.refusal(id).into()),
+    };
+    check_published(entry, show_id, &show)?;
+    let tickets = confirmable_tickets(entry, (id, &order), show_id, method)?;
+    if is_late {
+        follow_moved_seats(entry, &mut order, &tickets)?;
+        let standing = check_still_free(entry, (id, &order), show_id, &tickets)?;
+        take_again(entry, &mut order, &tickets, &standing)?;
+    }
+
+    let may_get_address = is_guest_of_only(entry, buyer, show.organiser)?
+        && (order.is_hold() || entry.state.address_of(buyer)?.is_empty());
+    if let Some(address) = confirmation.email.as_deref().filter(|_| may_get_address) {
+        set_guest_email::change(entry, buyer, None, address)?;
+    }
+    if !name.is_empty() {
+        entry.set_buyer_name(buyer, id, &name)?;
+    }
+    if let Some(external_id) = &tagged.external_id {
+        let before = order.tagged.external_id.replace(external_id.clone());
+        entry.index_external_id((tickets[0].seller, id), before.as_deref(), external_id)?;
+    }
+    order.tagged.confirmed_ms = Some(entry.now_ms());
+    order.tagged.failed_payments = Some(std::mem::take(&mut order.payments)).filter(|failed| !failed.is_empty());
+    complete(entry, id, order, Issued { method, staff })
+}
+
+/// Returns the ticket of each line, if all of the order's money can go to the show's organiser.
+fn confirmable_tickets<S: Write>(
+    entry: &Entry<S>,
+    (id, order): (OrderId, &Order),
+    show: ShowId,
+    method: IssueMethod,
+) -> Result<Vec<Ticket>, Stop> {
+    let tickets = order.lines.iter().map(|line| entry.ticket_required(line.ticket)).collect::<Result<Vec<_>, _>>()?;
+    if tickets.iter().any(|ticket| ticket.show != Some(show) || ticket.allocation.is_none() || ticket.is_listing()) {
+        return Err(Refusal::Invalid { field: Field::Order }.into());
+    }
+    if method == IssueMethod::Complimentary && order.total_minor() > 0 {
+        return Err(Refusal::Invalid { field: Field::Method }.into());
+    }
+    for payment in &order.payments {
+        let payment: Payment = entry.state.row_required(Table::Payments, payment.as_bytes())?;
+        if !matches!(payment.status, PaymentStatus::Declined | PaymentStatus::Voided) {
+            return Err(Refusal::PaymentInProgress { order: id }.into());
+        }
+    }
+    Ok(tickets)
+}
+
+/// Lets a seat that has moved to another category count against that category's price of the same name.
+fn follow_moved_seats<S: Write>(entry: &mut Entry<S>, order: &mut Order, tickets: &[Ticket]) -> Result<(), StoreError> {
+    for ((price, terms), ticket) in order.price_ids.iter_mut().zip(&order.terms).zip(tickets) {
+        let Some(seat) = ticket.allocation.filter(|allocation| allocation.seat.is_some()) else { continue };
+        let category = entry.category_required(seat.category)?;
+        *price = match terms.category.as_ref() == Some(&category.name) {
+            true => price.filter(|price| category.price_with_id(*price).is_some()),
+            false => terms.price_name.as_deref().and_then(|name| category.named_price(name)).map(|price| price.id),
+        };
+    }
+    Ok(())
+}
+
+/// Checks that the stock of an expired order can be sold to its buyer.
+fn check_still_free<S: Write>(
+    entry: &mut Entry<S>,
+    (id, order): (OrderId, &Order),
+    show: ShowId,
+    tickets: &[Ticket],
+) -> Result<StandingLines, Stop> {
+    let mut is_free = entry.user_required(order.user)?.in_good_standing();
+    let mut standing = StandingLines::new();
+    for (at, (line, ticket)) in order.lines.iter().zip(tickets).enumerate() {
+        match ticket.allocation.filter(|allocation| allocation.seat.is_none()) {
+            Some(allocation) => standing.entry(allocation.category).or_default().push(at),
+            None => is_free = is_free && settle(check_seat(entry, show, line.ticket))?.is_ok(),
+        }
+    }
+    for (category, lines) in &standing {
+        let exists = entry.show_required(show)?.has_category(*category);
+        is_free = is_free && exists && has_room(entry.category_required(*category)?, lines.len() as u32);
+    }
+    if is_free && entry.limits_allow(order, tickets)? {
+        Ok(standing)
+    } else {
+        Err(Refusal::OrderExpired { order: id }.into())
+    }
+}
+
+/// Gives an expired order free tickets that are on sale: its own seats, and any standing tickets of its categories.
+fn take_again<S: Write>(
+    entry: &mut Entry<S>,
+    order: &mut Order,
+    tickets: &[Ticket],
+    standing: &StandingLines,
+) -> Result<(), StoreError> {
+    for (line, ticket) in order.lines.iter().zip(tickets) {
+        if ticket.allocation.is_some_and(|allocation| allocation.seat.is_some()) {
+            released(entry, line.ticket)?;
+        }
+    }
+    for (category, lines) in standing {
+        let mut are_free = true;
+        for at in lines {
+            let ticket = entry.ticket_required(order.lines[*at].ticket)?;
+            are_free &= ticket.holding == Holding::Free && !ticket.is_resold();
+        }
+        if are_free {
+            continue;
+        }
+        for (at, (id, ticket)) in lines.iter().zip(entry.tickets_for(*category, lines.len() as u32)?) {
+            order.lines[*at].ticket = id;
+            order.lines[*at].ticket_version = ticket.version;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,34 @@
+//! `ReleaseHold`: ends a hold for good. By staff who may issue. Since version 9 of the cluster.
+//!
+//! A hold that has expired is released too, so that a confirmation which arrives later is rejected.
+//!
+//! Story: "a hold is confirmed or released".
+
+use crate::entities::{CancelReason, OrderStatus, Permission};
+use crate::entry::{Caller, Decided, Entry};
+use crate::event::EventType;
+use crate::id::OrderId;
+use crate::outcome::{Refusal, Reply};
+use crate::storage::store::Write;
+
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, version: Option<u64>) -> Decided {
+    caller.user()?;
+    let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
+    let show = order.shows.first().copied().filter(|_| order.is_hold()).ok_or(Refusal::NotOwner)?;
+    entry.permitted_show(caller, show, Permission::Issue)?;
+    entry.reclaim_user(order.user)?;
+    let mut order = entry.order_required(id)?;
+    if !matches!(order.status, OrderStatus::Created | OrderStatus::Cancelled(CancelReason::Expired)) {
+        return Err(order.status.refusal(id).into());
+    }
+    if version.is_some_and(|version| version != order.version) {
+        return Err(Refusal::VersionMismatch { version: order.version }.into());
+    }
+    if order.status == OrderStatus::Created {
+        entry.cancel_order(id, &mut order, CancelReason::Buyer)?;
+    } else {
+        let released = OrderStatus::Cancelled(CancelReason::Buyer);
+        entry.update_order(id, &mut order, EventType::OrderUpdated, |order| order.status = released)?;
+    }
+    Ok(Reply::Order { order: id, version: order.version })
+}

@@ -1,0 +1,108 @@
+//! Merges an edit with its stored entity.
+
+use super::branding::branding;
+use super::organisers::{may, profile, workplace};
+use super::rooms::room;
+use super::seating::category;
+use super::shows::{organiser, show};
+use super::tickets::ticket;
+use crate::command::{Command, Edit, PricedCategory};
+use crate::entities::{Category, Permission, Principal, RoomMode, ShowPolicy, Ticket, Webhook};
+use crate::money::Currency;
+use crate::outcome::Refusal;
+use crate::state::State;
+use crate::storage::store::{Read, StoreError};
+use crate::storage::tables::Table;
+
+/// The entities that an entry keeps in memory while it is applied, as far as an edit needs them.
+#[derive(Default)]
+pub(crate) struct CachedEntities {
+    pub category: Option<(Category, Currency)>,
+    pub ticket: Option<Ticket>,
+    /// Whether the caller may change the tickets of that ticket's seller.
+    pub is_own_ticket: bool,
+    pub room: Option<RoomMode>,
+}
+
+/// Returns the command that replaces the whole entity, for a cluster that is too old for edits. A change that comes
+/// between this read and that command is lost.
+pub fn whole_command<S: Read>(
+    state: &State<S>,
+    principal: Principal,
+    edit: &Edit,
+) -> Result<Result<Command, Refusal>, StoreError> {
+    let mut stored = CachedEntities::default();
+    match edit {
+        Edit::Category { show: id, category: category_id, .. } => {
+            let show = show(state, *id)?.filter(|show| show.categories.contains(category_id));
+            stored.category = category(state, *category_id)?.zip(show.map(|show| show.currency));
+        }
+        Edit::Ticket(edit) => {
+            stored.ticket = ticket(state, edit.ticket)?;
+            if let Some(saved) = &stored.ticket {
+                stored.is_own_ticket = may(state, principal, saved.seller, Permission::Shows)?;
+            }
+        }
+        Edit::NextPrice(id) => stored.ticket = ticket(state, *id)?,
+        Edit::Room(edit) => stored.room = room(state, edit.show)?.map(|room| room.mode),
+        _ => {}
+    }
+    merged(state, Some(principal), edit, stored)
+}
+
+/// Returns the command that replaces the whole entity. That command checks the caller's rights.
+pub(crate) fn merged<S: Read>(
+    state: &State<S>,
+    principal: Option<Principal>,
+    edit: &Edit,
+    cached: CachedEntities,
+) -> Result<Result<Command, Refusal>, StoreError> {
+    Ok(match edit {
+        Edit::Category { show, category, version, dates, edit } => match cached.category {
+            None => Err(Refusal::CategoryNotFound),
+            Some((saved, _)) if version.is_some_and(|version| version != saved.version) => {
+                Err(Refusal::VersionMismatch { version: saved.version })
+            }
+            Some((saved, currency)) => edit
+                .applied(PricedCategory::copy_of(&saved, currency))
+                .map(|priced| priced.command(*show, Some(*category), *dates, state.meta.version)),
+        },
+        Edit::Ticket(edit) => match cached.ticket {
+            None => Err(Refusal::TicketNotFound { ticket: edit.ticket }),
+            // A stranger gets the rejections of the original application, in its order.
+            Some(saved) if !cached.is_own_ticket => Ok(edit.plain(&saved)),
+            Some(saved) => Ok(edit.revision(&saved).unwrap_or_else(|| edit.plain(&saved))),
+        },
+        Edit::NextPrice(ticket) => {
+            let price = cached.ticket.and_then(|saved| Some(saved.currency.display(saved.price_next_minor?)));
+            Ok(Command::SchedulePrice { ticket: *ticket, price })
+        }
+        Edit::Profile(edit) => {
+            let organiser = principal.map(|principal| workplace(state, principal)).transpose()?;
+            Ok(edit.whole(organiser.map_or(Ok(None), |organiser| profile(state, organiser))?))
+        }
+        Edit::Branding(edit) => Ok(edit.whole(branding(state)?)),
+        Edit::Webhook(edit) => {
+            let saved: Option<Webhook> = state.row(Table::Webhooks, edit.webhook.as_bytes())?;
+            saved.map(|saved| edit.whole(saved)).ok_or(Refusal::WebhookNotFound)
+        }
+        Edit::Room(edit) => Ok(edit.whole(cached.room)),
+        Edit::ShowPolicy { approval_required, shows_per_organiser_max, sellers } => {
+            let saved = state.meta.shows.policy;
+            let policy = ShowPolicy {
+                approval_required: approval_required.unwrap_or(saved.approval_required),
+                shows_per_organiser_max: shows_per_organiser_max.unwrap_or(saved.shows_per_organiser_max),
+            };
+            let saved_sellers = state.sellers()?;
+            Ok(match sellers.filter(|sellers| *sellers != saved_sellers) {
+                Some(sellers) => Command::SetSellerPolicy { policy, sellers },
+                None => Command::SetShowPolicy(policy),
+            })
+        }
+        Edit::Organiser { user, approved, shows_max } => {
+            let saved = organiser(state, *user)?;
+            let (approved, shows_max) = (approved.unwrap_or(saved.approved), shows_max.unwrap_or(saved.shows_max));
+            Ok(Command::SetOrganiser { user: *user, approved, shows_max })
+        }
+    })
+}
