@@ -17,7 +17,7 @@ use crate::{arbitrary, assert_golden};
 /// Enough to draw the rarest command.
 const DRAWS: usize = 50_000;
 /// The number of values of each command that are sent. An invalid one may be rejected before its caller is.
-const SAMPLES: usize = 5;
+const SAMPLES: usize = 12;
 
 fn send(state: &mut State<MemoryStore>, actor: Actor, command: Command) -> Settled {
     let batch = Batch { time_ms: NOON_MS, commands: vec![Submitted { actor, idempotency: None, command }] };
@@ -33,6 +33,15 @@ fn user(state: &mut State<MemoryStore>, name: &str, roles: Roles) -> Actor {
     match send(state, Actor::Anonymous, Command::SignIn { user, epoch: 1, agent }) {
         Ok(Reply::SignedIn { user, session, epoch }) => Actor::User(SignedIn { user, session, epoch }),
         other => panic!("{name} is not signed in: {other:?}"),
+    }
+}
+
+/// Returns the name of a command. Each kind of edit has its own senders, and so its own name.
+fn name_of(command: &Command) -> String {
+    let variant = |debug: String| debug.chars().take_while(char::is_ascii_alphanumeric).collect::<String>();
+    match command {
+        Command::Edit { edit, .. } => format!("Edit::{}", variant(format!("{edit:?}"))),
+        _ => variant(format!("{command:?}")),
     }
 }
 
@@ -55,8 +64,7 @@ fn each_command_has_its_senders() {
     let mut samples: BTreeMap<String, Vec<Command>> = BTreeMap::new();
     for _ in 0..DRAWS {
         let command = commands.new_tree(&mut runner).expect("a command").current();
-        let name = format!("{command:?}").chars().take_while(char::is_ascii_alphanumeric).collect();
-        samples.entry(name).or_default().push(command);
+        samples.entry(name_of(&command)).or_default().push(command);
     }
     let mut table: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for (name, commands) in &samples {

@@ -2,28 +2,36 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats |
+//! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats, and `"t1 Child"` has a price of its own |
+//! | `ann: hold s1 "2" [external=…] …` | like `issue`, which also takes an external id |
+//! | `ann: confirm_hold s1 o1 cash [name=…] [email=…] [external=…]`, `ann: release_hold o1 [version=N]` | the end of a hold |
 //! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
 //! | `ann: refund_order s1 o1 [t1 t2] [amount=10]`, `ann: repaid s1 o1`, `ann: relist_refunded s1 o1 t1` | refunds |
 //! | `ann: unpaid s1 o1`, `ann: withdraw_refunds s1 o1 "reason"` | claims that end without money |
 //! | `gus: order_email o1 "b@example.org"`, `ann: correct_buyer s1 o1 "b@example.org"`, `ann: resend_order s1 o1` | the buyer's email |
-//! | `find_orders s1 ["words"]`, `tills s1`, `repayments s1` | prints the state |
+//! | `find_orders s1 ["words"]`, `find_external s1 "id"`, `tills s1`, `repayments s1` | prints the state |
 
 use std::collections::BTreeMap;
 
-use holdfast_ledger::command::{Claims, Command, Exchange, ExchangeStock, Issue, IssueItem, IssueStock, RefundPart};
+use holdfast_ledger::command::{
+    Claims, Command, Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, RefundPart,
+    StaffOrder,
+};
 use holdfast_ledger::entities::{IssueMethod, Till};
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
 
-use super::arguments::{Arguments, subject};
-use super::shows::text;
+use super::arguments::{Arguments, number, subject};
+use super::shows::{text, with_price};
 use super::{Fallible, Story};
 
 pub const COMMANDS: &[&str] = &[
     "issue",
+    "hold",
+    "confirm_hold",
+    "release_hold",
     "exchange",
     "buyer_name",
     "order_email",
@@ -44,12 +52,22 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         let order = OrderId(subject(arguments, story)?);
         return Ok(Command::SetOrderEmail { order, email: text(arguments)?, tagged: Default::default() });
     }
+    if name == "release_hold" {
+        let (order, version) = (OrderId(subject(arguments, story)?), number(arguments, "version")?);
+        return Ok(Command::ReleaseHold { order, version, tagged: Default::default() });
+    }
     let show = ShowId(subject(arguments, story)?);
-    if name == "issue" {
-        return issue(show, arguments, story);
+    if name == "issue" || name == "hold" {
+        let method = (name == "issue").then(|| method(arguments)).transpose()?;
+        return issue(show, method, arguments, story);
     }
     let order = OrderId(subject(arguments, story)?);
     Ok(match name {
+        "confirm_hold" => {
+            let (name, email, tagged) = buyer(arguments);
+            let confirmation = Box::new(Confirmation { show, order, method: method(arguments)?, name, email });
+            Command::ConfirmHold { confirmation, tagged }
+        }
         "refund_order" => {
             let amount = arguments.take_key("amount").map(str::parse).transpose()?.map(RefundPart::Amount);
             let named = Some(tickets(arguments, story)?).filter(|tickets| !tickets.is_empty());
@@ -88,23 +106,42 @@ fn tickets<S: Write>(arguments: &mut Arguments, story: &Story<S>) -> Fallible<Ve
     std::iter::from_fn(|| arguments.next_pos()).map(|name| story.names.id(name).map(TicketId)).collect()
 }
 
-fn issue<S: Write>(show: ShowId, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
-    let method = text(arguments)?;
-    let method = IssueMethod::ALL.into_iter().find(|it| it.name() == method).ok_or("which method?")?;
+fn method(arguments: &mut Arguments) -> Fallible<IssueMethod> {
+    let name = text(arguments)?;
+    Ok(IssueMethod::ALL.into_iter().find(|it| it.name() == name).ok_or("which method?")?)
+}
+
+/// Reads the name, the address and the external id of an order.
+fn buyer(arguments: &mut Arguments) -> (String, Option<String>, IssueFields) {
+    let [name, email, external_id] = ["name", "email", "external"].map(|key| arguments.take_key(key).map(String::from));
+    (name.unwrap_or_default(), email, IssueFields { external_id })
+}
+
+fn issue<S: Write>(
+    show: ShowId,
+    method: Option<IssueMethod>,
+    arguments: &mut Arguments,
+    story: &Story<S>,
+) -> Fallible<Command> {
     let category = arguments.take_key("in").map(|name| story.names.id(name)).transpose()?.map(CategoryId);
-    let price_name = arguments.take_key("named").map(String::from);
+    let named = arguments.take_key("named");
     let price_seen = arguments.take_key("seen").map(str::parse).transpose()?;
     let mut items = Vec::new();
-    while let Some(wanted) = arguments.next_pos() {
+    while let Some(words) = arguments.next_pos() {
+        let (wanted, price_name) = with_price(words, named);
         let (stock, quantity) = match wanted.parse() {
             Ok(quantity) => (IssueStock::Best(category), quantity),
             Err(_) => (IssueStock::Seat(TicketId(story.names.id(wanted)?)), 1),
         };
-        items.extend(std::iter::repeat_n(IssueItem { stock, price_name: price_name.clone(), price_seen }, quantity));
+        items.extend(std::iter::repeat_n(IssueItem { stock, price_name, price_seen }, quantity));
     }
-    let name = arguments.take_key("name").unwrap_or_default().to_string();
-    let email = arguments.take_key("email").map(String::from);
-    Ok(Command::IssueTickets(Box::new(Issue { show, items, method, name, email })))
+    let (name, email, tagged) = buyer(arguments);
+    Ok(match method {
+        Some(method) if tagged == IssueFields::default() => {
+            Command::IssueTickets(Box::new(Issue { show, items, method, name, email }))
+        }
+        _ => Command::IssueOrHold { order: Box::new(StaffOrder { show, items, method, name, email }), tagged },
+    })
 }
 
 impl<S: Write> Story<S> {
@@ -122,6 +159,7 @@ impl<S: Write> Story<S> {
         } else {
             let orders = match name {
                 "repayments" => query::repayments_due(state, show, None, 100)?,
+                "find_external" => query::orders_by_external_id(state, show, &text(arguments)?, None, 100)?,
                 _ => query::orders_of_show(state, show, arguments.next_pos().unwrap_or_default(), None, 100)?,
             };
             for (id, order) in orders.rows {

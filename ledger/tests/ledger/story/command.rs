@@ -26,7 +26,7 @@
 //! | `alice: revise t1 [title=…] [price=…] [venue=…] [starts=…] [zone=…] [version=N]`, `alice: relist t1 [price=…]` | since version 2 |
 //! | `payments: refund_pending p1`, `refund_failed p1`, `external_refund p1 500`, `dispute p1 opened\|won\|lost` | the return of money |
 //! | `payments: authorization_cancelled p1`, `fault p1 [reason=…]`, `retry_capture p1` | a stuck charge |
-//! | `correct_email bob b@example.org`, `bob: api_key "name" read sell buy`, `bob: revoke_api_key k1` | accounts; `k1:` acts by that key |
+//! | `correct_email bob b@example.org`, `bob: api_key "name" read sell buy`, `bob: revoke_api_key k1`, `bob: pin_api_key k1 ["0.3"]` | accounts; `k1:` acts by that key |
 //! | `bob: ask_refund o1 [reason=…]`, `refuse_refund o1 [reason=…]`, `alice: admit t1 o1 [gate=…]` | since version 3 |
 //! | `disable_webhook w1 [reason=…]`, `enable_webhook w1` | stop and continue the events to an address |
 //! | `tick`, `ack 5`, `lineage 2`, `node_key k1`, `policy lock_ttl=10m locks_per_user=2 …` | commands of the cluster |
@@ -35,7 +35,9 @@
 //! Every line may have an idempotency key: `key=… [request=N]`. Another `request` stands for another body.
 
 use holdfast_ledger::command::{Command, NewTicket, Seen, Service, Wanted};
-use holdfast_ledger::entities::{Dispute, Fence, Operation, Payment, Policy, Roles, Scopes, Step, TicketDetails};
+use holdfast_ledger::entities::{
+    ApiVersion, Dispute, Fence, Operation, Payment, Policy, Roles, Scopes, Step, TicketDetails,
+};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{ApiKeyId, OrderId, PaymentId, RequestId, TicketId, UserId, WebhookId};
 use holdfast_ledger::money::Decimal;
@@ -68,7 +70,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
             user(line, who, &mut arguments, story)?
         }
         "refresh" | "revoke" | "email" | "password" | "verify" | "forgot" | "reset" | "verified" | "bootstrap"
-        | "claim" | "correct_email" | "api_key" | "revoke_api_key" => account(line, &mut arguments, story)?,
+        | "claim" | "correct_email" | "api_key" | "revoke_api_key" | "pin_api_key" => {
+            account(line, &mut arguments, story)?
+        }
         "service_key" | "revoke_key" | "retire_key" | "operation" | "webhook" | "remove_webhook"
         | "disable_webhook" | "enable_webhook" => service(line, &mut arguments, story)?,
         "sell" | "import" | "edit" | "schedule" | "withdraw" | "watch" | "unwatch" | "join" | "leave" | "list"
@@ -91,6 +95,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         name if super::rooms::COMMANDS.contains(&name) => super::rooms::parse(name, &mut arguments, story)?,
         name if super::organisers::COMMANDS.contains(&name) => super::organisers::parse(name, &mut arguments, story)?,
         name if super::box_office::COMMANDS.contains(&name) => super::box_office::parse(name, &mut arguments, story)?,
+        name if super::edits::COMMANDS.contains(&name) => super::edits::parse(name, &mut arguments, story)?,
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
             upto: arguments.next_pos().ok_or("up to what?")?.parse()?,
@@ -198,6 +203,11 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
             Command::CreateApiKey { name, scopes, token_hash: [7; 32] }
         }
         "revoke_api_key" => Command::RevokeApiKey { key: ApiKeyId(subject(arguments, story)?) },
+        "pin_api_key" => {
+            let key = ApiKeyId(subject(arguments, story)?);
+            let version = arguments.next_pos().map(|it| if it == "0.3" { ApiVersion::V0_3 } else { ApiVersion::V0_4 });
+            Command::PinApiKey { key, version, tagged: Default::default() }
+        }
         "bootstrap" => Command::SetBootstrapToken { token_hash: byte(arguments)? },
         _ => Command::ClaimOperator { token_hash: byte(arguments)? },
     })
@@ -349,7 +359,8 @@ fn order<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, stor
         "release" => Command::ReleaseLock { order: named(arguments)? },
         _ => {
             let token = arguments.take_key("token").unwrap_or("tok_visa").to_string();
-            Command::BeginPayment { order: named(arguments)?, token }
+            let return_url = arguments.take_key("return_url").map(String::from);
+            Command::begin_payment(named(arguments)?, token, holdfast_ledger::command::PaymentFields { return_url })
         }
     })
 }

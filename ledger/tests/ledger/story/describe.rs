@@ -258,7 +258,13 @@ impl Names {
                 )
             }
         };
-        let more = match (&event.more, &event.body) {
+        let (more, of_staff) = match &event.more {
+            More::StaffOrder { is_hold, external_id, more } => {
+                (&**more, format!("{}{}", if *is_hold { ", hold" } else { "" }, optional(", id", external_id.as_ref())))
+            }
+            more => (more, String::new()),
+        };
+        let more = match (more, &event.body) {
             (
                 More::Ticket { details_version, refunded, timing: rules, .. }
                 | More::ShowTicket { details_version, refunded, timing: rules, .. },
@@ -281,7 +287,7 @@ impl Names {
             }
             _ => String::new(),
         };
-        format!("{} {} {body}{more}", event.event_type.name(), self.of(event.entity)).trim_end().into()
+        format!("{} {} {body}{more}{of_staff}", event.event_type.name(), self.of(event.entity)).trim_end().into()
     }
 
     fn holding(&self, holding: &Holding) -> String {
@@ -390,7 +396,7 @@ impl Names {
     fn order(&self, order: &Order) -> String {
         let lines = order.lines.iter().map(|line| (self.of(line.ticket.0), line.price_minor)).collect();
         let told = self.order_line(self.of(order.user.0), &order.status, lines, order.currency, order.deadline_ms);
-        let payments: Vec<_> = order.payments.iter().map(|payment| self.of(payment.0)).collect();
+        let payments: Vec<_> = order.attempts().iter().map(|payment| self.of(payment.0)).collect();
         let payments = if payments.is_empty() { String::new() } else { format!(", payments {}", payments.join(" ")) };
         let refunded = trouble(order.refunded_minor, order.currency, &None, None, &None);
         format!("v{} {told}{payments}{refunded}", order.version)
@@ -398,7 +404,7 @@ impl Names {
 
     fn payment(&self, payment: &Payment) -> String {
         format!(
-            "v{} for {}, attempt {}, {}{} {}, token {}{}{}{}{}{}",
+            "v{} for {}, attempt {}, {}{} {}, token {}{}{}{}{}{}{}",
             payment.version,
             self.of(payment.order.0),
             payment.attempt,
@@ -408,6 +414,7 @@ impl Names {
             payment.token.as_deref().unwrap_or("erased"),
             optional(", intent", payment.intent_id.as_ref()),
             optional(", asked at", payment.action_url.as_ref()),
+            optional(", returns to", payment.tagged.return_url.as_ref()),
             optional(", failure", payment.failure.as_ref()),
             optional(", try", (payment.tries > 0).then_some(payment.tries + 1)),
             trouble(payment.refunded_minor, payment.currency, &payment.refund, payment.dispute, &payment.fault),

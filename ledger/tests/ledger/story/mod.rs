@@ -37,6 +37,7 @@ mod command;
 mod deployment;
 mod describe;
 mod door;
+mod edits;
 mod journal;
 mod names;
 mod organisers;
@@ -328,7 +329,8 @@ impl<S: Write> Story<S> {
             "journal" => self.printed_journal(arguments)?,
             "lost" => self.printed_lost(arguments)?,
             "prices" => self.printed_prices(arguments)?,
-            "find_orders" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
+            "stored" => self.printed_stored(arguments)?,
+            "find_orders" | "find_external" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
             "door" => self.printed_door(arguments)?,
             "guests" => self.printed_guests(arguments)?,
             "room" => self.printed_room(arguments)?,

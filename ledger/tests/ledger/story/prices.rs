@@ -4,11 +4,11 @@
 //! |---|---|
 //! | `ann: priced s1 "Floor" "Early:10 limit=2" price=20 [id=c1] [capacity=N] [tax=N] [code_only=true] [all=true]` | a new or changed category. A price also takes `from=`, `until=`, `code=`, `concession=`, `follows=` and `was=`; the tax is in thousandths of a percent. |
 //! | `prices s1` | prints the categories, with times in hours |
-//! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` is the standard one |
+//! | `bob: parties s1 "c1 Early -" "c2 -" [code=…]` | one order: each category, and a price for each ticket; `-` names none |
 //! | `bob: coded_seat t1 named=Fans code=…` | a seat at a price with a code |
 
 use holdfast_ledger::command::{
-    Command, NewCategory, Party, Preference, PriceTerms, PricedCategory, Seen, Wanted, WantedSeat,
+    Command, Dates, NewCategory, Party, Preference, PriceTerms, PricedCategory, Seen, Wanted, WantedSeat,
 };
 use holdfast_ledger::entities::TaxRate;
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
@@ -27,8 +27,8 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "priced" => {
             let category = arguments.take_key("id").map(|name| story.names.id(name)).transpose()?.map(CategoryId);
             let show = ShowId(subject(arguments, story)?);
-            let all_dates = arguments.take_key("all").is_some();
-            priced(arguments)?.command(show, category, all_dates, Feature::PriceRules.since())
+            let dates = if arguments.take_key("all").is_some() { Dates::All } else { Dates::One };
+            priced(arguments)?.command(show, category, dates, Feature::PriceRules.since())
         }
         "parties" => {
             let (show, mut parties) = (ShowId(subject(arguments, story)?), Vec::new());

@@ -7,7 +7,7 @@
 //! | `ann: move_show s1 [until=…] [message=…] …`, `ann: cancel_show s1 [message=…]`, `ann: message s1 "Hello"` | jobs |
 //! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named="Child:5"] [by_name=true]` | a new or changed category |
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
-//! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 [named=Child]` | locks |
+//! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 "t2 Child" [named=Child] [price=20]` | locks |
 //! | `bob: confirm o1`, `bob: wait c1 2`, `bob: unwait c1` | a free order; the waiting list |
 //! | `unsubscribe bob t1` | the link in an email about a price |
 //! | `gus: guest`, `gus: guest_email g@example.com`, `phone: resume gus g@example.com`, `phone: claim_guest [password=true]` | guests |
@@ -72,9 +72,13 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "venue_picture" => super::seat_maps::venue_picture(show(arguments)?, arguments)?,
         "best" => Command::PlaceBestOrder(party(arguments, story)?),
         "seat" => {
-            let wanted = Wanted { ticket: TicketId(subject(arguments, story)?), seen: Seen::Nothing };
-            let price_name = arguments.take_key("named").map(String::from);
-            Command::PlaceSeatOrder { seats: vec![WantedSeat { wanted, price_name }] }
+            let seen = arguments.take_key("price").map(str::parse).transpose()?.map_or(Seen::Nothing, Seen::Price);
+            let (named, mut seats) = (arguments.take_key("named"), Vec::new());
+            while let Some(words) = arguments.next_pos() {
+                let (seat, price_name) = with_price(words, named);
+                seats.push(WantedSeat { wanted: Wanted { ticket: TicketId(story.names.id(seat)?), seen }, price_name });
+            }
+            Command::PlaceSeatOrder { seats }
         }
         "confirm" => Command::ConfirmOrder { order: OrderId(subject(arguments, story)?) },
         "wait" => Command::JoinWaitingList { category: category(arguments)?, quantity: text(arguments)?.parse()? },
@@ -114,6 +118,14 @@ fn about_users<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
 
 pub fn text(arguments: &mut Arguments) -> Fallible<String> {
     Ok(arguments.next_pos().ok_or("an argument is missing")?.to_string())
+}
+
+/// Splits `t1 Child` into the ticket and the name of its price, which is `named` unless it has its own.
+pub fn with_price<'a>(words: &'a str, named: Option<&str>) -> (&'a str, Option<String>) {
+    match words.split_once(' ') {
+        Some((ticket, own)) => (ticket, Some(own.into())),
+        None => (words, named.map(String::from)),
+    }
 }
 
 pub fn flag(arguments: &mut Arguments, key: &str) -> bool {

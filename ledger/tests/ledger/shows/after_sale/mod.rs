@@ -3,6 +3,8 @@
 //! The full scan runs after every entry. The walk also keeps every code that was ever valid, and checks that at
 //! most one of each seat is. At the end the provider settles all that is open, and the money must add up.
 
+mod holds;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_ledger::command::{Actor, Command, NewTicket, RefundPart, RefundResult, Scanner, Seen, Wanted};
@@ -19,9 +21,13 @@ use holdfast_ledger::validity::Code;
 
 use super::{STARTS_MS, Shop, dollars, signed_in};
 
-/// The number of walks, unless the variable `AFTER_SALE_WALKS` names another.
 const WALKS: u64 = 24;
 const ENTRIES: usize = 90;
+
+/// Returns the seeds of so many walks, unless the variable `AFTER_SALE_WALKS` names another number.
+fn seeds(walks: u64) -> std::ops::Range<u64> {
+    0..std::env::var("AFTER_SALE_WALKS").map_or(walks, |walks| walks.parse().expect("a number"))
+}
 
 /// SplitMix64.
 struct Dice(u64);
@@ -322,7 +328,7 @@ impl Drop for Walk {
 #[test]
 fn transfers_resales_refunds_and_cancellations_keep_one_code_for_a_seat() {
     let mut met = BTreeSet::new();
-    for seed in 0..std::env::var("AFTER_SALE_WALKS").map_or(WALKS, |walks| walks.parse().expect("a number")) {
+    for seed in seeds(WALKS) {
         eprintln!("seed {seed}");
         let mut walk = Walk::open(seed);
         for entry in 0..ENTRIES {

@@ -1,12 +1,16 @@
 //! Generates commands without regard to the state of the ledger, many of them hostile.
 
+mod edits;
+mod holds;
+
 use holdfast_ledger::command::{
     Actor, Batch, Command, IdempotencyKey, NewCategory, NewPicture, NewSegment, NewTicket, Party, Preference,
     PriceTerms, PricedCategory, Seen, Service, Submitted, Wanted, WantedSeat,
 };
 use holdfast_ledger::entities::{
-    ConsumerId, Dispute, Fence, KeyHolder, Language, LostChargeStatus, Operation, Picture, Policy, PriceRules,
-    Progress, Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate, TicketDetails, Timing,
+    ApiVersion, ConsumerId, Dispute, Fence, KeyHolder, Language, LostChargeStatus, Operation, Picture, Policy,
+    PriceRules, Progress, Provider, Quotas, Roles, Scopes, ShowDetails, ShowPolicy, SignedIn, Step, TaxRate,
+    TicketDetails, Timing,
 };
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{
@@ -213,6 +217,11 @@ fn since_version_2() -> BoxedStrategy<Command> {
             token_hash: [7; 32]
         }),
         id().prop_map(|key| Command::RevokeApiKey { key: ApiKeyId(key) }),
+        (id(), maybe(Just(ApiVersion::V0_3))).prop_map(|(key, version)| Command::PinApiKey {
+            key: ApiKeyId(key),
+            version,
+            tagged: Default::default()
+        }),
         (webhook(), text()).prop_map(|(webhook, reason)| Command::DisableWebhook { webhook, reason }),
         webhook().prop_map(|webhook| Command::EnableWebhook { webhook }),
     ];
@@ -398,6 +407,11 @@ fn orders() -> BoxedStrategy<Command> {
         1 => (order(), maybe(number())).prop_map(|(order, version)| Command::CancelOrder { order, version }),
         1 => order().prop_map(|order| Command::ExtendLock { order }),
         2 => (order(), text()).prop_map(|(order, token)| Command::BeginPayment { order, token }),
+        1 => (order(), text(), maybe(prop_oneof![text(), Just("https://shop.example/thanks".to_string())].boxed()))
+            .prop_map(|(order, token, return_url)| {
+                let tagged = holdfast_ledger::command::PaymentFields { return_url };
+                Command::BeginTaggedPayment { order, token, tagged }
+            }),
         1 => order().prop_map(|order| Command::RequestRefund { order }),
         1 => order().prop_map(|order| Command::ReleaseLock { order }),
         1 => ticket().prop_map(|ticket| Command::WatchTicket { ticket }),
@@ -571,6 +585,8 @@ pub fn about_shows() -> BoxedStrategy<Command> {
         (show(), vec(segment.boxed(), 0..3)).prop_map(|(show, segments)| Command::AddSeats { show, segments }),
         about_seat_maps(),
         about_productions(),
+        holds::commands(),
+        edits::of_categories(),
         party.prop_map(Command::PlaceBestOrder).boxed(),
         vec(seat, 0..3).prop_map(|seats| Command::PlaceSeatOrder { seats }),
         order().prop_map(|order| Command::ConfirmOrder { order }),
@@ -581,7 +597,9 @@ pub fn about_shows() -> BoxedStrategy<Command> {
 }
 
 fn about_productions() -> BoxedStrategy<Command> {
-    use holdfast_ledger::command::{ChangeFields, DateDetails, Exchange, ExchangeStock, MoveTerms, ShowChange};
+    use holdfast_ledger::command::{
+        CategoryFields, ChangeFields, DateDetails, Exchange, ExchangeStock, MoveTerms, ShowChange,
+    };
     use holdfast_ledger::entities::{PriceFields, ShowExtras, ShowFields};
     use holdfast_ledger::id::ProductionId;
     let first = |entry: u64| prop_oneof![4 => Just(Id::mint(0, SHOW_INDEX + entry, 0)), 1 => id()];
@@ -601,10 +619,8 @@ fn about_productions() -> BoxedStrategy<Command> {
         .boxed();
     let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
     let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
-    let fields = (rate(), flag(), times).prop_map(|(tax_rate, is_correction, times_in_zone)| ChangeFields {
-        tax_rate,
-        is_correction,
-        times_in_zone,
+    let fields = (rate(), flag(), times, flag()).prop_map(|(tax_rate, is_correction, times_in_zone, overwrites)| {
+        ChangeFields { tax_rate, is_correction, times_in_zone, overwrites }
     });
     let price = (flag(), maybe(any::<bool>()))
         .prop_map(|(by_name_only, follows_start)| PriceFields { by_name_only, follows_start });
@@ -628,14 +644,14 @@ fn about_productions() -> BoxedStrategy<Command> {
                 tagged
             })
             .boxed(),
-        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>())
-            .prop_map(|(show, category, priced, prices, all_dates)| Command::PutTaggedCategory {
+        (show(), maybe(category()), priced_category(), vec(price, 0..3), any::<bool>(), flag())
+            .prop_map(|(show, category, priced, prices, all_dates, overwrites)| Command::PutTaggedCategory {
                 show,
                 category,
                 priced,
                 prices,
                 all_dates,
-                tagged: Default::default()
+                tagged: CategoryFields { overwrites }
             })
             .boxed(),
         (show(), category(), vec(0..3u32, 0..3))
@@ -957,6 +973,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => about_refunds(),
         1 => at_the_door(),
         1 => at_the_box_office(),
+        1 => prop_oneof![holds::commands(), edits::commands()].boxed(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
