@@ -109,7 +109,7 @@ pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Sche
             let clerks = roles(&work).into_iter().zip(1..).filter(|(role, _)| matches!(role, Role::Clerk));
             venue::own(client, box_office, clerks.map(|(role, number)| email_of(role, number)).collect()).await
         }
-        Role::Clerk => venue::serve(client, box_office.issue_ms, email).await,
+        Role::Clerk => venue::serve(client, box_office, email).await,
         Role::Patron => venue::attend(client, work, email).await,
         Role::Racer => racers::race(client, pressing.pause_ms, email).await,
         Role::RuleBreaker => errands::break_rules(client, pressing).await,

@@ -343,7 +343,10 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
     evidence.reported_charges = reported.map(|(intent, _)| intent).collect();
     // The buyers at the box office are guests whom no client knows.
     let mut users = users.to_vec();
-    for (id, order) in all(|after| query::orders(state, |order| order.issued.is_some(), after, PAGE_ROWS_MAX))? {
+    for (id, order) in
+        all(|after| query::orders(state, |it| it.issued.is_some() || it.is_hold(), after, PAGE_ROWS_MAX))?
+    {
+        evidence.venue.holds.extend(order.is_hold().then(|| text(id)));
         evidence.venue.issued.extend(order.issued.map(|issued| (text(id), issued.staff.to_string())));
         users.push(order.user);
     }

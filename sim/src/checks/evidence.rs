@@ -286,11 +286,20 @@ pub struct Probe {
 /// The final state of box offices and receipts.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct VenueEvidence {
-    /// The orders that staff have issued, each with the account that did.
+    /// The orders that staff have issued or confirmed, each with the account that did.
     pub issued: BTreeMap<String, String>,
+    /// The orders that began as holds.
+    pub holds: BTreeSet<String>,
     pub receipts: Vec<Receipt>,
     /// The seller and the order of each booking without a number.
     pub unnumbered: BTreeSet<(String, String)>,
+}
+
+impl VenueEvidence {
+    /// Returns whether staff have placed an order.
+    pub fn is_of_staff(&self, order: &str) -> bool {
+        self.issued.contains_key(order) || self.holds.contains(order)
+    }
 }
 
 /// A receipt or a credit note.

@@ -108,6 +108,7 @@ pub const CHECKS: &[Check] = &[
     Check::safety("cancellations", trading::cancellations::cancellations),
     Check::safety("prices", venue::prices),
     Check::safety("box office", venue::box_office),
+    Check::safety("holds", venue::holds),
     Check::safety("payouts", venue::payouts),
     Check::safety("receipts", venue::receipts),
     Check::safety("staff", venue::staff),

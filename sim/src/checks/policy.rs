@@ -21,7 +21,7 @@ const UNFOUNDED_CODES: &[&str] = &[
 pub fn lock_limits(evidence: &Evidence) -> Vec<String> {
     let mut locks: BTreeMap<&str, BTreeMap<&str, u32>> = BTreeMap::new();
     let mut wrong = Vec::new();
-    for row in evidence.events.rows.iter().filter(|row| !evidence.venue.issued.contains_key(&row.entity)) {
+    for row in evidence.events.rows.iter().filter(|row| !evidence.venue.is_of_staff(&row.entity)) {
         let Subject::Order { tickets, stage, .. } = &row.subject else { continue };
         let (own, quantity) = (locks.entry(&row.user).or_default(), tickets.len() as u32);
         own.insert(&row.entity, if *stage == Stage::Locked { quantity } else { 0 });

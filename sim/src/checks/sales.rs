@@ -102,8 +102,8 @@ pub fn at_most_once(evidence: &Evidence) -> Vec<String> {
         repeated.map(|(call, _)| format!("{:?} was sent once, and its response is that of a repetition", call.request)),
     );
     let mut parties = parties(evidence);
-    // The check `box office` judges issued orders.
-    for (id, order) in evidence.orders.iter().filter(|(id, _)| !evidence.venue.issued.contains_key(*id)) {
+    // The check `box office` judges issued orders, and `holds` the held ones.
+    for (id, order) in evidence.orders.iter().filter(|(id, _)| !evidence.venue.is_of_staff(id)) {
         let is_of_show = order.tickets.iter().all(|ticket| evidence.shows.tickets.contains_key(ticket));
         let is_party = parties.answered.contains(id.as_str());
         let user = order.user.as_str();

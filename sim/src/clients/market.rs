@@ -62,6 +62,8 @@ pub struct Venue {
     pub locked_seats: Vec<String>,
     /// The issued and the paid orders, each after its show.
     pub orders: Vec<(String, String)>,
+    /// The holds, also those that have ended, each after its show.
+    pub holds: Vec<(String, String)>,
 }
 
 impl Venue {

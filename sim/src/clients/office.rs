@@ -17,7 +17,7 @@ pub struct RuledPrice {
     pub code: Option<&'static str>,
 }
 
-/// Tickets of one category, at its standard price or at a named one.
+/// Tickets of one category, at its current price or at a named one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Part {
     pub category: String,
@@ -60,6 +60,19 @@ pub enum Office {
         tickets: Issued,
         method: &'static str,
     },
+    /// The customer has an address, so that an email about the hold would be sent.
+    Hold {
+        show: String,
+        tickets: Issued,
+        email: String,
+    },
+    ConfirmHold {
+        show: String,
+        order: String,
+    },
+    ReleaseHold {
+        order: String,
+    },
     RefundShowOrder {
         show: String,
         order: String,
@@ -94,6 +107,15 @@ impl Part {
     }
 }
 
+impl Issued {
+    fn body(&self) -> Value {
+        match self {
+            Issued::Best(part) => part.body(),
+            Issued::Seat(ticket) => json!({"ticketIds": [ticket]}),
+        }
+    }
+}
+
 impl Office {
     pub(super) fn wire(&self) -> Wire {
         let (method, path, body, keyed) = match self {
@@ -117,13 +139,21 @@ impl Office {
                 ("POST", "organisers/staff/accept".into(), json!({"token": token}), false)
             }
             Office::Issue { show, tickets, method } => {
-                let mut body = match tickets {
-                    Issued::Best(part) => part.body(),
-                    Issued::Seat(ticket) => json!({"ticketIds": [ticket]}),
-                };
+                let mut body = tickets.body();
                 body["method"] = json!(method);
                 ("POST", format!("shows/{show}/issue"), body, true)
             }
+            Office::Hold { show, tickets, email } => {
+                let mut body = tickets.body();
+                body["hold"] = json!(true);
+                body["email"] = json!(email);
+                ("POST", format!("shows/{show}/issue"), body, true)
+            }
+            Office::ConfirmHold { show, order } => {
+                let body = json!({"orderId": order, "method": "external", "externalId": order});
+                ("POST", format!("shows/{show}/issue"), body, true)
+            }
+            Office::ReleaseHold { order } => ("DELETE", format!("orders/{order}"), Value::Null, true),
             Office::RefundShowOrder { show, order } => {
                 ("POST", format!("shows/{show}/orders/{order}/refund"), Value::Null, true)
             }
@@ -146,16 +176,18 @@ impl Office {
             Office::CreatePricedCategory { show: id, .. }
             | Office::RemoveStaff { invitation: id }
             | Office::AcceptInvitation { invitation: id, .. }
+            | Office::ReleaseHold { order: id }
             | Office::ReadReceipts { order: id } => vec![id],
-            Office::Issue { show, tickets: Issued::Seat(id) | Issued::Best(Part { category: id, .. }), .. } => {
+            Office::Issue { show, tickets, .. } | Office::Hold { show, tickets, .. } => {
+                let (Issued::Seat(id) | Issued::Best(Part { category: id, .. })) = tickets;
                 vec![show, id]
             }
             Office::PlaceParts { show, parts, .. } => {
                 parts.iter().map(|part| &*part.category).chain([show.as_str()]).collect()
             }
-            Office::RefundShowOrder { show, order } | Office::RecordRepaid { show, order } => {
-                vec![show.as_str(), order.as_str()]
-            }
+            Office::ConfirmHold { show, order }
+            | Office::RefundShowOrder { show, order }
+            | Office::RecordRepaid { show, order } => vec![show.as_str(), order.as_str()],
         }
     }
 
@@ -168,6 +200,9 @@ impl Office {
             Office::RemoveStaff { .. } => "remove-staff",
             Office::AcceptInvitation { .. } => "accept-invitation",
             Office::Issue { .. } => "issue",
+            Office::Hold { .. } => "hold",
+            Office::ConfirmHold { .. } => "confirm-hold",
+            Office::ReleaseHold { .. } => "release-hold",
             Office::RefundShowOrder { .. } => "refund-show-order",
             Office::RecordRepaid { .. } => "record-repaid",
             Office::PlaceParts { .. } => "place-parts",
@@ -185,7 +220,11 @@ impl Office {
             Office::InviteStaff { .. } => &[201, 409],
             Office::RemoveStaff { .. } => &[204, 404],
             Office::AcceptInvitation { .. } => &[200, 404, 409, 410],
-            Office::Issue { .. } => &[201, 400, 403, 409],
+            // A hold is also rejected below the version with holds.
+            Office::Issue { .. } | Office::Hold { .. } => &[201, 400, 403, 409],
+            Office::ConfirmHold { .. } => &[200, 403, 409],
+            // This route of the original application rejects a stranger with 401.
+            Office::ReleaseHold { .. } => &[204, 401, 409],
             Office::RefundShowOrder { .. } => &[202, 403, 409],
             Office::RecordRepaid { .. } => &[200, 403],
             Office::PlaceParts { .. } => &[201, 409],

@@ -1,5 +1,5 @@
-//! The clients of a venue. Its owner publishes shows, and invites and removes clerks. The clerks issue and refund at the
-//! box office, while patrons compete for limited prices on the web.
+//! The clients of a venue. Its owner publishes shows, and invites and removes clerks. The clerks issue, hold and refund
+//! at the box office, while patrons compete for limited prices on the web.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ use crate::world::clocks::elapsed;
 const EARLY: &str = "Early bird";
 const FANS: &str = "Fans";
 const DOOR: &str = "Door";
-/// The prices that clients choose among; `None` is the standard one.
+/// The prices that clients choose among; `None` is the current one.
 const CHOICES: [Option<&str>; 6] = [Some(EARLY), Some(EARLY), Some(EARLY), Some(FANS), Some(DOOR), None];
 const CODE: &str = "Owl";
 /// The codes that patrons give. Only the first two are right.
@@ -38,6 +38,8 @@ const REMOVALS_PERCENT: u32 = 15;
 const REFUNDS_PERCENT: u32 = 30;
 /// Percentage of a clerk's sales that name a seat which a patron has just locked.
 const HELD_SEATS_PERCENT: u32 = 30;
+/// Percentage of the picked holds that a clerk releases.
+const RELEASES_PERCENT: u32 = 35;
 /// Percentage of a patron's orders that mix both categories.
 const MIXED_PERCENT: u32 = 25;
 
@@ -131,14 +133,21 @@ fn part(client: &mut Client, category: &str) -> Part {
 }
 
 /// Accepts every invitation to `email`, and works at the box office until closing, whether on the staff or not.
-pub async fn serve(mut clerk: Client, issue_ms: u64, email: String) {
+pub async fn serve(mut clerk: Client, venue: BoxOffice, email: String) {
     while !clerk.is_closing() {
-        pause(&mut clerk, issue_ms).await;
+        pause(&mut clerk, venue.issue_ms).await;
         let invited = clerk.market().venue.invitations.remove(&email);
         if let Some((invitation, token)) = invited {
             clerk.office(Office::AcceptInvitation { invitation, token }).await;
         }
-        if clerk.rng().random_range(0..100) < REFUNDS_PERCENT {
+        if clerk.rng().random_range(0..100) < venue.holds_percent {
+            let is_new: bool = clerk.rng().random();
+            if is_new {
+                hold(&mut clerk).await
+            } else {
+                end_hold(&mut clerk).await
+            };
+        } else if clerk.rng().random_range(0..100) < REFUNDS_PERCENT {
             refund(&mut clerk).await;
         } else {
             issue(&mut clerk).await;
@@ -155,18 +164,46 @@ async fn refund(clerk: &mut Client) -> Option<()> {
     clerk.office(request).await.map(drop)
 }
 
-async fn issue(clerk: &mut Client) -> Option<()> {
+/// Returns the show on sale, and the tickets that a clerk wants of it.
+fn wanted(clerk: &mut Client) -> Option<(String, Issued)> {
     let (show, categories) = clerk.market().venue.on_sale.clone()?;
-    let (category, method) = (any(clerk.rng(), &categories)?, any(clerk.rng(), &METHODS)?);
+    let category = any(clerk.rng(), &categories)?;
     let seat = clerk.pick(|rng, market| recent(rng, &market.venue.locked_seats));
-    let tickets = match seat.filter(|_| clerk.rng().random_range(0..100) < HELD_SEATS_PERCENT) {
-        Some(seat) => Issued::Seat(seat),
-        // A complimentary ticket costs 0, so its event would not show a named price.
-        None if method == "complimentary" => Issued::Best(Part { price: None, ..part(clerk, &category) }),
-        None => Issued::Best(part(clerk, &category)),
-    };
+    let seat = seat.filter(|_| clerk.rng().random_range(0..100) < HELD_SEATS_PERCENT);
+    Some((show, seat.map_or_else(|| Issued::Best(part(clerk, &category)), Issued::Seat)))
+}
+
+async fn issue(clerk: &mut Client) -> Option<()> {
+    let (show, mut tickets) = wanted(clerk)?;
+    let method = any(clerk.rng(), &METHODS)?;
+    // A complimentary ticket costs 0, so its event would not show a named price.
+    if let (Issued::Best(part), "complimentary") = (&mut tickets, method) {
+        part.price = None;
+    }
     let (response, _) = clerk.office(Office::Issue { show: show.clone(), tickets, method }).await?;
     let order = response.id.filter(|_| response.status == CREATED)?;
+    clerk.market().venue.orders.push((show, order));
+    Some(())
+}
+
+async fn hold(clerk: &mut Client) -> Option<()> {
+    let (show, tickets) = wanted(clerk)?;
+    let email = format!("customer{}@example.com", clerk.unique_number());
+    let (response, _) = clerk.office(Office::Hold { show: show.clone(), tickets, email }).await?;
+    let order = response.id.filter(|_| response.status == CREATED)?;
+    clerk.market().venue.holds.push((show, order));
+    Some(())
+}
+
+/// Confirms or releases a hold of any clerk. It may have expired or ended already, and some holds are never picked.
+async fn end_hold(clerk: &mut Client) -> Option<()> {
+    let pick = if clerk.rng().random() { recent } else { any };
+    let (show, order) = clerk.pick(|rng, market| pick(rng, &market.venue.holds))?;
+    if clerk.rng().random_range(0..100) < RELEASES_PERCENT {
+        return clerk.office(Office::ReleaseHold { order }).await.map(drop);
+    }
+    let (response, _) = clerk.office(Office::ConfirmHold { show: show.clone(), order }).await?;
+    let order = response.id.filter(|_| response.status < 300)?;
     clerk.market().venue.orders.push((show, order));
     Some(())
 }

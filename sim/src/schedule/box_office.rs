@@ -22,6 +22,8 @@ pub struct BoxOffice {
     pub show_ms: u64,
     /// Percentage of the shows that the owner cancels after that time.
     pub cancel_percent: u32,
+    /// Percentage of a clerk's actions that hold tickets, or confirm or release a hold.
+    pub holds_percent: u32,
 }
 
 impl Default for BoxOffice {
@@ -34,6 +36,7 @@ impl Default for BoxOffice {
             price_limit: 3,
             show_ms: 5_000,
             cancel_percent: 50,
+            holds_percent: 0,
         }
     }
 }
@@ -48,6 +51,7 @@ impl BoxOffice {
             price_limit: rng.random_range(1..6),
             show_ms: rng.random_range(4_000..9_000),
             cancel_percent: rng.random_range(20..80),
+            holds_percent: rng.random_range(20..70),
         }
     }
 
@@ -61,6 +65,7 @@ impl BoxOffice {
             ("price_limit", self.price_limit.into(), 0..=10_000),
             ("show_ms", self.show_ms, 100..=3_600_000),
             ("cancel_percent", self.cancel_percent.into(), 0..=100),
+            ("holds_percent", self.holds_percent.into(), 0..=100),
         ];
         let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
         wrong

@@ -59,6 +59,7 @@ traps! {
     JobCursorInMemory in "nodes-restart-during-a-cancellation" by "observer",
     LatePaymentIgnoresLimit in "late-payments-for-a-limited-price" by "prices",
     IssueSkipsLock in "box-office-wants-locked-seats" by "capacity",
+    ConfirmAfterRelease in "holds-are-confirmed-while-leaders-die" by "holds",
     CashRefundedByCard in "box-office-sells-while-leaders-die" by "payouts",
     CapChargeback in "refunds-fail-and-are-made-at-the-bank" by "movements",
     RequestFollowsClaim in "refunds-fail-and-are-made-at-the-bank" by "journals",

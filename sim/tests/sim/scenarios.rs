@@ -40,6 +40,10 @@ const TELL: &[(&str, &[&str])] = &[
         "box-office-sells-while-leaders-die",
         &["Office(RemoveStaff", "not_owner", "Office(RefundShowOrder", "Trade(CancelShow", "receipts: [(\"A\""],
     ),
+    (
+        "holds-are-confirmed-while-leaders-die",
+        &["Office(Hold", "Office(ConfirmHold", "Office(ReleaseHold", "order_expired", "order_cancelled"],
+    ),
     ("tickets-become-shows-while-leaders-die", &["operator raises the version: Ok(Ok(6))", "asks PlaceBest"]),
     (
         "tickets-change-hands-while-leaders-die",

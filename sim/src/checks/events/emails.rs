@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Subject};
+use holdfast_ledger::entities::RefundChannel;
+
+use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Stage, Subject};
 use crate::checks::lineages;
 use crate::checks::trading::Model;
 
@@ -64,7 +66,7 @@ fn optional(row: &Row) -> &'static [&'static str] {
 struct Context<'a> {
     evidence: &'a Evidence,
     sales: Model<'a>,
-    /// The buyers at the box office, who give no address.
+    /// The buyers at the box office. Only those of holds give an address.
     at_counter: BTreeSet<&'a str>,
     /// The loose tickets and the shows that somebody has tried to move.
     moved: BTreeSet<&'a str>,
@@ -104,8 +106,9 @@ impl<'a> Context<'a> {
     fn excuses(&self, template: &str, row: &'a Row) -> bool {
         let is_cancelled = |ticket: &String| self.sales.cancellation_of(self.evidence, ticket).is_some();
         let is_change = |it: &&Row| it.seq > row.seq && matches!(it.kind.as_str(), "show:moved" | "show:cancelled");
+        let is_confirmed_hold = template == "confirmed" && self.evidence.venue.holds.contains(&row.entity);
         match (template, &row.subject) {
-            _ if self.at_counter.contains(row.user.as_str()) => true,
+            _ if self.at_counter.contains(row.user.as_str()) && !is_confirmed_hold => true,
             // A guest who has not paid may have no address. A waiting room creates guests too.
             ("expired", _) => !self.evidence.events.addresses.contains_key(&row.user),
             // The notice of the cancellation, or of a later move, has to stay the newest email.
@@ -150,14 +153,19 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
     let (seen, context) = (&evidence.events, Context::of(evidence));
     let name = |template: &str, row: &Row| format!("{template}.{}.{}", row.entity, row.version);
     let (mut known, mut possible) = (BTreeMap::new(), BTreeSet::new());
-    for row in seen.rows.iter().filter(|row| !context.is_itemised(row)) {
+    // The customer of a hold gets no email about it until it is confirmed.
+    let may_cause_email = |row: &&Row| {
+        let is_unsold = matches!(row.subject, Subject::Order { stage: Stage::Locked | Stage::Released, .. });
+        !(is_unsold && evidence.venue.holds.contains(&row.entity))
+    };
+    for row in seen.rows.iter().filter(may_cause_email).filter(|row| !context.is_itemised(row)) {
         for (template, reader) in required(row) {
             // No consumer may have received the event: its lineage has ended, or a broker has lost it for good.
             let is_due = seen.is_due(row) && !context.excuses(template, row);
             known.insert(name(template, row), Expected { reader, is_due, may_vary: context.may_vary(row) });
         }
     }
-    for row in seen.rows.iter().chain(&seen.lost) {
+    for row in seen.rows.iter().filter(may_cause_email).chain(&seen.lost) {
         possible.extend(optional(row).iter().map(|template| name(template, row)));
         match &row.subject {
             // Its refund got an id only at the raise to version 7, perhaps before the email was written.
@@ -166,6 +174,10 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
             }
             Subject::Order { .. } if row.kind == "order:refunded" && context.has_outside_money(&row.entity) => {
                 possible.extend(["refunded", "partly-refunded"].map(|template| name(template, row)));
+            }
+            // The buyer has an address only if the order was a hold.
+            Subject::Refund(refund) if refund.channel == Some(RefundChannel::BoxOffice) => {
+                possible.insert(name(if refund.is_done { "repaid" } else { "repayment-due" }, row));
             }
             _ => {}
         }

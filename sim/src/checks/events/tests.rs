@@ -1,7 +1,7 @@
 //! Each check of events notices the evidence that breaks its promise.
 
 use super::*;
-use crate::checks::evidence::{EventEvidence, SentEmail, Subject};
+use crate::checks::evidence::{EventEvidence, SentEmail, Stage, Subject};
 use crate::checks::judge;
 
 fn row(seq: u64, kind: &str, entity: &str, version: u64, detail: &str) -> Row {
@@ -192,6 +192,20 @@ fn are_right(rows: &[Row], sent: &[SentEmail]) -> bool {
     evidence.events.rows.extend_from_slice(rows);
     evidence.events.mails.extend_from_slice(sent);
     mails(&evidence).is_empty()
+}
+
+#[test]
+fn a_hold_gets_no_email_before_its_confirmation() {
+    let mut evidence = good();
+    evidence.venue.holds.insert("o1".into());
+    for (at, stage) in [(3, Stage::Locked), (5, Stage::Released)] {
+        let subject = Subject::Order { tickets: Vec::new(), prices_minor: Vec::new(), stage, refunded_minor: 0 };
+        evidence.events.rows[at].subject = subject;
+    }
+    for (sent, findings) in [(None, 0), (Some("locked.o1.0"), 1), (Some("expired.o1.1"), 1)] {
+        evidence.events.mails = sent.map(mail).into_iter().collect();
+        assert_eq!(mails(&evidence).len(), findings, "{sent:?}");
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
-//! Checks of a venue: the rules of its prices, its box office, its receipts and its staff. That the box office and the
-//! web together never sell a seat twice is part of the check `capacity`.
+//! Checks of a venue: the rules of its prices, its box office, its holds, its receipts and its staff. That the box office
+//! and the web together never sell a seat twice is part of the check `capacity`.
 
+mod holds;
 mod prices;
 #[cfg(test)]
 mod tests;
@@ -8,9 +9,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_ledger::entities::RefundChannel;
+pub(super) use holds::holds;
 pub(super) use prices::prices;
 
-use super::evidence::{Evidence, Receipt, Subject};
+use super::evidence::{Evidence, Receipt, Stage, Subject};
 use super::lineages::index_of;
 use crate::clients::history::Call;
 use crate::clients::office::Office;
@@ -45,7 +47,7 @@ pub fn box_office(evidence: &Evidence) -> Vec<String> {
             wrong.push(format!("order {order} was issued, and is not a complete order of the box office"));
         }
     }
-    for (order, clerk) in &evidence.venue.issued {
+    for (order, clerk) in evidence.venue.issued.iter().filter(|(order, _)| !evidence.venue.holds.contains(*order)) {
         match requested.get_mut(clerk.as_str()).filter(|left| **left > 0) {
             Some(left) => *left -= 1,
             None => wrong.push(format!("{clerk} has issued order {order} without a call of its own")),
@@ -155,7 +157,10 @@ pub fn staff(evidence: &Evidence) -> Vec<String> {
     }
     let (users, mut wrong) = (evidence.users(), Vec::new());
     for (order, clerk) in &evidence.venue.issued {
-        let index = index_of(order).unwrap_or(0);
+        let mut rows =
+            evidence.events.rows.iter().filter(|row| row.entity == *order && evidence.venue.holds.contains(order));
+        let confirmation = rows.find(|row| matches!(row.subject, Subject::Order { stage: Stage::Sold, .. }));
+        let index = confirmation.map(|row| row.index).or(index_of(order)).unwrap_or(0);
         let covers = |term: &Term| {
             let until = term.removal.and_then(|call| call.answer.as_ref()?.log_index).unwrap_or(u64::MAX);
             users.get(&term.client) == Some(&clerk.as_str()) && (term.from..=until).contains(&index)
@@ -169,7 +174,14 @@ pub fn staff(evidence: &Evidence) -> Vec<String> {
             let removed_ns = term.removal.and_then(|removal| removal.returned_ns).unwrap_or(u64::MAX);
             term.client == call.client && (*accepted_ns..=removed_ns).contains(&call.invoked_ns)
         };
-        if matches!(office, Office::RefundShowOrder { .. } | Office::RecordRepaid { .. }) && !terms.iter().any(covers) {
+        let needs_staff = matches!(
+            office,
+            Office::Hold { .. }
+                | Office::ReleaseHold { .. }
+                | Office::RefundShowOrder { .. }
+                | Office::RecordRepaid { .. }
+        );
+        if needs_staff && !terms.iter().any(covers) {
             wrong.push(format!("client {} was not on the staff, and has done {office:?}", call.client));
         }
     }

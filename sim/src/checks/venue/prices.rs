@@ -42,7 +42,7 @@ pub fn prices(evidence: &Evidence) -> Vec<String> {
             let price = rules[key];
             let problem = match price.limit {
                 Some(limit) if taken > limit as usize => Some(format!("has {taken} tickets, and the limit {limit}")),
-                // A late payment keeps the price of its lock.
+                // A late payment or confirmation keeps the price of its lock.
                 _ if row.version > 0 => None,
                 _ => lock_problem(evidence, row, price),
             };
@@ -69,7 +69,7 @@ fn lock_problem(evidence: &Evidence, lock: &Row, price: &RuledPrice) -> Option<S
     if !(price.from_ms.unwrap_or(0)..price.until_ms.unwrap_or(u64::MAX)).contains(&lock.time_ms) {
         return Some(format!("is locked at {}, outside its period", lock.time_ms));
     }
-    let code = price.code.filter(|_| !evidence.venue.issued.contains_key(&lock.entity))?;
+    let code = price.code.filter(|_| !evidence.venue.is_of_staff(&lock.entity))?;
     let users = evidence.users();
     let may_be_its_call = |call: &Call| match call.answer.as_ref().filter(|_| has_succeeded(call)) {
         Some(answer) => answer.id.as_ref() == Some(&lock.entity),

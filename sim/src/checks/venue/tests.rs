@@ -2,7 +2,7 @@
 
 use holdfast_ledger::entities::RefundChannel;
 
-use super::{box_office, payouts, prices, receipts, staff};
+use super::{box_office, holds, payouts, prices, receipts, staff};
 use crate::checks::evidence::{Cause, Evidence, OrderEnd, Receipt, Refund, Row, ShowTicket, Stage, Subject};
 use crate::clients::history::CallResult;
 use crate::clients::office::{Issued, Office, RuledPrice};
@@ -79,6 +79,26 @@ impl Run {
         self.order(index, 2_500, Stage::Sold, 0).respond(issue, answer(201, index, &id(index)))
     }
 
+    /// Adds an event of the hold with the index 5.
+    fn step(self, kind: &str, detail: &str, stage: Stage) -> Run {
+        let mut run = self.order(5, 2_500, stage, 0);
+        let row = run.0.events.rows.last_mut().expect("an event");
+        (row.kind, row.detail) = (kind.into(), detail.into());
+        run
+    }
+
+    fn hold(mut self) -> Run {
+        self.0.venue.holds.insert(id(5));
+        let hold = Office::Hold { show: "show".into(), tickets: Issued::Seat(String::new()), email: String::new() };
+        self.step("order:created", "", Stage::Locked).respond(hold, answer(201, 5, &id(5)))
+    }
+
+    fn confirm_late(mut self, status: u16) -> Run {
+        self.0.venue.issued.insert(id(5), USER.into());
+        let confirm = Office::ConfirmHold { show: "show".into(), order: id(5) };
+        self.step("order:reinstated", "", Stage::Sold).respond(confirm, answer(status, 9, &id(5)))
+    }
+
     fn refund(self, order: u64, channel: RefundChannel, is_done: bool) -> Run {
         let (order, lines, channel) = (id(order), vec![("t".into(), 2_500)], Some(channel));
         let refund = Refund { order, cause: Cause::Cancellation, lines, is_done, has_failed: false, channel };
@@ -127,6 +147,24 @@ fn a_lost_or_doubled_sale_at_the_box_office_is_seen() {
     lost.0.orders.clear();
     doubled.0.venue.issued.insert(id(6), USER.into());
     assert_eq!((box_office(&lost.0).len(), box_office(&doubled.0).len()), (1, 1));
+}
+
+#[test]
+fn a_hold_that_is_lost_doubled_or_wrongly_confirmed_is_seen() {
+    let expired = || Run::new().hold().step("order:cancelled", "expired", Stage::Released);
+    let release = |run: Run| run.respond(Office::ReleaseHold { order: id(5) }, answer(204, 8, ""));
+    let released = || expired().step("order:updated", "", Stage::Released);
+    assert_eq!(holds(&expired().confirm_late(200).0), [""; 0]);
+    assert_eq!(holds(&release(released()).0), [""; 0]);
+    let mut lost = expired();
+    lost.0.venue.holds.clear();
+    let mut doubled = expired();
+    doubled.0.venue.holds.insert(id(6));
+    let wrongly_confirmed =
+        [released().confirm_late(200), release(expired()).confirm_late(200), expired().confirm_late(409)];
+    for run in [lost, doubled].into_iter().chain(wrongly_confirmed) {
+        assert_eq!(holds(&run.0).len(), 1, "{:?}", run.0.calls);
+    }
 }
 
 #[test]

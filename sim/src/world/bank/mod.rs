@@ -254,6 +254,7 @@ impl PaymentProvider for SimProvider {
         key: &'a str,
         intent_id: &'a str,
         token: &'a str,
+        _return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         let held = |result: Result<(), ProviderError>| result.map(|()| Authorization::Held);
         let step = done(self.step(key, move |lines, asked_ns| {

@@ -15,7 +15,7 @@ fn an_expired_key_pays_again_until_the_charge_is_used_up() {
         let charge =
             Charge { payment, order, ledger: "key".into(), amount_minor: 500, currency, token, guest_email: None };
         let intent = provider.create_intent("create", &charge).await.expect("a charge");
-        provider.authorize("authorize", &intent, GOOD_TOKEN).await.expect("a good card");
+        provider.authorize("authorize", &intent, GOOD_TOKEN, None).await.expect("a good card");
         provider.capture("capture", &intent).await.expect("the money is reserved");
         let tag = RefundTag { id: RefundId::default(), attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() };
         let refund = NewRefund { tag, amount_minor: 200, currency };
