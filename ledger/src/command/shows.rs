@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Wanted;
+use super::arguments::Wanted;
 use crate::entities::Picture;
 use crate::id::{CategoryId, ShowId};
 use crate::money::Decimal;

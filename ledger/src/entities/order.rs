@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::booking::LineTerms;
 use super::box_office::Issued;
 use super::change::Change;
-use super::delivery::Delivery;
+use super::delivery::{Delivery, DeliveryStage};
 use super::policy::Policy;
 use super::price::PriceId;
 use super::refund::OrderRefunds;
@@ -198,7 +198,7 @@ impl Order {
 
     /// Returns the awaited deliveries, and those that are to be sent again to a corrected address.
     pub fn open_deliveries(&self) -> impl Iterator<Item = &Delivery> {
-        self.kept_deliveries().filter(|it| !matches!(it.stage, super::DeliveryStage::Sent { .. }))
+        self.kept_deliveries().filter(|it| !matches!(it.stage, DeliveryStage::Sent { .. }))
     }
 
     /// Returns the deliveries of the tickets that no refund takes back.

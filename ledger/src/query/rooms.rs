@@ -2,8 +2,9 @@
 
 use std::ops::Range;
 
-use super::accounts::is_remembered;
+use super::accounts::{self, is_remembered};
 use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::{seating, shows};
 use crate::command::Command;
 use crate::compat::{OrderItems, OrderRequest};
 use crate::entities::{
@@ -179,7 +180,7 @@ pub fn token_subject<S: Read>(
     room: &Room,
     user: Option<UserId>,
 ) -> Result<Result<Option<TokenSubject>, Refusal>, StoreError> {
-    let account = user.map(|id| super::user(state, id)).transpose()?.flatten();
+    let account = user.map(|id| accounts::user(state, id)).transpose()?.flatten();
     settle(state.required_subject(room, user.zip(account.as_ref())))
 }
 
@@ -192,7 +193,7 @@ pub fn refusal_of_entrant<S: Read>(
     (token, retry): (&RoomToken, Option<u128>),
     now_ms: u64,
 ) -> Result<Option<Refusal>, StoreError> {
-    let account = user.map(|id| super::user(state, id)).transpose()?.flatten();
+    let account = user.map(|id| accounts::user(state, id)).transpose()?.flatten();
     let entrant = Entrant { user: user.zip(account.as_ref()), token, retry };
     Ok(settle(state.entrance(show, room, &entrant, now_ms))?.err())
 }
@@ -205,7 +206,7 @@ pub fn has_entered<S: Read>(
     (token, retry): (&RoomToken, Option<u128>),
     now_ms: u64,
 ) -> Result<bool, StoreError> {
-    let account = user.map(|id| super::user(state, id)).transpose()?.flatten();
+    let account = user.map(|id| accounts::user(state, id)).transpose()?.flatten();
     let entrant = Entrant { user: user.zip(account.as_ref()), token, retry };
     Ok(matches!(settle(state.entrance(show, room, &entrant, now_ms))?, Ok(Entrance::HasPass | Entrance::SameGuest(_))))
 }
@@ -220,8 +221,8 @@ pub fn refusal_without_pass<S: Read>(
     now_ms: u64,
 ) -> Result<Option<Refusal>, StoreError> {
     for id in shows_locked_by(state, command)? {
-        let Some(show) = super::show(state, id)?.filter(|show| show.room_active) else { continue };
-        let is_on_sale = show.organiser != Some(buyer) && super::closed(state, &show, now_ms)?.is_none();
+        let Some(show) = shows::show(state, id)?.filter(|show| show.room_active) else { continue };
+        let is_on_sale = show.organiser != Some(buyer) && shows::closed(state, &show, now_ms)?.is_none();
         if is_on_sale && pass(state, id, buyer, now_ms)?.is_none() {
             let is_repeat = key.map_or(Ok(false), |key| is_remembered(state, buyer, key))?;
             return Ok((!is_repeat).then_some(Refusal::Room(RoomRefusal::PassRequired { show: id })));
@@ -233,7 +234,7 @@ pub fn refusal_without_pass<S: Read>(
 /// Returns the organised shows in which a command would lock tickets, or wait for them.
 pub fn shows_locked_by<S: Read>(state: &State<S>, command: &Command) -> Result<Vec<ShowId>, StoreError> {
     if let Command::JoinWaitingList { category, .. } = command {
-        return Ok(super::category(state, *category)?.map(|category| category.show).into_iter().collect());
+        return Ok(seating::category(state, *category)?.map(|category| category.show).into_iter().collect());
     }
     let seats = match OrderRequest::of(command).map(|order| order.items) {
         Some(OrderItems::Parties(parties)) => return Ok(parties.first().map(|party| party.show).into_iter().collect()),
