@@ -104,4 +104,6 @@ async fn a_group_gets_the_fewest_rows_between_the_same_aisles() {
     let group = seats(12).await.is(200).body;
     assert_eq!(json!([each(&group, "row"), group[1]["seats"]]), json!([["B", "C"], ["1", "2", "3", "4", "5"]]));
     rejected(&seats(19).await, 409, "no_adjacent_seats", None);
+    let unknown = format!("/box-office/seats?categoryId={}&quantity=2", show.id);
+    rejected(&show.send("GET", &unknown, Value::Null).await, 404, "category_not_found", None);
 }
