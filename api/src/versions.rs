@@ -119,6 +119,16 @@ pub fn has_consumer_progress(version: Version) -> bool {
     Feature::ConsumerProgress.enabled(version)
 }
 
+/// Without them, a recovered refund suspends the show that its ticket has in the restored ledger.
+pub fn has_named_cancellations(version: Version) -> bool {
+    Feature::NamedCancellations.enabled(version)
+}
+
+/// Without them, a seller's refund is paid whatever their balance is.
+pub fn has_guarded_balances(version: Version) -> bool {
+    Feature::GuardedBalances.enabled(version)
+}
+
 /// Without them, a request's language is ignored.
 pub fn has_languages(version: Version) -> bool {
     Feature::Languages.enabled(version)

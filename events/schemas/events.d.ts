@@ -408,7 +408,7 @@ export interface UserCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -434,7 +434,7 @@ export interface UserUpdated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -460,7 +460,7 @@ export interface UserBanned {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -645,7 +645,7 @@ export interface UserApiKeyCreated {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -1005,7 +1005,7 @@ export interface UserSalesSummarised {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -1082,7 +1082,7 @@ export interface UserTicketsRequested {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -1215,7 +1215,7 @@ export interface UserTicketsMoved {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -1241,7 +1241,7 @@ export interface UserResaleOffered {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };
@@ -1314,7 +1314,7 @@ export interface UserNotified {
   news?: {
     amount?: number;
     currency?: string;
-    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed';
+    kind: 'payout_account_created' | 'payout_account_restricted' | 'payout_requested' | 'paid_out' | 'delivery_awaited' | 'delivery_reminder' | 'delivery_sent' | 'delivery_missed' | 'delivery_readdressed' | 'delivery_stopped' | 'delivery_disputed' | 'delivery_dispute_closed' | 'delivery_postponed' | 'payout_by_hand';
     orderId?: string;
     payoutId?: string;
   };

@@ -135,6 +135,18 @@ pub enum News {
     DeliveryMissed(OrderId),
     /// The buyer's address was corrected. Since version 9 of the cluster.
     DeliveryReaddressed(OrderId),
+    /// An unsent ticket is refunded, or was never paid for. Since version 9 of the cluster, like the next three.
+    DeliveryStopped(OrderId),
+    DeliveryDisputed(OrderId),
+    DeliveryDisputeClosed(OrderId),
+    /// An operator has postponed the event.
+    DeliveryPostponed(OrderId),
+    /// The provider cannot transfer this currency, so the operator pays by hand. Since version 9 of the cluster.
+    PayoutByHand {
+        payout: PayoutId,
+        amount_minor: u64,
+        currency: Currency,
+    },
 }
 
 /// The refund that has changed an order, as it was then.

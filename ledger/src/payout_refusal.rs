@@ -17,4 +17,6 @@ pub enum PayoutRefusal {
     DeliveryMissed,
     OperatorDecides,
     SellsAfterStart,
+    /// Since version 9 of the cluster.
+    EventFixed,
 }

@@ -280,7 +280,9 @@ refusal_codes! {
     Payout(PayoutRefusal::DeliveryMissed) => "delivery_missed",
         "It is too late to send these tickets, because the buyer is refunded";
     Payout(PayoutRefusal::OperatorDecides) => "operator_decides",
-        "Only the shop's operator can refuse a refund of a ticket that its seller sends";
+        "Only the shop's operator can refuse a refund of a ticket that its seller sends, or of a loose one after its start";
+    Payout(PayoutRefusal::EventFixed) => "event_fixed",
+        "A sold ticket that its seller sends keeps the name of its event, and needs a start";
     Payout(PayoutRefusal::SellsAfterStart) => "delivery_after_start",
         "A ticket that its seller sends cannot stay on sale after the start";
     Price(PriceRefusal::NotAvailable(_)) => "price_not_available",

@@ -200,6 +200,18 @@ features! {
     Edits = 9,
     /// An API key can be pinned to an earlier version of the API, in which a change overwrites all dates.
     ApiVersions = 9,
+    /// A delivery waits for the capture and during a dispute, and its seller hears of the sale. A change of a sent
+    /// ticket refunds nothing, and only a restore pauses deadlines.
+    DeliveryRules = 9,
+    /// A refusal for a loose ticket ends when it is sent or its event begins. Money that names no ticket goes to those
+    /// of the buyer's request first.
+    Complaints = 9,
+    /// Operators postpone an open show.
+    OpenPostponements = 9,
+    /// The provider's refund of an exchanged ticket names the show that was cancelled.
+    NamedCancellations = 9,
+    /// All transfers to sellers and their reversals are booked, and a balance guards transfers and sellers' refunds.
+    GuardedBalances = 9,
 }
 
 impl Feature {

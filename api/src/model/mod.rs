@@ -7,6 +7,7 @@
 
 pub mod bookings;
 pub mod box_office;
+pub mod deliveries;
 pub mod held;
 pub mod jobs;
 pub mod line_category;

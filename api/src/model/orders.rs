@@ -9,6 +9,7 @@ use holdfast_ledger::money::Currency;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::deliveries::DeliveryHoldName;
 use super::line_category::LineCategory;
 use super::refunds::{RefundRequestView, RefundView, TicketRefund};
 use super::seat::SeatView;
@@ -42,7 +43,8 @@ pub struct LineView<'a> {
     /// rejected once with `ticket_changed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub was: Option<SeenTicket<'a>>,
-    /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund.
+    /// Present and true if its show, date or seat has changed since the sale. The buyer is entitled to a refund,
+    /// unless the ticket has `sentAt`.
     #[serde(rename = "changedAfterSale", default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub changed_after_sale: bool,
@@ -86,6 +88,17 @@ pub struct LineView<'a> {
     #[serde(rename = "sentAt", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
     pub sent_at: Option<Rfc3339>,
+    /// The seller who sends it.
+    #[serde(rename = "sellerId", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub seller_id: Option<UserId>,
+    /// Present while its seller is not asked to send it. `sendBy` does not apply then, and is renewed afterwards.
+    #[serde(rename = "deliveryWaitsFor", skip_serializing_if = "Option::is_none")]
+    pub delivery_waits_for: Option<DeliveryHoldName>,
+    /// For a loose ticket whose refund was refused: the time from which its payer can ask again.
+    #[serde(rename = "refusedUntil", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub refused_until: Option<Rfc3339>,
 }
 
 /// An order.

@@ -6,7 +6,7 @@ use std::fmt;
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
 use holdfast_ledger::entities::{PayoutAccount, PayoutPolicy, StatementKind, Ticket, TicketFields};
-use holdfast_ledger::id::{OrderId, PayoutId, TicketId, UserId};
+use holdfast_ledger::id::{OrderId, PayoutId, UserId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query::SellerBalance;
 use serde::{Deserialize, Serialize};
@@ -104,6 +104,9 @@ pub struct PayoutPolicyView {
     #[schema(value_type = Vec<EntityId>)]
     pub own_sellers: BTreeSet<UserId>,
     pub paused: bool,
+    /// Whether a seller's refund waits while their balance does not cover it. Present from cluster version 9 on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refunds_need_cover: Option<bool>,
     /// Present after a restore, until the pause has ended: the time of the restored entry.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Time>)]
@@ -147,7 +150,7 @@ impl PayoutTermsView {
 #[schema(as = Balance)]
 #[serde(rename_all = "camelCase")]
 pub struct BalanceView {
-    /// For operators, like `email` and `account`.
+    /// For operators, like `email` and `account`. After an erasure, `email` is the address of the last payout.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub seller_id: Option<UserId>,
@@ -172,8 +175,13 @@ pub struct BalanceView {
     #[schema(value_type = Option<Amount>)]
     pub requested: Option<Price>,
     /// The provider's reason why the last transfer was rejected, or why the one in progress is uncertain.
+    /// `currency_not_settled` means that the operator has to pay by hand.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
+    /// The buyers' money in the refunds that wait until this balance covers them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub refunds_waiting: Option<Price>,
 }
 
 impl BalanceView {
@@ -190,7 +198,13 @@ impl BalanceView {
             next_due_at: next_due_ms.map(rfc3339),
             requested: balance.request.as_ref().map(|request| Price::new(request.amount_minor, key.currency)),
             failure: balance.failure.clone(),
+            refunds_waiting: balance.tagged.uncovered_minor.map(|minor| Price::new(minor.unsigned_abs(), key.currency)),
         }
+    }
+
+    /// Returns whether the provider cannot transfer the balance's currency.
+    pub fn is_unsettled_currency(&self) -> bool {
+        self.failure.as_deref() == Some(holdfast_ledger::entities::CURRENCY_NOT_SETTLED)
     }
 }
 
@@ -210,13 +224,17 @@ pub struct BalanceTotalsView {
     pub debts: SignedAmount,
     #[schema(value_type = f64)]
     pub paid_out: SignedAmount,
+    /// The operator's fees, less those that were returned with refunds. Present from cluster version 9 on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<f64>)]
+    pub fees: Option<SignedAmount>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = StatementRow)]
 #[serde(rename_all = "camelCase")]
 pub struct StatementRowView {
-    /// `sale`, `fee`, `refund`, `chargeback`, `reversal`, `payout` or `adjustment`.
+    /// `sale`, `fee`, `refund`, `chargeback`, `reversal`, `payout`, `payout_reversal` or `adjustment`.
     #[schema(value_type = String)]
     pub kind: StatementKind,
     #[schema(value_type = f64)]
@@ -231,9 +249,19 @@ pub struct StatementRowView {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payout_id: Option<PayoutId>,
-    /// A payout's reference, or an adjustment's reason.
+    /// The event of the order, or the title of a ticket without one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub event: Option<String>,
+    /// The reference of a payout or its reversal, or an adjustment's reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// For operators, like `email`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub seller_id: Option<UserId>,
+    /// The seller's address. A payout keeps the one of its day, also after an erasure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -268,31 +296,4 @@ pub struct PayoutAccountView {
 pub struct PayoutLinkView {
     /// It opens once, within a few minutes.
     pub url: String,
-}
-
-/// The tickets of an order that a seller sends.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-#[schema(as = Deliveries)]
-#[serde(rename_all = "camelCase")]
-pub struct DeliveriesView {
-    #[schema(value_type = EntityId)]
-    pub order_id: OrderId,
-    /// The buyer's address, while they wait. An API key needs the scope `sell` for it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub email: Option<String>,
-    pub tickets: Vec<DeliveryView>,
-}
-
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-#[schema(as = TicketDelivery)]
-#[serde(rename_all = "camelCase")]
-pub struct DeliveryView {
-    #[schema(value_type = EntityId)]
-    pub id: TicketId,
-    pub title: String,
-    #[schema(value_type = Time)]
-    pub send_by: Rfc3339,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<Time>)]
-    pub sent_at: Option<Rfc3339>,
 }

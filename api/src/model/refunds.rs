@@ -43,6 +43,7 @@ pub struct RefundView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// `dispute` while the provider rejects it because of one, and `balance` while the shop's balance there is too low.
+    /// `cover` while its seller's balance is too low, and no operator has approved it.
     /// Requires cluster version 8, like the next two.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
@@ -176,6 +177,10 @@ pub struct RequestView<'a> {
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
     pub tickets: Vec<RequestedView<'a>>,
+    /// Present and true if only an operator can refuse it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub operator_decides: bool,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]

@@ -15,6 +15,7 @@ mod lost_charges;
 mod orders;
 mod outbox;
 mod payments;
+mod postponements;
 mod refunds;
 mod rooms;
 mod settings;
@@ -99,6 +100,8 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(go_live::go_live), Need::SignIn, Load::Exempt)
         .route(routes!(go_live::send_test_email), Need::SignIn, Load::Exempt)
         .route(routes!(go_live::organisers), Need::SignIn, Load::Exempt)
+        .route(routes!(postponements::postpone_show), Need::SignIn, Load::Exempt)
+        .errors(&["seat_taken show_cancelled show_is_organised shows_not_ready"])
         .route(routes!(shows::policy), Need::SignIn, Load::Exempt)
         .route(routes!(shows::set_policy), Need::SignIn, Load::Exempt)
         .route(routes!(shows::organiser), Need::SignIn, Load::Exempt)

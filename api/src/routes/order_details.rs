@@ -59,6 +59,8 @@ pub struct OrderDetails {
     changes: BTreeMap<(OrderId, TicketId), LineChange>,
     admissions: BTreeMap<TicketId, Admission>,
     requests: BTreeMap<OrderId, RefundRequest>,
+    /// The times from which refused tickets can be asked for again.
+    pub refusal_ends_ms: BTreeMap<(OrderId, TicketId), u64>,
     pub money_back: BTreeMap<OrderId, MoneyBack>,
     charged_back: BTreeSet<OrderId>,
     /// Live orders that the ledger has placed for a party on a waiting list.
@@ -82,6 +84,7 @@ impl OrderDetails {
             details.changes.extend(read.changes);
             details.admissions.extend(read.admissions);
             details.requests.extend(read.requests);
+            details.refusal_ends_ms.extend(read.refusal_ends_ms);
             details.money_back.extend(read.money_back);
             details.charged_back.extend(read.charged_back);
             details.from_waiting_list.extend(read.from_waiting_list);
@@ -136,6 +139,11 @@ impl OrderDetails {
                 }
             }
             if let Some(request) = query::refund_request(state, *id)? {
+                for it in request.tickets.iter().filter(|it| it.answer.is_refused()) {
+                    let ticket = details.tickets.get(&it.ticket);
+                    let ends_ms = ticket.and_then(|ticket| state.refusal_ends_ms(order, &request, it.ticket, ticket));
+                    details.refusal_ends_ms.extend(ends_ms.map(|ends_ms| ((*id, it.ticket), ends_ms)));
+                }
                 details.requests.insert(*id, request);
             }
             details.money_back.extend(MoneyBack::read(state, *id, order)?.map(|back| (*id, back)));
@@ -230,6 +238,7 @@ impl OrderDetails {
         for (_, ticket) in self.unseen.keys() {
             shown.extend_from_slice(ticket.as_bytes());
         }
+        shown.extend(self.refusal_ends_ms.values().flat_map(|ends_ms| ends_ms.to_be_bytes()));
         shown.extend(self.names.values().flat_map(|name| name.bytes()));
         xxh3_64(&shown)
     }

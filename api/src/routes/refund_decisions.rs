@@ -57,6 +57,7 @@ struct OpenRequest {
     name: Option<String>,
     method: Option<IssueMethod>,
     tickets: Vec<Requested>,
+    operator_decides: bool,
 }
 
 impl OpenRequest {
@@ -79,7 +80,8 @@ impl OpenRequest {
         }
         let Buyer { email, name } = caller.buyer_of(state, id, &order)?;
         let method = order.issued.map(|issued| issued.method);
-        Ok(OpenRequest { order: id, currency: order.currency, request, email, name, method, tickets })
+        let operator_decides = tickets.iter().any(|it| state.operator_decides(&order, &request, it.id, &it.ticket));
+        Ok(OpenRequest { order: id, currency: order.currency, request, email, name, method, tickets, operator_decides })
     }
 
     fn view(&self) -> RequestView<'_> {
@@ -102,6 +104,7 @@ impl OpenRequest {
             amount: Price::new(self.tickets.iter().map(|it| it.left_minor).sum(), self.currency),
             currency: self.currency,
             tickets: tickets.collect(),
+            operator_decides: self.operator_decides,
         }
     }
 }

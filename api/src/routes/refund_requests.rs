@@ -108,7 +108,8 @@ pub fn ticket_ids(raw: Raw<'_>) -> Result<Option<Vec<TicketId>>, ApiError> {
 
 /// `POST /api/orders/:orderId/refund-request` `{reason, ticketIds}`: requests a refund of tickets in one of the
 /// caller's complete orders. The seller or an operator decides, and the order shows the decision. After a change of
-/// show, date or seat, the request is granted immediately. Requires cluster version 3.
+/// show, date or seat, the request is granted immediately, unless the seller has sent the ticket.
+/// Requires cluster version 3.
 #[utoipa::path(
     post, path = "/api/orders/{id}/refund-request", tag = "orders", security(("session" = [])),
     params(IdempotencyParam), request_body = RequestBody,

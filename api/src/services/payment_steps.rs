@@ -4,13 +4,15 @@ use holdfast_events::wire::named;
 use holdfast_events::wire::payments::steps::{
     self, LostRefund, Movements, OutsideRefunds, ProviderRefunds, ResultName, Step, StepReport,
 };
-use holdfast_ledger::command::{Command, RefundResult};
+use holdfast_ledger::command::{ChargeReport, Command, RefundResult};
 use holdfast_ledger::entities::Fence;
 use holdfast_ledger::id::PaymentId;
+use holdfast_ledger::version::Version;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::extract::body::JsonBody;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, Raw};
 
@@ -102,7 +104,7 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
 
 /// Returns the command that records a step. The caller adds the charge of an authorisation, which depends on the
 /// cluster's version.
-pub(super) fn command(payment: PaymentId, report: StepReport) -> Result<Command, ApiError> {
+pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) -> Result<Command, ApiError> {
     Ok(match report {
         StepReport::Intent { intent_id } => Command::RecordIntent { payment, intent_id },
         StepReport::Action { url } => Command::RecordAction { payment, url },
@@ -143,7 +145,8 @@ pub(super) fn command(payment: PaymentId, report: StepReport) -> Result<Command,
             Command::RecordProviderRefunds { payment, version, refunds, disputed_minor }
         }
         StepReport::Movements(Movements { version, report }) => {
-            Command::RecordMovements { payment, version, report: Box::new(report.into()) }
+            let tagged = if versions::has_named_cancellations(cluster) { report.tagged() } else { Default::default() };
+            Command::RecordMovements { payment, version, report: Box::new(ChargeReport { tagged, ..report.into() }) }
         }
     })
 }

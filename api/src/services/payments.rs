@@ -254,7 +254,7 @@ pub async fn record(
     let id: PaymentId = path_id(&id, "id")?;
     let report = payment_steps::read(&step, &body)?;
     let charge = if let StepReport::Authorized { intent_id, .. } = &report { intent_id.clone() } else { None };
-    let mut command = payment_steps::command(id, report)?;
+    let mut command = payment_steps::command(id, report, app.cluster_version())?;
     precondition::check_payment(&app, &headers, id).await?;
     // A restore can lose the record of a charge while the provider authorises it, and without that record nobody could
     // capture or void it.

@@ -226,7 +226,7 @@ impl Things {
         let path = path.replace("{gateId}", NO_SUCH_ID);
         let path = path.replace("{refundId}", NO_SUCH_ID);
         let path = path.replace("{request}", NO_SUCH_ID);
-        let path = path.replace("{orderId}", NO_SUCH_ID);
+        let path = path.replace("{orderId}", NO_SUCH_ID).replace("{sellerId}", NO_SUCH_ID);
         let category = self.show.as_ref().map_or(NO_SUCH_ID, |[_, standing, _]| standing);
         let path = path.replace("{categoryId}", category).replace("{size}", "small");
         let path = path.replace("{job}", NO_SUCH_ID).replace("{ticket}", NO_SUCH_ID);
@@ -255,6 +255,7 @@ impl Things {
                 json!({"ticketIds": [NO_SUCH_ID], "to": {"showId": NO_SUCH_ID, "categoryId": seated}})
             }
             ("POST", "/api/shows/{id}/move") => json!({"venue": "Corn Exchange"}),
+            ("POST", "/api/operator/shows/{id}/postpone") => json!({"startsAt": "2041-04-17T19:30:00Z"}),
             ("POST", "/api/shows/{id}/messages") => json!({"message": "The doors open at seven."}),
             ("POST", "/api/shows/{id}/orders") => json!({"quantity": 1}),
             ("POST", "/api/shows/{id}/issue") => json!({"quantity": 1, "method": "cash"}),
@@ -273,6 +274,9 @@ impl Things {
             }
             ("POST", "/api/operator/adjustments") => {
                 json!({"sellerId": "f".repeat(24), "currency": "USD", "amount": 1, "reason": "Postage"})
+            }
+            ("POST", "/api/services/transfer-comparisons") => {
+                json!({"provider": "sandbox", "transfers": [], "record": false})
             }
             ("POST", "/api/services/payouts") => {
                 json!({"provider": "sandbox", "report": {"Compared": {"lineage": 0, "paused": false}}})

@@ -2,7 +2,7 @@
 
 use holdfast_ledger::command::{self, ReportedState};
 use holdfast_ledger::entities::{self, ProviderRequest};
-use holdfast_ledger::id::RefundId;
+use holdfast_ledger::id::{RefundId, ShowId};
 use serde::{Deserialize, Serialize};
 
 use super::refunds::{MovementKind, RefundReason, RepaymentState};
@@ -88,6 +88,8 @@ pub struct Request {
     pub attempt: u32,
     pub reason: RefundReason,
     pub amounts: Vec<Option<u64>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub show_id: Option<ShowId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,6 +106,15 @@ pub struct Rejection {
     pub refund_id: RefundId,
     pub attempt: u32,
     pub failure: Option<String>,
+}
+
+impl ChargeReport {
+    /// Returns the fields that need version 9 of the cluster.
+    pub fn tagged(&self) -> command::ReportFields {
+        let requests = self.refunds.iter().filter_map(|refund| refund.request.as_ref());
+        let cancelled: Vec<_> = requests.filter_map(|it| Some((it.refund_id, it.show_id?))).collect();
+        command::ReportFields { cancelled: Some(cancelled).filter(|it| !it.is_empty()) }
+    }
 }
 
 impl From<ChargeReport> for command::ChargeReport {
@@ -129,7 +140,7 @@ impl From<ListedRefund> for command::ListedRefund {
             RepaymentState::Done => ReportedState::Done,
             RepaymentState::Failed => ReportedState::Failed(failure.unwrap_or_default()),
         };
-        let request = request.map(|Request { refund_id: claim, attempt, reason, amounts }| {
+        let request = request.map(|Request { refund_id: claim, attempt, reason, amounts, .. }| {
             (ProviderRequest { claim, attempt, amounts }, reason.into())
         });
         command::ListedRefund { id, amount_minor, state, awaits_balance, request, created_s, failed_s }

@@ -20,6 +20,11 @@ pub enum NewsKind {
     DeliverySent,
     DeliveryMissed,
     DeliveryReaddressed,
+    DeliveryStopped,
+    DeliveryDisputed,
+    DeliveryDisputeClosed,
+    DeliveryPostponed,
+    PayoutByHand,
 }
 
 /// News of a delivery names its order, and news of a payout its id and amount.
@@ -58,11 +63,18 @@ impl From<News> for UserNews {
             News::PaidOut { payout, amount_minor, currency } => {
                 of_payout(NewsKind::PaidOut, payout, amount_minor, currency)
             }
+            News::PayoutByHand { payout, amount_minor, currency } => {
+                of_payout(NewsKind::PayoutByHand, payout, amount_minor, currency)
+            }
             News::DeliveryAwaited(order) => of(NewsKind::DeliveryAwaited, Some(order)),
             News::DeliveryReminder(order) => of(NewsKind::DeliveryReminder, Some(order)),
             News::DeliverySent(order) => of(NewsKind::DeliverySent, Some(order)),
             News::DeliveryMissed(order) => of(NewsKind::DeliveryMissed, Some(order)),
             News::DeliveryReaddressed(order) => of(NewsKind::DeliveryReaddressed, Some(order)),
+            News::DeliveryStopped(order) => of(NewsKind::DeliveryStopped, Some(order)),
+            News::DeliveryDisputed(order) => of(NewsKind::DeliveryDisputed, Some(order)),
+            News::DeliveryDisputeClosed(order) => of(NewsKind::DeliveryDisputeClosed, Some(order)),
+            News::DeliveryPostponed(order) => of(NewsKind::DeliveryPostponed, Some(order)),
         }
     }
 }

@@ -42,14 +42,14 @@ pub use category_edit::{CategoryEdit, PriceEdit};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
 pub use payments::PaymentFields;
-pub use payouts::{AccountReport, PayoutPolicyChange, PayoutReport};
+pub use payouts::{AccountReport, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer};
 pub use prices::{CategoryFields, PriceTerms, PricedCategory};
 pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
 pub(crate) use properties::AuditedEntity;
 pub use properties::{Properties, Target};
 pub use refunds::{
     ChargeReport, Claims, ListedDispute, ListedRefund, LostChargeReport, RefundPart, RefundResult, Rejection,
-    ReportedRefund, ReportedState,
+    ReportFields, ReportedRefund, ReportedState,
 };
 pub use seat_maps::{PlannedSegment, SegmentPoints};
 pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
@@ -1019,7 +1019,7 @@ pub enum Command {
     /// Actor: operator-admin or the system, as for the next three.
     SetPayoutPolicy {
         change: PayoutPolicyChange,
-        tagged: NoFields,
+        tagged: PayoutPolicyFields,
     },
     /// Records a payout by hand. Replies `Payout`.
     RecordPayout {
@@ -1136,6 +1136,18 @@ pub enum Command {
         order: OrderId,
         token: String,
         tagged: PaymentFields,
+    },
+    /// Lets the refunds go on that wait for a seller's balances. Replies `Done` or `Unchanged`. Actor: operator-admin.
+    ApproveRefunds {
+        seller: UserId,
+        tagged: NoFields,
+    },
+    /// Gives the next tickets of an open show a later start. Replies `Done`, or `Unchanged` if none is left. Actor:
+    /// operator-admin.
+    PostponeOpenShow {
+        show: ShowId,
+        starts_ms: u64,
+        tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::entities::{Dispute, ProviderRequest, RefundReason};
 use crate::id::{OrderId, RefundId, ShowId, TicketId};
 use crate::money::{Currency, Decimal};
-use crate::storage::tagged::NoFields;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The part of an order that an operator refunds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +70,14 @@ pub struct ChargeReport {
     /// All its disputes. `None` if they were not read.
     pub disputes: Option<Vec<ListedDispute>>,
     pub rejected: Option<Rejection>,
-    pub tagged: NoFields,
+    pub tagged: ReportFields,
+}
+
+tagged_fields! {
+    pub struct ReportFields {
+        /// The refunds whose metadata names a cancelled show, each with that show.
+        1 => cancelled: Vec<(RefundId, ShowId)>, since Feature::NamedCancellations.since();
+    }
 }
 
 /// A refund at the provider.

@@ -4,7 +4,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use super::properties::{Properties, Target};
-use super::{Command, Edit as Edited};
+use super::{Command, Edit as Edited, PayoutReport};
 use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod};
 use crate::event_type::EventType;
 use crate::storage::tagged::TaggedFields;
@@ -272,8 +272,8 @@ impl Command {
             DeleteShow { show } => since(Feature::Productions).changes(Target::Show(*show)),
             DeleteCategory { .. } => since(Feature::Productions),
             RecordAuthorizedCharge { .. } => since(Feature::AuthorizedCharges),
-            RecordMovements { .. } => since(Feature::Journal),
-            RecordLostMovements { .. } => since(Feature::Journal),
+            RecordMovements { report, .. } => since_tagged(Feature::Journal, &report.tagged),
+            RecordLostMovements { report, .. } => since_tagged(Feature::Journal, &report.tagged),
             WithdrawClaim { order, .. } => {
                 since(Feature::Journal).changes(Target::Order(*order)).audited(Action::WithdrawClaim)
             }
@@ -295,7 +295,9 @@ impl Command {
             ExchangeTickets { order, .. } => {
                 since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
             }
-            SetPayoutPolicy { .. } => since(Feature::Payouts).audited_as(Action::SetPayoutPolicy, Subject::Cluster),
+            SetPayoutPolicy { tagged, .. } => {
+                since_tagged(Feature::Payouts, tagged).audited_as(Action::SetPayoutPolicy, Subject::Cluster)
+            }
             RecordPayout { seller, .. } => {
                 since(Feature::Payouts).audited_as(Action::RecordPayout, Subject::User(*seller))
             }
@@ -309,6 +311,9 @@ impl Command {
             CheckPayoutAccount { .. } => since(Feature::Payouts).begins(),
             RecordProgress { .. } => since(Feature::ConsumerProgress),
             RecordLostAddress { .. } => since(Feature::OrderAddresses),
+            RecordPayoutReport { report, .. } if matches!(**report, PayoutReport::Listed(_)) => {
+                since(Feature::GuardedBalances)
+            }
             RecordPayoutReport { .. } => since(Feature::Payouts),
             MarkSent { order, .. } => since(Feature::Payouts).audited_as(Action::MarkSent, Subject::Order(*order)),
             RefundSale { order, .. } => {
@@ -323,7 +328,13 @@ impl Command {
             IssueOrHold { tagged, .. } | ConfirmHold { tagged, .. } => since_tagged(Feature::Holds, tagged),
             ReleaseHold { .. } => since(Feature::Holds).changes(Target::Checked),
             Edit { edit, .. } => since(Feature::Edits).changes(edited(edit)),
+            PostponeOpenShow { show, .. } => {
+                since(Feature::OpenPostponements).audited_as(Action::MoveShow, Subject::Show(*show))
+            }
             PinApiKey { .. } => since(Feature::ApiVersions),
+            ApproveRefunds { seller, .. } => {
+                since(Feature::GuardedBalances).audited_as(Action::ApproveRefunds, Subject::User(*seller))
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

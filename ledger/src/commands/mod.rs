@@ -387,7 +387,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::ExchangeTickets { show, order, exchange, .. } => {
             box_office::exchange_tickets::run(entry, caller, (*show, *order), exchange)
         }
-        Command::SetPayoutPolicy { change, .. } => payouts::set_policy::run(entry, caller, change),
+        Command::SetPayoutPolicy { change, tagged } => payouts::set_policy::run(entry, caller, change, tagged),
+        Command::ApproveRefunds { seller, .. } => payouts::approve_refunds::run(entry, caller, *seller),
         Command::RecordPayout { seller, currency, amount_minor, reference, .. } => {
             payouts::pay_out::by_hand(entry, caller, (*seller, *currency), *amount_minor, reference)
         }
@@ -425,6 +426,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             transfers::accept_transfer::run(entry, caller, *transfer, Some(email))
         }
         Command::Edit { .. } => unreachable!("an edit is merged before it runs"),
+        Command::PostponeOpenShow { show, starts_ms, .. } => {
+            shows::postpone_open_show::run(entry, caller, *show, *starts_ms)
+        }
         Command::PinApiKey { key, version, .. } => accounts::pin_api_key::run(entry, caller, *key, *version),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),

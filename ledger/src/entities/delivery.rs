@@ -21,6 +21,15 @@ pub enum DeliveryStage {
     Readdressed {
         sent_ms: u64,
     },
+    /// Its money goes back, or was never captured, so it must not be sent. Since version 9 of the cluster.
+    Stopped,
+}
+
+/// The reason why the sellers of an order are not asked to send its tickets yet. No deadline runs meanwhile.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DeliveryHold {
+    Capture,
+    Dispute,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +51,7 @@ impl Delivery {
     pub fn sent_ms(&self) -> Option<u64> {
         match self.stage {
             DeliveryStage::Sent { at_ms: sent_ms } | DeliveryStage::Readdressed { sent_ms } => Some(sent_ms),
-            DeliveryStage::Awaited | DeliveryStage::Reminded | DeliveryStage::Missed => None,
+            DeliveryStage::Awaited | DeliveryStage::Reminded | DeliveryStage::Missed | DeliveryStage::Stopped => None,
         }
     }
 
@@ -54,7 +63,10 @@ impl Delivery {
                 Some(self.deadline_ms - DAY_MS.min(self.deadline_ms.saturating_sub(self.sold_ms) / 2))
             }
             DeliveryStage::Reminded => Some(self.deadline_ms),
-            DeliveryStage::Sent { .. } | DeliveryStage::Missed | DeliveryStage::Readdressed { .. } => None,
+            DeliveryStage::Sent { .. }
+            | DeliveryStage::Missed
+            | DeliveryStage::Readdressed { .. }
+            | DeliveryStage::Stopped => None,
         }
     }
 }

@@ -58,8 +58,8 @@ pub use accounts::{
 pub use admission::{Admission, Postponement};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
 pub use balance::{
-    Balance, BalanceKey, BalanceTotals, Earning, Earnings, FeeRate, Maturity, PayoutRequest, SaleTerms, StatementKind,
-    StatementRow, StatementSource,
+    Balance, BalanceFields, BalanceKey, BalanceTotals, Earning, Earnings, EarningsFields, FeeRate, Maturity,
+    PayoutRequest, SaleClaims, SaleTerms, StatementKind, StatementRow, StatementSource,
 };
 pub use booking::{
     Booking, BookingKind, BookingLine, BookingMethod, Issuer, LineTerms, ReceiptCounter, ReceiptNumber, ResaleTotals,
@@ -70,7 +70,7 @@ pub use category::{
     Allocation, Category, CategoryKind, NamedPrice, RunClass, SeatPosition, Segment, SegmentSeats, WaitingParty,
 };
 pub use change::Change;
-pub use delivery::{Delivery, DeliveryStage};
+pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use journal::{
@@ -91,7 +91,8 @@ pub use organiser::{
 };
 pub use payment::{Payment, PaymentStatus, PaymentStep};
 pub use payout::{
-    ACCOUNT_RESTRICTED, AccountTask, ConnectedAccount, PayoutAccount, PayoutControl, PayoutPolicy, ProviderTransfer,
+    ACCOUNT_RESTRICTED, AccountTask, CURRENCY_NOT_SETTLED, ConnectedAccount, PayoutAccount, PayoutControl,
+    PayoutControlFields, PayoutPolicy, ProviderTransfer,
 };
 pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;

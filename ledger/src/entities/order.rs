@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::booking::LineTerms;
 use super::box_office::Issued;
 use super::change::Change;
-use super::delivery::{Delivery, DeliveryStage};
+use super::delivery::{Delivery, DeliveryHold, DeliveryStage};
 use super::policy::Policy;
 use super::price::PriceId;
 use super::refund::OrderRefunds;
@@ -150,6 +150,7 @@ tagged_fields! {
         6 => confirmed_ms: u64, since Feature::Holds.since();
         /// The buyer's declined and voided payments, once staff have confirmed the order. `payments` is then empty.
         7 => failed_payments: Vec<PaymentId>, since Feature::Holds.since();
+        8 => delivery_hold: DeliveryHold, since Feature::DeliveryRules.since();
     }
 }
 
@@ -185,6 +186,10 @@ impl Order {
         self.tagged.deliveries.as_deref().unwrap_or_default()
     }
 
+    pub fn delivery(&self, ticket: TicketId) -> Option<&Delivery> {
+        self.deliveries().iter().find(|it| it.ticket == ticket)
+    }
+
     /// Returns the deliveries of a seller. An operator who has none acts for all sellers.
     pub fn deliveries_for(&self, seller: Option<UserId>, is_operator: bool) -> impl Iterator<Item = &Delivery> {
         let is_for_all = is_operator && self.deliveries().iter().all(|it| Some(it.seller) != seller);
@@ -198,7 +203,7 @@ impl Order {
 
     /// Returns the awaited deliveries, and those that are to be sent again to a corrected address.
     pub fn open_deliveries(&self) -> impl Iterator<Item = &Delivery> {
-        self.kept_deliveries().filter(|it| !matches!(it.stage, DeliveryStage::Sent { .. }))
+        self.kept_deliveries().filter(|it| !matches!(it.stage, DeliveryStage::Sent { .. } | DeliveryStage::Stopped))
     }
 
     /// Returns the deliveries of the tickets that no refund takes back.

@@ -7,10 +7,14 @@ use serde::{Deserialize, Serialize};
 use super::balance::{FeeRate, SaleTerms};
 use crate::id::{PayoutId, RequestId, UserId};
 use crate::money::Currency;
-use crate::storage::tagged::NoFields;
+use crate::storage::tagged::{NoFields, tagged_fields};
+use crate::version::Feature;
 
 /// The provider's code for a transfer to an account that cannot receive one.
 pub const ACCOUNT_RESTRICTED: &str = "insufficient_capabilities_for_transfer";
+/// The payments service's code for a transfer in a currency of which the shop has no balance at the provider. Since
+/// version 9 of the cluster.
+pub const CURRENCY_NOT_SETTLED: &str = "currency_not_settled";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PayoutPolicy {
@@ -19,7 +23,7 @@ pub struct PayoutPolicy {
     pub terms: SaleTerms,
     /// The accounts whose sales are the operator's own.
     pub own_sellers: BTreeSet<UserId>,
-    /// Nothing is transferred, or refunded for a missed delivery.
+    /// Nothing is transferred. After a restore, and below version 9 always, no missed delivery is refunded either.
     pub paused: bool,
 }
 
@@ -43,7 +47,20 @@ pub struct PayoutControl {
     /// Whether the provider's transfers were compared during the pause. They are compared again at its end, for one
     /// that was in flight during the restore.
     pub is_compared: bool,
-    pub tagged: NoFields,
+    pub tagged: PayoutControlFields,
+}
+
+tagged_fields! {
+    /// The tagged fields of a [`PayoutControl`].
+    pub struct PayoutControlFields {
+        /// Present if sellers' refunds are paid whatever their balance is.
+        1 => trusts_sellers: (), since Feature::GuardedBalances.since();
+        /// The time of the raise to version 9, in seconds. Until then, the operator has recorded by hand what they did
+        /// in the provider's dashboard.
+        2 => raised_s: u64, since Feature::GuardedBalances.since();
+        /// The table's number and the key of the last older row that the sweep has read, until it has read all.
+        3 => migrated_upto: Vec<u8>, since Feature::GuardedBalances.since();
+    }
 }
 
 impl PayoutControl {

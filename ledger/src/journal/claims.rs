@@ -3,11 +3,15 @@
 //! A refund that we have requested pays its own tickets. Other money names none. It settles failed claims first,
 //! because that is how an operator repays them. Then it brings a claim on what is left of the prices. Last it takes
 //! over the claims in progress, beginning with those that the provider cannot have yet.
+//!
+//! Since version 9, it goes to the tickets that the payer has complained about first, because they may have another
+//! seller than the rest. Story: "a chargeback goes to the ticket of the complaint".
 
 use super::Bookkeeper;
 use crate::entities::RefundStatus::{Done, Failed, Owed, Pending, Requested};
 use crate::entities::{
-    OrderRefund, ProviderRequest, RefundChannel, RefundLine, RefundReason, RepaymentState, awaits_decision,
+    OrderRefund, ProviderRequest, RefundChannel, RefundLine, RefundReason, RepaymentState, TicketAnswer,
+    awaits_decision,
 };
 use crate::id::{RefundId, TicketId};
 use crate::refund_book::RefundBook;
@@ -88,9 +92,9 @@ impl Bookkeeper<'_> {
     }
 
     fn cover_any_tickets(&mut self, at: usize) {
-        let (lacks_minor, repayment) = (self.uncovered_minor(at), &self.journal.repayments[at]);
+        let repayment = &self.journal.repayments[at];
         let is_pending = repayment.state == RepaymentState::Pending;
-        if lacks_minor == 0 || (is_pending && self.request_for_tickets(at).is_some()) {
+        if self.uncovered_minor(at) == 0 || (is_pending && self.request_for_tickets(at).is_some()) {
             return;
         }
         let sources: &[Source] = match repayment.channel {
@@ -100,10 +104,24 @@ impl Bookkeeper<'_> {
             RefundChannel::Dispute if self.is_charged_back => &[Source::Left, FAILED, OWED, REQUESTED, PENDING],
             _ => &[FAILED, Source::Left, OWED, REQUESTED, PENDING],
         };
-        let promised_minor = self.book.promised_minor();
-        let lines = self.book.take_unnamed(lacks_minor, sources);
-        self.journal.repayments[at].promised_minor += promised_minor - self.book.promised_minor();
-        self.add_lines(at, lines);
+        let all = self.book.lines.iter().map(|line| line.ticket).collect();
+        for tickets in self.meant_tickets(at).into_iter().chain([all]) {
+            let (lacks_minor, promised_minor) = (self.uncovered_minor(at), self.book.promised_minor());
+            let lines = self.book.take_among(&tickets, lacks_minor, sources);
+            self.journal.repayments[at].promised_minor += promised_minor - self.book.promised_minor();
+            self.add_lines(at, lines);
+        }
+    }
+
+    /// Returns the groups of tickets that a repayment is most likely for: those of the open request, and for a
+    /// chargeback also the decided ones. A failed claim comes before both.
+    fn meant_tickets(&self, at: usize) -> Vec<Vec<TicketId>> {
+        if self.is_charged_back || self.book.total(|it| it.status == Failed) > 0 {
+            return Vec::new();
+        }
+        let is_dispute = self.journal.repayments[at].channel == RefundChannel::Dispute;
+        let open = self.requested.iter().filter(|it| it.answer == TicketAnswer::Open).map(|it| it.ticket);
+        vec![open.collect(), self.requested.iter().filter(|_| is_dispute).map(|it| it.ticket).collect()]
     }
 
     /// Adds parts of the price to the claim that a repayment has brought.
@@ -163,6 +181,18 @@ impl RefundBook {
             Some(line) => self.take_of_line(line, amount_minor, sources),
             None => self.take(amount_minor, sources),
         }
+    }
+
+    /// Like [`RefundBook::take_unnamed`], as if the order had only these tickets.
+    fn take_among(&mut self, tickets: &[TicketId], amount_minor: u64, sources: &[Source]) -> Vec<RefundLine> {
+        let only: Vec<_> = self.lines.iter().filter(|line| tickets.contains(&line.ticket)).cloned().collect();
+        if only.is_empty() {
+            return Vec::new();
+        }
+        let all = std::mem::replace(&mut self.lines, only);
+        let taken = self.take_unnamed(amount_minor, sources);
+        self.lines = all;
+        taken
     }
 
     /// Like [`RefundBook::take`], as if the order had only this line.

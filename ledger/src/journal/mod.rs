@@ -13,7 +13,7 @@ mod report;
 
 use crate::entities::{
     Journal, Movement, MovementKind, ProviderRequest, RefundCause, RefundChannel, RefundHold, RefundReason,
-    RefundStatus, Repayment, RepaymentState,
+    RefundStatus, Repayment, RepaymentState, RequestedTicket,
 };
 use crate::id::{RefundId, TicketId};
 use crate::planted::{Bug, at_work};
@@ -40,6 +40,8 @@ pub(crate) struct Bookkeeper<'a> {
     mint: Mint<'a>,
     /// Whether lost disputes count as being about the whole charge.
     pub is_charged_back: bool,
+    /// The tickets of the payer's request for a refund. Empty below version 9 of the cluster.
+    pub requested: Vec<RequestedTicket>,
     pub moved: Vec<DividedMovement>,
 }
 
@@ -72,7 +74,7 @@ impl Repayment {
 
 impl<'a> Bookkeeper<'a> {
     pub fn new(journal: &'a mut Journal, book: &'a mut RefundBook, mint: Mint<'a>) -> Bookkeeper<'a> {
-        Bookkeeper { journal, book, mint, is_charged_back: false, moved: Vec::new() }
+        Bookkeeper { journal, book, mint, is_charged_back: false, requested: Vec::new(), moved: Vec::new() }
     }
 
     /// Records that an operator has paid an amount in another way, for one claim or for any.
@@ -165,6 +167,7 @@ impl Journal {
             claim.tagged.hold = match (claim.status, claim.tagged.hold) {
                 (RefundStatus::Pending, _) if awaits_balance() => Some(RefundHold::Balance),
                 (RefundStatus::Owed, hold @ Some(RefundHold::Dispute)) if self.disputed_minor > 0 => hold,
+                (RefundStatus::Owed, hold @ Some(RefundHold::Cover)) => hold,
                 _ => None,
             };
         }

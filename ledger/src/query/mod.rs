@@ -14,6 +14,7 @@ mod bookings;
 mod box_office;
 mod branding;
 mod contested;
+mod deliveries;
 mod door;
 mod edits;
 mod email_search;
@@ -36,6 +37,7 @@ mod services;
 mod show_jobs;
 mod show_orders;
 mod shows;
+mod statements;
 mod takings;
 mod ticket_line;
 mod tickets;
@@ -57,6 +59,7 @@ pub use bookings::{
 pub use box_office::{repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{refusal_of_order, refusal_of_party};
+pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
 };
@@ -77,8 +80,8 @@ pub use organisers::{
 };
 pub use pages::{Cursor, CursorError, Page};
 pub use payouts::{
-    BalanceFilter, SellerBalance, awaited_deliveries, balance_totals, balances, earnings, has_payout_work,
-    payout_account_tasks, statement, unknown_transfers,
+    BalanceFilter, SellerBalance, balance_totals, balances, earnings, fee_total, has_payout_work, has_payouts,
+    is_request_stale, may_transfer, payout_account_tasks, unknown_transfers,
 };
 pub use productions::{admission_at, dates_of_production};
 pub use record::{Events, change, events, history};
@@ -103,6 +106,7 @@ pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
     shows_by_section, shows_named, shows_of_seller, shows_running,
 };
+pub use statements::{StatementFilter, StatementLine, statement};
 pub use takings::{
     TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,
 };

@@ -1,9 +1,7 @@
 //! Queries about sellers' balances, payouts and deliveries. Money is that of the cluster's current provider.
 
-use super::pages::{Cursor, List, Page, id_at_end, page};
-use crate::entities::{
-    Balance, BalanceKey, BalanceTotals, Earnings, Order, PayoutAccount, ProviderTransfer, StatementRow,
-};
+use super::pages::{Cursor, List, Page, page};
+use crate::entities::{Balance, BalanceKey, BalanceTotals, Earnings, PayoutAccount, ProviderTransfer};
 use crate::id::{OrderId, UserId};
 use crate::money::Currency;
 use crate::state::State;
@@ -11,6 +9,7 @@ use crate::storage::keys;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SellerBalance {
@@ -30,6 +29,8 @@ pub enum BalanceFilter {
     Requested,
     /// Those with a transfer that an operator has to look at.
     Failed,
+    /// Those that refunds wait for.
+    Uncovered,
 }
 
 /// Returns a page of balances. Each costs three reads, however many sales it has.
@@ -46,6 +47,7 @@ pub fn balances<S: Read>(
         BalanceFilter::Due => (Table::BalancesDue, &[provider as u8]),
         BalanceFilter::Requested => (Table::PayoutsOpen, &[provider as u8]),
         BalanceFilter::Failed => (Table::PayoutsFailed, &[provider as u8]),
+        BalanceFilter::Uncovered => (Table::BalancesUncovered, &[provider as u8]),
     };
     page(state, &List { table, prefix, order: Direction::Ascending }, after, limit, |bytes| {
         let key = BalanceKey::parse(bytes).ok_or_else(|| corrupt(table, bytes, "short key"))?;
@@ -61,16 +63,34 @@ pub fn balance_totals<S: Read>(state: &State<S>) -> Result<Vec<(Currency, Balanc
     rows.map(|(currency, key)| Ok((currency, state.row_required(Table::BalanceTotals, key)?))).collect()
 }
 
-/// Returns a page of a seller's statement, the newest row first.
-pub fn statement<S: Read>(
-    state: &State<S>,
-    seller: UserId,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<StatementRow>, StoreError> {
-    let prefix = &keys::payee(state.deployment()?.provider, seller);
-    let list = List { table: Table::Statements, prefix, order: Direction::Descending };
-    page(state, &list, after, limit, |key| state.row(list.table, key))
+/// Returns the sum of the operator's fees, or `None` until the ledger has added up those from before version 9.
+pub fn fee_total<S: Read>(state: &State<S>, currency: Currency) -> Result<Option<i64>, StoreError> {
+    if !Feature::GuardedBalances.enabled(state.meta.version) || state.payout_control()?.tagged.migrated_upto.is_some() {
+        return Ok(None);
+    }
+    let key = keys::at_provider(state.deployment()?.provider, currency.code());
+    Ok(Some(state.row(Table::FeeTotals, &key)?.unwrap_or(0)))
+}
+
+/// Returns whether requested transfers may be sent now. Since version 9, they wait while balances follow a change.
+pub fn may_transfer<S: Read>(state: &State<S>) -> Result<bool, StoreError> {
+    let control = state.payout_control()?;
+    let waits = Feature::GuardedBalances.enabled(state.meta.version)
+        && (control.tagged.migrated_upto.is_some() || state.balances_lag()?);
+    Ok(control.may_transfer() && !waits)
+}
+
+/// Returns whether a balance's request must not be sent any more: less is due by now, or its account was replaced.
+pub fn is_request_stale<S: Read>(state: &State<S>, row: &SellerBalance) -> Result<bool, StoreError> {
+    let is_guarded = Feature::GuardedBalances.enabled(state.meta.version);
+    let Some(request) = row.balance.request.as_ref().filter(|_| is_guarded) else { return Ok(false) };
+    let account = state.payout_account(row.key.provider, row.key.seller)?.connected;
+    Ok(row.balance.due_minor < request.amount_minor as i64 || account.is_none_or(|it| it.id != request.account))
+}
+
+/// Returns whether the shop has used payouts or deliveries.
+pub fn has_payouts<S: Read>(state: &State<S>) -> bool {
+    state.fronts.has_payouts
 }
 
 pub fn earnings<S: Read>(state: &State<S>, order: OrderId) -> Result<Option<Earnings>, StoreError> {
@@ -107,18 +127,4 @@ pub fn has_payout_work<S: Read>(state: &State<S>) -> Result<bool, StoreError> {
         && (state.payout_control()?.compare_since_ms().is_some()
             || !payout_account_tasks(state, 1)?.is_empty()
             || !balances(state, BalanceFilter::Requested, None, 1)?.rows.is_empty()))
-}
-
-/// Returns a page of the orders that wait for a seller's tickets, the oldest first.
-pub fn awaited_deliveries<S: Read>(
-    state: &State<S>,
-    seller: UserId,
-    after: Option<&Cursor>,
-    limit: usize,
-) -> Result<Page<(OrderId, Order)>, StoreError> {
-    let list = List { table: Table::DeliveriesBySeller, prefix: seller.as_bytes(), order: Direction::Ascending };
-    page(state, &list, after, limit, |key| {
-        let id = OrderId(id_at_end(list.table, key)?);
-        Ok(Some((id, state.row_required(Table::Orders, id.as_bytes())?)))
-    })
 }

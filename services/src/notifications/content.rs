@@ -58,7 +58,8 @@ impl Template {
 pub(super) struct EmailLine {
     pub(super) title: String,
     pub(super) price: String,
-    pub(super) ticket: Option<TicketId>,
+    /// The ticket whose code belongs to this line. A ticket that its seller sends has none.
+    pub(super) code_of: Option<TicketId>,
 }
 
 /// A show, named once, and its tickets.
@@ -248,7 +249,7 @@ impl EmailContent {
 
     /// Adds a name and its value below the tickets.
     pub(super) fn line(mut self, title: impl Into<String>, value: impl Into<String>) -> EmailContent {
-        self.lines.push(EmailLine { title: title.into(), price: value.into(), ticket: None });
+        self.lines.push(EmailLine { title: title.into(), price: value.into(), code_of: None });
         self
     }
 

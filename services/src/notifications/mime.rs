@@ -101,14 +101,14 @@ impl Rendering<'_> {
 
     /// Returns the `Content-ID` of a line's code, if the email has it.
     fn picture(&self, line: &EmailLine) -> Option<String> {
-        let ticket = line.ticket.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
+        let ticket = line.code_of.filter(|ticket| self.files.pictures.iter().any(|(id, _)| id == ticket))?;
         Some(self.picture_id(ticket))
     }
 
     /// Returns whether the email carries codes, and the recipient has none for this line.
     fn is_void(&self, line: &EmailLine) -> bool {
-        let passes = self.content.passes.as_ref().filter(|_| line.ticket.is_some());
-        passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.ticket))
+        let passes = self.content.passes.as_ref().filter(|_| line.code_of.is_some());
+        passes.is_some_and(|passes| passes.iter().all(|pass| Some(pass.ticket_id) != line.code_of))
     }
 
     /// Returns the URL that unsubscribes the recipient without a sign-in.

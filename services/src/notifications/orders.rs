@@ -9,6 +9,7 @@ use holdfast_language::t;
 use holdfast_ledger::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use super::content::{EmailLine, Group, Purchase};
 use super::format::{Details, price};
@@ -46,6 +47,8 @@ struct LineView {
     price: Price,
     send_by: Option<Time>,
     sent_at: Option<Time>,
+    refund: Option<IgnoredAny>,
+    refundable: Option<Price>,
 }
 
 #[derive(Deserialize)]
@@ -91,8 +94,16 @@ struct Ticket {
     seller: Option<UserId>,
     details: Details,
     price: Price,
-    /// The deadline of a ticket that its seller sends, and whether they have.
-    delivery: Option<(Time, bool)>,
+    sending: Option<Sending>,
+}
+
+/// The state of a ticket that its seller sends.
+#[derive(Clone, Copy)]
+pub(super) struct Sending {
+    pub(super) deadline: Time,
+    pub(super) is_sent: bool,
+    /// Its money goes back, or was never captured.
+    pub(super) is_off: bool,
 }
 
 /// Lists tickets with the text of their price. Each show is named once.
@@ -100,8 +111,11 @@ fn listed<'a>(tickets: impl Iterator<Item = (TicketId, &'a Details, String)>) ->
     let (mut groups, mut first) = (Vec::<Group>::new(), None);
     for (id, details, price) in tickets {
         first.get_or_insert_with(|| details.event_and_day());
-        let line =
-            EmailLine { title: details.short_name(), price, ticket: Some(id).filter(|_| !details.is_sent_by_seller()) };
+        let line = EmailLine {
+            title: details.short_name(),
+            price,
+            code_of: Some(id).filter(|_| !details.is_sent_by_seller()),
+        };
         let own = Group::of(details);
         match groups.iter_mut().find(|group| group.is_same_show(&own)) {
             Some(group) => group.lines.push(line),
@@ -129,12 +143,17 @@ pub(super) async fn unpriced(api: &Signed, ids: &[TicketId]) -> Result<Option<Pu
 
 impl Order {
     /// Returns the sent or the unsent tickets that concern the buyer or a seller, with their first deadline.
-    pub(super) fn deliveries(&self, reader: UserId, wanted: impl Fn(Time, bool) -> bool) -> Option<(Purchase, String)> {
+    pub(super) fn deliveries(&self, reader: UserId, wanted: impl Fn(Sending) -> bool) -> Option<(Purchase, String)> {
         let own = self.tickets.iter().filter(|ticket| reader == self.buyer || ticket.seller == Some(reader));
-        let tickets: Vec<_> = own.filter(|it| it.delivery.is_some_and(|(by, is_sent)| wanted(by, is_sent))).collect();
-        let first = tickets.iter().min_by_key(|ticket| ticket.delivery)?;
+        let tickets: Vec<_> = own.filter(|it| it.sending.is_some_and(&wanted)).collect();
+        let first = tickets.iter().min_by_key(|ticket| ticket.sending.map(|it| it.deadline))?;
         let ids: Vec<_> = tickets.iter().map(|ticket| ticket.id).collect();
-        Some((self.purchase_of(&ids), first.details.time_in_full(first.delivery?.0)))
+        Some((self.purchase_of(&ids), first.details.time_in_full(first.sending?.deadline)))
+    }
+
+    /// Returns the tickets that their sellers send.
+    pub(super) fn sent_by_sellers(&self) -> Vec<TicketId> {
+        self.tickets.iter().filter(|ticket| ticket.sending.is_some()).map(|ticket| ticket.id).collect()
     }
 
     pub(super) fn has_loose_ticket_of(&self, seller: UserId) -> bool {
@@ -161,8 +180,13 @@ impl Order {
 
     /// Returns the part of the order that each seller has sold.
     pub(super) fn sales(&self) -> BTreeMap<UserId, Purchase> {
+        self.sales_of(&self.ticket_ids())
+    }
+
+    /// Returns the part of some tickets that each seller has sold.
+    pub(super) fn sales_of(&self, ids: &[TicketId]) -> BTreeMap<UserId, Purchase> {
         let mut sold: BTreeMap<UserId, Vec<TicketId>> = BTreeMap::new();
-        for ticket in &self.tickets {
+        for ticket in self.tickets.iter().filter(|ticket| ids.contains(&ticket.id)) {
             if let Some(seller) = ticket.seller {
                 sold.entry(seller).or_default().push(ticket.id);
             }
@@ -207,12 +231,20 @@ impl Order {
         Order::read_if(api, id, is_live).await
     }
 
+    /// Like [`Order::read`], but `None` unless a seller sends one of its tickets.
+    pub(super) async fn read_if_sent(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
+        Order::read_if(api, id, |view| view.tickets.iter().any(|line| line.send_by.is_some())).await
+    }
+
     async fn read_if(api: &Signed, id: OrderId, wanted: fn(&OrderView) -> bool) -> Result<Option<Order>, HandlerError> {
         let view = found(api.get::<OrderView>(&format!("/api/services/orders/{id}")).await)?;
         let Some(view) = view.filter(wanted) else { return Ok(None) };
         let OrderView { user_id: buyer, tickets: lines, total, currency, refund_request, .. } = view;
         let mut tickets = Vec::with_capacity(lines.len());
-        for LineView { id, title, price, send_by, sent_at } in lines {
+        let has_ended = matches!(view.status, Some(OrderStatus::Cancelled | OrderStatus::Refunded));
+        for LineView { id, title, price, send_by, sent_at, refund, refundable } in lines {
+            let is_emptied = refundable.is_some_and(|left| left != price && left.minor(currency) == Some(0));
+            let is_off = has_ended || refund.is_some() || is_emptied;
             let (seller, details_version, details) = match TicketView::read(api, id).await? {
                 Some(view) => (Some(view.user_id), view.details_version, view.into_ordered(title)),
                 None => (None, 0, Details { title, ..Details::default() }),
@@ -223,7 +255,7 @@ impl Order {
                 seller,
                 details,
                 price,
-                delivery: send_by.map(|by| (by, sent_at.is_some())),
+                sending: send_by.map(|deadline| Sending { deadline, is_sent: sent_at.is_some(), is_off }),
             });
         }
         let refusal = refund_request.and_then(|request| request.answer_reason);

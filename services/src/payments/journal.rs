@@ -126,9 +126,13 @@ impl Reporter<'_> {
 
 /// Returns what the provider is to be sent for a refund.
 pub(super) fn request(row: &PaymentRow, refund: &RefundRow) -> Result<NewRefund, StepError> {
-    let RefundRow { id, attempt, reason, amount_minor, .. } = *refund;
+    let RefundRow { id, attempt, reason, amount_minor, show_id: show, .. } = *refund;
     let currency = row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?;
-    Ok(NewRefund { tag: RefundTag { id, attempt, reason, amounts: refund.amounts.clone() }, amount_minor, currency })
+    Ok(NewRefund {
+        tag: RefundTag { id, attempt, reason, amounts: refund.amounts.clone(), show },
+        amount_minor,
+        currency,
+    })
 }
 
 /// Returns the step that reports the state of an attempt, without a journal.
@@ -147,7 +151,13 @@ fn rejection(refund: &RefundRow, failure: Option<&str>) -> Rejection {
 
 /// Returns the report of a charge. The provider lists the newest refund first.
 pub(super) fn report(refunds: &[ProviderRefund], disputes: Option<&[(String, Dispute)]>) -> ChargeReport {
-    let request = |RefundTag { id, attempt, reason, amounts }| Request { refund_id: id, attempt, reason, amounts };
+    let request = |RefundTag { id, attempt, reason, amounts, show }| Request {
+        refund_id: id,
+        attempt,
+        reason,
+        amounts,
+        show_id: show,
+    };
     let refund = |it: &ProviderRefund| ListedRefund {
         id: it.id.clone(),
         amount_minor: it.amount_minor,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_events::wire::name;
 use holdfast_events::wire::refunds::RefundReason;
-use holdfast_ledger::id::RefundId;
+use holdfast_ledger::id::{RefundId, ShowId};
 
 /// Amounts in one value. Each has at most 11 digits, and Stripe stores 500 characters
 /// (<https://docs.stripe.com/metadata#data>).
@@ -20,6 +20,8 @@ pub struct RefundTag {
     pub reason: RefundReason,
     /// One for each line of the order, in minor units.
     pub amounts: Vec<Option<u64>>,
+    /// The cancelled show, if the order has had an exchange.
+    pub show: Option<ShowId>,
 }
 
 impl RefundTag {
@@ -29,7 +31,8 @@ impl RefundTag {
         let lines = values.enumerate().map(|(at, amounts)| (format!("lines{at}"), amounts.join(",")));
         let fields =
             [("refund", self.id.to_string()), ("attempt", self.attempt.to_string()), ("reason", name(self.reason))];
-        fields.into_iter().map(|(key, value)| (key.to_string(), value)).chain(lines).collect()
+        let show = self.show.map(|show| ("show", show.to_string()));
+        fields.into_iter().chain(show).map(|(key, value)| (key.to_string(), value)).chain(lines).collect()
     }
 
     /// Reads the metadata of a refund. Returns `None` for one that was made without the ledger.
@@ -40,6 +43,7 @@ impl RefundTag {
             attempt: metadata.get("attempt")?.parse().ok()?,
             reason: serde_json::from_value(metadata.get("reason")?.as_str().into()).ok()?,
             amounts: values.flat_map(|value| value.split(',')).map(|amount| amount.parse().ok()).collect(),
+            show: metadata.get("show").and_then(|show| show.parse().ok()),
         })
     }
 }
@@ -53,7 +57,13 @@ mod tests {
     #[test]
     fn the_largest_order_fits_into_stripes_metadata() {
         let amounts = (0..ORDER_TICKETS_MAX).map(|at| (at != 80).then_some(PRICE_MINOR_MAX)).collect();
-        let tag = RefundTag { id: RefundId::default(), attempt: 3, reason: RefundReason::Resale, amounts };
+        let tag = RefundTag {
+            id: RefundId::default(),
+            attempt: 3,
+            reason: RefundReason::Resale,
+            amounts,
+            show: Some(ShowId::default()),
+        };
         assert!(tag.metadata().values().all(|value| (1..=500).contains(&value.len())));
         assert_eq!(RefundTag::from_metadata(&tag.metadata()), Some(tag));
         assert_eq!(RefundTag::from_metadata(&BTreeMap::new()), None);

@@ -1,9 +1,13 @@
 //! Locks, orders and refund requests: what holds tickets now, who has requested a refund, and what an operator may do
 //! about it.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
+use holdfast_api::model::deliveries::DeliveryHoldName;
+use holdfast_ledger::id::UserId;
 use http::Uri;
 use serde_json::json;
 
@@ -15,7 +19,7 @@ use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
-use crate::ui::views::{LineExt, Order, OrderExt, OrderRefundsExt, RefundExt, SeatExt};
+use crate::ui::views::{Line, LineExt, Order, OrderExt, OrderRefundsExt, RefundExt, SeatExt};
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -91,6 +95,8 @@ struct OrderPage {
     order: Order,
     /// The buyer's address, or their id where it is not known.
     buyer: String,
+    /// The same for the sellers who send its tickets.
+    senders: BTreeMap<UserId, String>,
     /// The order's last payment.
     payment: Option<Payment>,
     /// The form that refuses a refund request, if it has to be corrected.
@@ -98,6 +104,19 @@ struct OrderPage {
 }
 
 impl OrderPage {
+    fn sender(&self, line: &Line) -> Option<(UserId, &str)> {
+        line.seller_id.and_then(|id| Some((id, self.senders.get(&id)?.as_str())))
+    }
+
+    /// Returns why the seller of a line is not asked to send it.
+    fn delivery_hold(&self, line: &Line) -> Option<&'static str> {
+        match line.delivery_waits_for {
+            Some(DeliveryHoldName::Capture) => Some("Not sent. The seller waits for the capture."),
+            Some(DeliveryHoldName::Dispute) => Some("Not sent. The seller waits for the end of the dispute."),
+            None => None,
+        }
+    }
+
     fn is_disputed(&self) -> bool {
         self.payment.as_ref().is_some_and(OpenPaymentExt::is_disputed)
     }
@@ -116,6 +135,12 @@ impl OrderPage {
     }
 }
 
+/// Returns a user's address, or their id if it cannot be read.
+async fn address_of(visit: &Visit, id: UserId) -> String {
+    let user = visit.api.get(format!("/api/operator/users/{id}")).uncounted().json::<User>().await;
+    user.ok().and_then(|user| user.email).map_or_else(|| id.to_string(), String::from)
+}
+
 async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageError> {
     let (chrome, desk) = OperatorLayout::new(visit, "orders", uri)?;
     let order: Order = visit.api.get(format!("/api/operator/orders/{}", encoded(id))).json().await?;
@@ -123,10 +148,11 @@ async fn found(visit: &Visit, id: &str, uri: &Uri) -> Result<OrderPage, PageErro
         Some(payment) => visit.api.get(format!("/api/operator/payments/{payment}")).json().await.ok(),
         None => None,
     };
-    // The page works without the email address.
-    let buyer = visit.api.get(format!("/api/operator/users/{}", order.user_id)).json::<User>().await;
-    let buyer = buyer.ok().and_then(|buyer| buyer.email).map_or_else(|| order.user_id.to_string(), String::from);
-    Ok(OrderPage { chrome, desk, order, buyer, payment, form_state: FormState::default() })
+    let (buyer, mut senders) = (address_of(visit, order.user_id).await, BTreeMap::new());
+    for seller in order.tickets.iter().filter_map(|line| line.seller_id).collect::<BTreeSet<_>>() {
+        senders.insert(seller, address_of(visit, seller).await);
+    }
+    Ok(OrderPage { chrome, desk, order, buyer, senders, payment, form_state: FormState::default() })
 }
 
 /// `GET /operator/orders/{id}`

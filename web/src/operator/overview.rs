@@ -1,8 +1,11 @@
 //! The operator's first page: the shop's problems, today's sales, and what waits for a decision.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::response::Response;
 use holdfast_api::model::operator::cluster::ProblemView;
+use holdfast_api::model::payouts::{BalanceView, PayoutAccountStatus};
 use http::Uri;
 use serde::de::IgnoredAny;
 
@@ -21,6 +24,8 @@ const PAYMENTS: &str = "/operator/payments";
 const OWED: &str = "/operator/payments#owed";
 /// Rows of a list that are counted.
 const COUNTED_MAX: usize = 20;
+/// Pages of 100 due balances that are read.
+const DUE_PAGES_MAX: usize = 5;
 
 /// Something that waits for an operator.
 struct Task {
@@ -48,7 +53,7 @@ impl OverviewPage {
             "payments_failed" | "payments_wait" => Some(PAYMENTS),
             "refunds_held" => Some(OWED),
             "lost_charges" => Some("/operator/payments#lost"),
-            "payouts_stopped" => Some("/operator/payouts"),
+            "payouts_stopped" | "refunds_uncovered" => Some("/operator/payouts"),
             "shows_suspended" => Some("/operator/payments#suspended"),
             "broker_fails" | "emails_wait" => Some("/operator/outbox"),
             "member_down" | "member_flaps" | "voters_missing" => Some("/operator/system"),
@@ -79,6 +84,20 @@ fn requests(count: usize, has_more: bool) -> Option<String> {
     }
 }
 
+/// Describes the sellers whose money is due, and who have no account to transfer it to.
+async fn payouts_by_hand(api: &Api) -> Option<String> {
+    let asked = [("state", "due"), ("consistency", "stale")];
+    let (due, is_whole) = api.rows::<BalanceView>("/api/operator/balances", &asked, DUE_PAGES_MAX).await.ok()?;
+    let by_hand = due.iter().filter(|it| it.due.is_positive() && it.account != Some(PayoutAccountStatus::Ready));
+    let sellers = match (by_hand.map(|it| it.seller_id).collect::<BTreeSet<_>>().len(), is_whole) {
+        (0, _) => return None,
+        (1, true) => "1 seller".into(),
+        (count, true) => format!("{count} sellers"),
+        (count, false) => format!("{count} or more sellers"),
+    };
+    Some(format!("Money is due to {sellers} without a connected account. Pay them by hand."))
+}
+
 async fn tasks(api: &Api) -> Vec<Task> {
     let (asked, has_more) = count(api, "refund-requests?").await;
     let mut has_trouble = false;
@@ -90,6 +109,7 @@ async fn tasks(api: &Api) -> Vec<Task> {
         ("/operator/refunds", requests(asked, has_more)),
         (PAYMENTS, has_trouble.then(|| "Some payments have failed, are disputed or are stuck.".into())),
         (OWED, is_owed.then(|| "Buyers are still owed money.".into())),
+        ("/operator/payouts?status=due", payouts_by_hand(api).await),
     ];
     tasks.into_iter().filter_map(|(path, words)| Some(Task { path, words: words? })).collect()
 }

@@ -2,7 +2,9 @@
 
 use askama::Template;
 use axum::response::Response;
+use holdfast_api::model::deliveries::DeliveriesView;
 use holdfast_api::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutPolicyView, PayoutView};
+use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::OWN_SELLERS_MAX;
 use http::Uri;
 use serde_json::{Value, json};
@@ -29,6 +31,7 @@ pub fn routes() -> PageRoutes {
         .form(PAGE, "/policy", Load::Exempt, set_policy)
         .form(PAGE, "/pause", Load::Exempt, pause)
         .form(PAGE, "/pay", Load::Exempt, pay)
+        .form(PAGE, "/approve", Load::Exempt, approve)
 }
 
 #[derive(Template)]
@@ -37,8 +40,13 @@ struct PayoutsPage {
     chrome: Chrome,
     desk: OperatorLayout,
     policy: PayoutPolicyView,
+    /// The tickets that the end of a restore's pause refunds, and whether these are all.
+    overdue: Vec<DeliveriesView<'static>>,
+    is_overdue_whole: bool,
     totals: Vec<BalanceTotalsView>,
     failed: Vec<BalanceView>,
+    /// The balances that refunds wait for.
+    uncovered: Vec<BalanceView>,
     unknown: Vec<PayoutView>,
     asked: ListQuery,
     balances: Vec<BalanceView>,
@@ -75,17 +83,25 @@ impl PayoutsPage {
         let listed = visit.api.get(format!("/api/operator/balances{filter}")).send().await?;
         let saved = [
             ("enabled", if policy.enabled { "yes" } else { "" }),
+            ("trustsSellers", if policy.refunds_need_cover == Some(false) { "yes" } else { "" }),
             ("feePercent", &policy.fee_percent),
             ("delayDays", &policy.delay_days.to_string()),
             ("ownSellers", &own.join(", ")),
         ];
+        let (overdue, is_overdue_whole) = match policy.paused {
+            true => visit.api.rows("/api/operator/overdue-deliveries", &[], 2).await?,
+            false => (Vec::new(), true),
+        };
         Ok(PayoutsPage {
+            overdue,
+            is_overdue_whole,
             chrome,
             desk,
             form_state: FormState::of(&saved),
             policy,
             totals: visit.api.get("/api/operator/balance-totals").json().await?,
             failed: visit.api.get("/api/operator/balances?state=failed&limit=20").json().await?,
+            uncovered: visit.api.get("/api/operator/balances?state=uncovered&limit=20").json().await?,
             unknown: visit.api.get("/api/operator/unknown-transfers").json().await?,
             balances: listed.json()?,
             next: listed
@@ -126,7 +142,11 @@ async fn set_policy(visit: Visit, uri: Uri, form: Form) -> Result<Response, Page
             own.push(account_at(&visit, address).await.map_err(missing)?);
         }
         let (enabled, fee, days) = (form.get("enabled") == "yes", form.get("feePercent"), form.get("delayDays"));
-        let policy = json!({ "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own });
+        let mut policy = json!({ "enabled": enabled, "feePercent": fee, "delayDays": days, "ownSellers": own });
+        // The form has this checkbox from cluster version 9 on.
+        if form.get("offersTrust") == "yes" {
+            policy["refundsNeedCover"] = json!(form.get("trustsSellers") != "yes");
+        }
         visit.api.put(POLICY, policy).send().await
     };
     match save.await {
@@ -143,6 +163,16 @@ async fn pause(visit: Visit, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     visit.api.put(POLICY, json!({ "paused": form.get("paused") == "true" })).send().await?;
     done(PAGE, "saved")
+}
+
+/// `POST /operator/payouts/approve`
+async fn approve(visit: Visit, form: Form) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let seller: UserId =
+        form.get("seller").parse().map_err(|_| PageError::field("seller", "invalid", "There is no such seller"))?;
+    let route = format!("/api/operator/balances/{seller}/approve-refunds");
+    visit.api.post(route, json!({})).once(&form.key_for(&["seller"])).send().await?;
+    done(PAGE, "refunds-approved")
 }
 
 /// Returns the route and the body for the button that was pressed, and the notice of its success.

@@ -38,6 +38,9 @@ impl Checkout {
         let organised = show.as_ref().filter(|show| show.is_organised());
         let refund_rule = match organised {
             Some(show) => show.refund_label(visit.now_ms()),
+            None if order.tickets.iter().all(|line| line.seat.is_sent_by_seller()) => {
+                t!("order-only-shop-refuses-refund").into()
+            }
             None => t!("order-can-request-refund-after").into(),
         };
         let named = |name: &str| message("order-sold-by-name").with("name", name).tag("name", "<bdi>");

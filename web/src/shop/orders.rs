@@ -125,10 +125,11 @@ impl OrderPage {
         self.bought.iter().any(|ticket| ticket.qr.is_some())
     }
 
-    /// Returns whether the show, date or seat of a paid ticket has changed since the sale. A move has its own notice.
-    fn has_changed(&self) -> bool {
-        let mut lines = self.order.tickets.iter();
-        !self.order.is_free() && lines.any(|line| line.changed_after_sale && line.refundable_until.is_none())
+    /// Returns the notice that the show, date or seat of a paid ticket has changed since the sale. A move has its own.
+    fn change_notice(&self) -> Option<&'static str> {
+        let lines = self.order.tickets.iter().filter(|line| line.changed_after_sale && line.refundable_until.is_none());
+        let is_sent = lines.map(|line| line.sent_at.is_some()).max().filter(|_| !self.order.is_free())?;
+        Some(if is_sent { t!("order-sent-ticket-changed") } else { t!("order-date-venue-or-seat") })
     }
 
     /// Returns whether a calendar can have the order's event.

@@ -17,7 +17,8 @@ use crate::routes::order_details::OrderDetails;
 
 impl<'a> OrderView<'a> {
     pub fn new(id: OrderId, order: &'a Order, now_ms: u64, extensions_max: u32) -> OrderView<'a> {
-        let delivery = |ticket| order.deliveries().iter().find(|delivery| delivery.ticket == ticket);
+        let delivery = |ticket| order.delivery(ticket);
+        let is_awaited = |ticket| order.awaited_deliveries().any(|it| it.ticket == ticket);
         let line = |line: &'a holdfast_ledger::entities::OrderLine| LineView {
             id: line.ticket,
             title: Cow::from(&line.title),
@@ -38,6 +39,9 @@ impl<'a> OrderView<'a> {
             off_sale: false,
             send_by: delivery(line.ticket).map(|it| rfc3339(it.deadline_ms)),
             sent_at: delivery(line.ticket).and_then(|it| it.sent_ms()).map(rfc3339),
+            seller_id: delivery(line.ticket).map(|it| it.seller),
+            delivery_waits_for: order.tagged.delivery_hold.filter(|_| is_awaited(line.ticket)).map(Into::into),
+            refused_until: None,
         };
         let tickets: Vec<_> = order.lines.iter().map(line).collect();
         let left_ms = if order.status.holds_tickets() { order.deadline_ms.saturating_sub(now_ms) } else { 0 };
@@ -94,6 +98,7 @@ impl<'a> OrderView<'a> {
             });
             line.changed_after_sale = details.is_changed_after_sale(self.id, line.id);
             line.custody = details.custody(self.id, self.user_id, line.id).map(Cow::from);
+            line.refused_until = details.refusal_ends_ms.get(&(self.id, line.id)).copied().map(rfc3339);
             line.resale = details.is_resale(line.id);
             match details.change(self.id, line.id) {
                 Some(LineChange::Cancelled) => line.show_cancelled = true,

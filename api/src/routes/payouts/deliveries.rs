@@ -4,10 +4,11 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{Delivery, Order, Permission};
+use holdfast_ledger::entities::{Delivery, Order, Permission, Ticket};
 use holdfast_ledger::id::OrderId;
 use holdfast_ledger::query;
-use holdfast_ledger::query::Cursor;
+use holdfast_ledger::query::{Cursor, OrderDeliveries};
+use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -15,26 +16,53 @@ use utoipa::ToSchema;
 use crate::app::{App, Ledger};
 use crate::extract::no_body::OptionalBody;
 use crate::extract::paging::Paging;
+use crate::extract::roles::OperatorReader;
 use crate::extract::session::Caller;
 use crate::extract::{PageQuery, PathText, acting, idempotency};
-use crate::model::payouts::{DeliveriesView, DeliveryView};
+use crate::model::deliveries::{DeliveriesView, DeliveryView};
+use crate::model::seat::SeatView;
 use crate::routes::refund_part::RefundBody;
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{EntityId, IdempotencyParam, Problem};
 
-fn view<'a>(id: OrderId, order: &Order, deliveries: impl Iterator<Item = &'a Delivery>) -> DeliveriesView {
-    let ticket = |delivery: &Delivery| {
-        let title = order.lines.iter().find(|line| line.ticket == delivery.ticket)?.title.clone();
-        let (send_by, sent_at) = (rfc3339(delivery.deadline_ms), delivery.sent_ms().map(rfc3339));
-        Some(DeliveryView { id: delivery.ticket, title, send_by, sent_at })
-    };
-    DeliveriesView { order_id: id, email: None, tickets: deliveries.filter_map(ticket).collect() }
+/// Some deliveries of an order, each with its ticket and, for operators, its seller's address.
+struct Listed {
+    id: OrderId,
+    order: Order,
+    buyer_email: Option<String>,
+    tickets: Vec<(Delivery, Ticket, Option<String>)>,
+}
+
+impl Listed {
+    fn read(state: &Ledger, (id, order, deliveries): OrderDeliveries) -> Result<Listed, StoreError> {
+        let mut tickets = Vec::new();
+        for delivery in deliveries {
+            tickets.extend(query::ticket(state, delivery.ticket)?.map(|ticket| (delivery, ticket, None)));
+        }
+        Ok(Listed { id, order, buyer_email: None, tickets })
+    }
+
+    fn view(&self) -> DeliveriesView<'_> {
+        let tickets = self.tickets.iter().filter_map(|(delivery, ticket, seller_email)| {
+            Some(DeliveryView {
+                id: delivery.ticket,
+                title: self.order.lines.iter().find(|line| line.ticket == delivery.ticket)?.title.clone(),
+                seat: SeatView::new(ticket),
+                seller_id: delivery.seller,
+                seller_email: seller_email.clone(),
+                send_by: rfc3339(delivery.deadline_ms),
+                sent_at: delivery.sent_ms().map(rfc3339),
+            })
+        });
+        DeliveriesView { order_id: self.id, email: self.buyer_email.clone(), tickets: tickets.collect() }
+    }
 }
 
 /// `GET /api/sales/deliveries`: returns the orders that wait for the seller's tickets, oldest first. A ticket with
-/// `sentAt` is to be sent again, because the buyer's address was corrected.
+/// `sentAt` is to be sent again, because the buyer's address was corrected. From cluster version 9, an order is
+/// listed only after its capture, and not during a dispute.
 #[utoipa::path(
     get, path = "/api/sales/deliveries", tag = "tickets", security(("session" = [])),
     params(PageQuery),
@@ -44,14 +72,38 @@ pub async fn awaited_deliveries(State(app): State<App>, caller: Caller, listing:
     let seller = acting::workplace(&app, &caller, Permission::Sales, listing.freshness).await?;
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
         let (page, mut rows) = (query::awaited_deliveries(state, seller, after, limit)?, Vec::new());
-        for (id, order) in &page.rows {
-            let own = order.open_deliveries().filter(|it| it.seller == seller);
-            let email = caller.buyer_of(state, *id, order)?.email;
-            rows.push(DeliveriesView { email, ..view(*id, order, own) });
+        for row in page.rows {
+            let buyer_email = caller.buyer_of(state, row.0, &row.1)?.email;
+            rows.push(Listed { buyer_email, ..Listed::read(state, row)? });
         }
         Ok(query::Page { rows, next: page.next })
     };
-    Ok(listing.respond(&listing.read(&app, read).await?, |row| row))
+    Ok(listing.respond(&listing.read(&app, read).await?, Listed::view))
+}
+
+/// `GET /api/operator/overdue-deliveries`: returns the unsent tickets whose deadline has passed, with their sellers.
+/// They stay here during the pause after a restore, and its end refunds them. A page may be short, and still have a
+/// next one.
+#[utoipa::path(
+    get, path = "/api/operator/overdue-deliveries", tag = "operators", security(("session" = ["operator-read"])),
+    params(PageQuery),
+    responses((status = 200, description = "A page of orders", body = Vec<DeliveriesView>))
+)]
+pub async fn overdue_deliveries(
+    State(app): State<App>,
+    _: OperatorReader,
+    listing: Paging,
+) -> Result<Response, ApiError> {
+    let now_ms = app.now_s() * 1_000;
+    let read = |state: &Ledger, after: Option<&Cursor>, limit| {
+        let page = query::overdue_deliveries(state, now_ms.max(state.meta().now_ms), after, limit)?;
+        let mut rows = page.rows.into_iter().map(|row| Listed::read(state, row)).collect::<Result<Vec<_>, _>>()?;
+        for (delivery, _, email) in rows.iter_mut().flat_map(|row| &mut row.tickets) {
+            *email = query::personal(state, delivery.seller)?.map(|personal| personal.email);
+        }
+        Ok(query::Page { rows, next: page.next })
+    };
+    Ok(listing.respond(&listing.read(&app, read).await?, Listed::view))
 }
 
 /// `POST /api/orders/:id/sent`: records that the seller has sent their tickets of an order. An operator can do so for
@@ -76,10 +128,12 @@ pub async fn mark_sent(
     let read = |state: &Ledger| {
         let seller = query::workplace(state, caller.principal())?;
         let is_operator = query::user(state, caller.signed_in.user)?.is_some_and(|user| user.roles.operator_admin);
-        Ok(query::order(state, id)?.map(|order| view(id, &order, order.deliveries_for(Some(seller), is_operator))))
+        let Some(order) = query::order(state, id)? else { return Ok(None) };
+        let own = order.deliveries_for(Some(seller), is_operator).copied().collect();
+        Listed::read(state, (id, order, own)).map(Some)
     };
     let seen = app.read_own(done.index, read).await?;
-    Ok(marked(json(StatusCode::OK, &seen.value, seen.index), done.replayed))
+    Ok(marked(json(StatusCode::OK, &seen.value.as_ref().map(Listed::view), seen.index), done.replayed))
 }
 
 #[derive(Serialize, ToSchema)]

@@ -237,6 +237,7 @@ pub fn field_error(refusal: &Refusal) -> FieldError {
         Refusal::StartInPast => Some("startsAt".into()),
         Refusal::SeatTaken { .. } => Some("seat".into()),
         Refusal::Payout(PayoutRefusal::SellsAfterStart) => Some("sellsAfterStart".into()),
+        Refusal::Payout(PayoutRefusal::EventFixed) => Some("eventName".into()),
         Refusal::Price(refusal) => super::price_refusals::field(refusal).map(Into::into),
         Refusal::EmailRequired => Some("email".into()),
         Refusal::Organiser(refusal) => super::organiser_refusals::field(refusal).map(Into::into),

@@ -1,7 +1,7 @@
 //! A payment of the ledger, as the routes for services show it.
 
 use holdfast_ledger::entities::{ChargeAccount, Order, OrderRefund, ProviderRequest};
-use holdfast_ledger::id::{OrderId, PaymentId, RefundId, UserId};
+use holdfast_ledger::id::{OrderId, PaymentId, RefundId, ShowId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -209,6 +209,10 @@ pub struct RefundRow {
     /// The provider's id of the refund that was made there for this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
+    /// The cancelled show, if the order has had an exchange, which a restore could lose.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub show_id: Option<ShowId>,
 }
 
 impl RefundRow {
@@ -218,7 +222,10 @@ impl RefundRow {
             Some(request) => request.amounts.clone(),
             None => order.lines.iter().map(|line| refund.amount_of(line.ticket)).collect(),
         };
+        let names_show =
+            RefundReason::from(refund.reason) == RefundReason::Cancellation && !order.exchanged().is_empty();
         RefundRow {
+            show_id: refund.lines.first().and_then(|line| line.show).filter(|_| names_show),
             id: *id,
             status: refund.status.into(),
             reason: refund.reason.into(),

@@ -4,6 +4,7 @@
 //! With version 2 a buyer may try several cards, unless an operator has already set rules. The words of the search lose
 //! accents and widths. With version 6 the sweep brings tickets into shows: see `entry/shows/migration.rs`.
 //! With version 7 it turns sums and flags into refunds: see `entry/refunds/migration.rs`.
+//! With version 9 it adds up the operator's fees, and indexes sellers' accounts: see `entry/payouts/migration.rs`.
 //!
 //! Stories: "the version is raised once and audited", "a ticket is found without its accents".
 
@@ -38,7 +39,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, to: Version) 
     let gets_productions = Feature::Productions.enabled(to) && !Feature::Productions.enabled(meta.version);
     let is_new = meta.users == 0 && !Feature::Quotas.enabled(meta.version);
     let gets_refunds = Feature::RefundRecords.enabled(to) && !Feature::RefundRecords.enabled(meta.version);
+    let gets_guards = Feature::GuardedBalances.enabled(to) && !Feature::GuardedBalances.enabled(meta.version);
     meta.version = to;
+    // The version decides whether deadlines run during a pause.
+    entry.state.read_payout_front()?;
+    if gets_guards {
+        entry.begin_payout_migration()?;
+    }
     if gets_refunds {
         entry.begin_refund_migration()?;
     }

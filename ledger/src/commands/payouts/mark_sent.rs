@@ -1,6 +1,7 @@
 //! `MarkSent`: records that a seller has sent their tickets of an order. An operator does so for all its sellers.
 //!
-//! After the deadline it is too late, unless payouts are paused or an operator has withdrawn the buyer's claim.
+//! After the deadline it is too late, unless a restore has paused it or an operator has withdrawn the buyer's claim.
+//! A delivery that waits for the capture or for a dispute can be marked until the event begins.
 //! A ticket that is sent again to a corrected address has no deadline, and keeps the time of its first sending.
 //!
 //! Stories: "a seller sends a ticket or refunds it", "a seller learns of a corrected address".
@@ -19,10 +20,15 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) 
     if own.is_empty() {
         return Err(seller.err().unwrap_or(Refusal::NotOwner).into());
     }
-    let (at_ms, is_paused, mut sent) = (entry.now_ms(), entry.state.payout_control()?.policy.paused, Vec::new());
+    let is_paused = entry.state.deadlines_are_paused(&entry.state.payout_control()?);
+    let (at_ms, mut sent) = (entry.now_ms(), Vec::new());
     for delivery in order.open_deliveries().filter(|it| own.contains(it)) {
-        let is_in_time = at_ms < delivery.deadline_ms || is_paused || delivery.stage == DeliveryStage::Missed;
-        if delivery.sent_ms().is_some() || is_in_time && entry.state.refundable(id, delivery.ticket)? > 0 {
+        let deadline_ms = match order.tagged.delivery_hold {
+            Some(_) => entry.ticket_required(delivery.ticket)?.details.starts_ms.unwrap_or(u64::MAX),
+            None => delivery.deadline_ms,
+        };
+        let is_in_time = at_ms < deadline_ms || is_paused || delivery.stage == DeliveryStage::Missed;
+        if delivery.sent_ms().is_some() || is_in_time && entry.state.is_paid_for(id, &order, delivery.ticket)? {
             sent.push(*delivery);
         }
     }

@@ -2,7 +2,8 @@
 //! the cluster for all. Since version 6 of the cluster.
 //!
 //! The request is decided once every ticket in it is. It counts as rejected if one of them was. A request from before
-//! version 6 names no tickets, and is for operators alone. So is the rejection for a ticket that its seller sends.
+//! version 6 names no tickets, and is for operators alone. So is the rejection for a ticket that its seller sends,
+//! and since version 9 for a loose ticket whose event had begun.
 //!
 //! Story: "sellers answer requests for their own tickets".
 
@@ -48,8 +49,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
             .refund_tickets(refunding, &tickets, RefundReason::Request)?
             .ok_or(Refusal::NotRefundable { order: id })?;
     } else {
-        if caller.operator().is_err() && order.deliveries().iter().any(|it| tickets.contains(&it.ticket)) {
-            return Err(PayoutRefusal::OperatorDecides.into());
+        for ticket in tickets.iter().filter(|_| caller.operator().is_err()) {
+            if entry.state.operator_decides(&order, &request, *ticket, &entry.ticket_required(*ticket)?) {
+                return Err(PayoutRefusal::OperatorDecides.into());
+            }
         }
         entry.refuse_requested_tickets(id, &mut order, request, &tickets, reason)?;
     }

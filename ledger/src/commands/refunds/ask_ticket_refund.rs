@@ -7,7 +7,10 @@
 //! An order has one open request at a time. After a refusal, the payer cannot ask for that ticket again, unless a
 //! change entitles them.
 //!
-//! Story: "sellers answer requests for their own tickets".
+//! Since version 9, no change refunds a ticket that its seller has sent, and a refusal for a loose ticket can end: see
+//! `entry/refunds/complaints.rs`.
+//!
+//! Stories: "sellers answer requests for their own tickets", "a change refunds no sent ticket".
 
 use super::refund_lines::check_tickets;
 use crate::entities::{
@@ -19,6 +22,7 @@ use crate::limits::REASON_CHARS_MAX;
 use crate::outcome::{Obstacle, Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::in_one_line;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -41,6 +45,9 @@ pub(crate) fn run<S: Write>(
     }
     let before = entry.state.refund_request(user, id)?;
     let mut requested = refused_before(before.as_ref())?;
+    if let Some(before) = &before {
+        requested = still_refused(entry, &order, before, requested)?;
+    }
     let refunding = entry.open_refunds(id, order.clone())?;
     if refunding.is_refunded_whole() || refunding.is_charged_back() {
         return Err(Refusal::NotRefundable { order: id }.into());
@@ -70,6 +77,21 @@ fn refused_before(before: Option<&RefundRequest>) -> Result<Vec<RequestedTicket>
     }
     let refused = before.tickets.iter().filter(|it| it.answer.is_refused());
     Ok(refused.map(|it| RequestedTicket { answer: TicketAnswer::RefusedEarlier, ..*it }).collect())
+}
+
+/// Returns the refusals that have not ended since the last request.
+fn still_refused<S: Write>(
+    entry: &Entry<S>,
+    order: &Order,
+    before: &RefundRequest,
+    refused: Vec<RequestedTicket>,
+) -> Result<Vec<RequestedTicket>, StoreError> {
+    let mut standing = Vec::new();
+    for it in refused {
+        let ends_ms = entry.state.refusal_ends_ms(order, before, it.ticket, &entry.ticket_required(it.ticket)?);
+        standing.extend(ends_ms.is_none_or(|ends_ms| entry.now_ms() < ends_ms).then_some(it));
+    }
+    Ok(standing)
 }
 
 /// Returns the named tickets, or all that the payer can ask for, and whether each is refunded at once.
@@ -134,5 +156,6 @@ fn is_entitled<S: Write>(
     ticket: &Ticket,
 ) -> Result<bool, StoreError> {
     let is_used = entry.state.admission(id)?.is_some();
-    Ok(!is_used && entry.change_entitles(order_id, order, ticket)?)
+    let is_sent = order.delivery(id).is_some_and(|it| it.sent_ms().is_some()) && entry.has(Feature::DeliveryRules);
+    Ok(!is_used && !is_sent && entry.change_entitles(order_id, order, ticket)?)
 }

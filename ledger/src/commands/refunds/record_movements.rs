@@ -18,6 +18,7 @@ use crate::journal::{Bookkeeper, check_report, dispute_status};
 use crate::outcome::{Refusal, Reply};
 use crate::refund_book::RefundBook;
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -42,6 +43,9 @@ pub(crate) fn run<S: Write>(
         && !refunding.book.refunds.iter().any(|(_, it)| is_for_tickets(it));
     let known = refunding.book.refunds.len();
 
+    let request = entry.state.refund_request(refunding.order.user, stored.order)?;
+    let requested = request.filter(|_| entry.has(Feature::Complaints)).map(|it| it.tickets).unwrap_or_default();
+
     let mut payment = stored.clone();
     // A key that may not read disputes reports them as open, whatever was decided.
     let reopens = |status: &Dispute| (stored.dispute, *status) == (Some(Dispute::Lost), Dispute::Opened);
@@ -49,6 +53,7 @@ pub(crate) fn run<S: Write>(
     let (journal, mint) = (payment.tagged.journal.get_or_insert_default(), &mut || RefundId(entry.mint()));
     let mut keeper = Bookkeeper::new(journal, &mut refunding.book, mint);
     keeper.is_charged_back = payment.dispute == Some(Dispute::Lost);
+    keeper.requested = requested;
     keeper.open(stored.intent_id.as_deref(), &report);
     keeper.enter(&report, has_tickets);
     refunding.moved = keeper.moved;
@@ -65,7 +70,7 @@ pub(crate) fn run<S: Write>(
     check_room(&refunding.book)?;
     let ends_resales = payment.dispute != stored.dispute && payment.dispute != Some(Dispute::Won);
     refunding.payment = Some((id, payment));
-    follow_recovered(entry, &mut refunding, known)?;
+    follow_recovered(entry, &mut refunding, known, &report)?;
     entry.save_refunds(refunding)?;
     if ends_resales {
         entry.end_resales_of(stored.order)?;
@@ -92,10 +97,20 @@ fn with_own_requests<S: Write>(
 }
 
 /// Follows the reasons of the claims after the first `known`. A resale can reject the command, so those come first.
-fn follow_recovered<S: Write>(entry: &mut Entry<S>, refunding: &mut Refunding, known: usize) -> Result<(), Stop> {
+fn follow_recovered<S: Write>(
+    entry: &mut Entry<S>,
+    refunding: &mut Refunding,
+    known: usize,
+    report: &ChargeReport,
+) -> Result<(), Stop> {
     let mut added = refunding.book.refunds[known..].to_vec();
     added.sort_by_key(|(_, claim)| claim.reason != RefundReason::Resale);
-    added
-        .iter()
-        .try_for_each(|(_, it)| entry.follow_recovered(refunding, it.reason, it.lines.iter().map(|it| it.ticket)))
+    for (id, claim) in added {
+        let named = report.tagged.cancelled.iter().flatten().find(|(refund, _)| *refund == id);
+        match named.filter(|_| claim.reason == RefundReason::Cancellation) {
+            Some((_, show)) => entry.suspend_sale(*show)?,
+            None => entry.follow_recovered(refunding, claim.reason, claim.lines.iter().map(|it| it.ticket))?,
+        }
+    }
+    Ok(())
 }

@@ -13,6 +13,7 @@ pub(super) mod message_buyers;
 pub(super) mod move_seats;
 mod other_dates;
 pub(super) mod place_seats;
+pub(super) mod postpone_open_show;
 pub(super) mod publish_show;
 pub(super) mod put_category;
 pub(super) mod put_category_on_dates;

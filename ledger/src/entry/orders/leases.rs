@@ -73,8 +73,10 @@ impl<S: Write> Entry<'_, S> {
         let event_type = if live { EventType::OrderCompleted } else { EventType::OrderReinstated };
         let expected = if live { Holding::Locked { order: id } } else { Holding::Free };
         let deliveries = self.deliveries_of(order)?;
+        let hold = self.first_delivery_hold(order, deliveries.as_deref().unwrap_or_default());
         self.update_order(id, order, event_type, |order| {
-            (order.status, order.tagged.deliveries) = (OrderStatus::Complete, deliveries)
+            order.status = OrderStatus::Complete;
+            (order.tagged.deliveries, order.tagged.delivery_hold) = (deliveries, hold);
         })?;
         self.list_in_shows(id, order)?;
         self.count_purchase(order)?;
@@ -95,7 +97,9 @@ impl<S: Write> Entry<'_, S> {
         self.summarise_sales(order)?;
         self.record_sales(id, order, self.now_ms())?;
         self.open_earnings(id, order)?;
-        self.tell_senders(order.deliveries(), News::DeliveryAwaited(id))?;
+        if hold.is_none() {
+            self.tell_senders(order.deliveries(), News::DeliveryAwaited(id))?;
+        }
         self.book_sale(id, order)
     }
 

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use super::{DAY_MS, IndexRows};
 use crate::entities::{
-    Balance, BalanceKey, Booking, BookingKind, Delivery, Earning, Earnings, JobKind, Maturity, Order, Payment,
-    PayoutPolicy, RefundCause, RefundStatus, SaleTerms, StatementKind, StatementSource, Ticket, TicketAnswer,
+    Balance, BalanceKey, Booking, BookingKind, Delivery, Earning, Earnings, EarningsFields, JobKind, Maturity, Order,
+    Payment, PayoutPolicy, RefundCause, RefundStatus, SaleClaims, SaleTerms, StatementKind, StatementSource, Ticket,
+    TicketAnswer,
 };
 use crate::entry::Entry;
 use crate::id::{OrderId, ShowId, TicketId};
@@ -15,7 +16,10 @@ use crate::show_times::PAYOUT_LENGTH_MS;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
-use crate::storage::tagged::NoFields;
+use crate::version::Feature;
+
+/// A new, earlier date counts for a payout no sooner than this after the change, so that buyers can object first.
+const EARLIER_DATE_MS: u64 = 14 * DAY_MS;
 
 pub(crate) fn index_rows(id: OrderId, earnings: &Earnings) -> IndexRows {
     let of_show = |show: &ShowId| (Table::EarningsByShow, keys::pair(show.0, id.0).to_vec());
@@ -28,6 +32,13 @@ pub(crate) fn index_rows(id: OrderId, earnings: &Earnings) -> IndexRows {
             );
             rows.insert((Table::EarningsByTime, due.to_vec()));
             rows.insert((Table::EarningsByBalance, [&key.bytes()[..], &due].concat()));
+        }
+    }
+    if let (Some(claims), Some((provider, _))) = (&earnings.tagged.claims, earnings.captured) {
+        for (sale, claims) in earnings.sales.iter().zip(claims) {
+            let key = BalanceKey { provider, seller: sale.seller, currency: earnings.currency }.bytes();
+            let waiting = claims.uncovered.iter().map(|refund| [&key[..], &keys::pair(refund.0, id.0)].concat());
+            rows.extend(waiting.map(|key| (Table::RefundsUncovered, key)));
         }
     }
     rows
@@ -45,10 +56,13 @@ fn statement_kind(kind: BookingKind) -> Option<StatementKind> {
 }
 
 impl Balance {
-    /// Adds a sale, or takes it away if `sign` is -1.
-    pub(crate) fn count(&mut self, sale: &Earning, currency: Currency, sign: i64) {
+    /// Adds a sale with its open refunds, or takes it away if `sign` is -1.
+    pub(crate) fn count(&mut self, (sale, claims): (&Earning, &SaleClaims), currency: Currency, sign: i64) {
         let sum = if sale.maturity == Maturity::Due { &mut self.due_minor } else { &mut self.pending_minor };
         *sum += sign * sale.net_minor(currency);
+        let add = |sum: Option<i64>, minor: i64| Some(sum.unwrap_or(0) + sign * minor).filter(|sum| *sum != 0);
+        self.tagged.reserved_minor = add(self.tagged.reserved_minor, sale.cost_minor(claims.claimed_minor, currency));
+        self.tagged.uncovered_minor = add(self.tagged.uncovered_minor, claims.uncovered_minor);
     }
 }
 
@@ -81,7 +95,7 @@ impl<S: Write> Entry<'_, S> {
         if sales.is_empty() {
             return Ok(());
         }
-        let (currency, shows, tagged) = (order.currency, BTreeSet::new(), NoFields::default());
+        let (currency, shows, tagged) = (order.currency, BTreeSet::new(), EarningsFields::default());
         self.state.insert(
             Table::Earnings,
             id.as_bytes(),
@@ -118,6 +132,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     pub fn review_touched(&mut self) -> Result<(), StoreError> {
+        self.touched.clone().into_iter().try_for_each(|order| self.review_deliveries(order))?;
         std::mem::take(&mut self.touched).into_iter().try_for_each(|order| self.review(order))
     }
 
@@ -129,7 +144,8 @@ impl<S: Write> Entry<'_, S> {
         let (provider, captured_ms) = stored.captured.unwrap_or((self.state.deployment()?.provider, self.now_ms()));
         let (bookings, mut shows, mut sales) = (self.state.bookings_of(id)?, BTreeSet::new(), stored.sales.clone());
         let held = self.held_tickets(id, &order, &payment)?;
-        for (sale, was) in sales.iter_mut().zip(&stored.sales) {
+        let tagged = EarningsFields { claims: self.state.claims_of_sales((id, &order), &stored)? };
+        for (position, (sale, was)) in sales.iter_mut().zip(&stored.sales).enumerate() {
             let key = BalanceKey { provider, seller: sale.seller, currency: order.currency };
             let tickets: Vec<TicketId> = sale.lines.iter().map(|at| order.lines[*at].ticket).collect();
             for booking in &bookings[stored.posted..] {
@@ -137,23 +153,29 @@ impl<S: Write> Entry<'_, S> {
             }
             let sent =
                 order.deliveries().iter().filter(|it| tickets.contains(&it.ticket)).filter_map(Delivery::sent_ms);
-            let mut from_ms = sent.fold(captured_ms.max(sale.ends_ms_min), u64::max);
+            let sent_ms = sent.fold(captured_ms, u64::max);
+            let mut ends_ms = 0;
             let mut is_held = tickets.iter().any(|ticket| held.contains(ticket));
             // A ticket that has gone back may be on sale for another date by now.
             for ticket in tickets.iter().filter(|ticket| !order.has_returned(**ticket)) {
                 let ticket = self.ticket_required(*ticket)?;
-                from_ms = from_ms.max(self.event_ends_ms(&ticket)?);
+                ends_ms = ends_ms.max(self.event_ends_ms(&ticket)?);
                 is_held |= ticket.show.map_or(Ok(false), |show| self.is_being_cancelled(show))?;
                 shows.extend(ticket.show);
             }
+            if ends_ms > 0 && self.has(Feature::GuardedBalances) {
+                sale.ends_ms_min = sale.ends_ms_min.min(ends_ms.max(self.now_ms() + EARLIER_DATE_MS));
+            }
+            let from_ms = sent_ms.max(ends_ms).max(sale.ends_ms_min);
             sale.maturity = match from_ms + u64::from(sale.terms.delay_days) * DAY_MS {
                 _ if is_held => Maturity::Held,
                 due_ms if self.now_ms() < due_ms && sale.left_minor > 0 => Maturity::PendingUntil(due_ms),
                 _ => Maturity::Due,
             };
+            let claims = tagged.claims.as_ref().map(|claims| claims[position].clone()).unwrap_or_default();
             self.change_balance(key, |balance| {
-                balance.count(was, key.currency, -1);
-                balance.count(sale, key.currency, 1);
+                balance.count((was, &stored.claims(position)), key.currency, -1);
+                balance.count((sale, &claims), key.currency, 1);
             })?;
         }
         let earnings = Earnings {
@@ -161,7 +183,8 @@ impl<S: Write> Entry<'_, S> {
             captured: Some((provider, captured_ms)),
             posted: bookings.len(),
             shows,
-            ..stored.clone()
+            currency: stored.currency,
+            tagged,
         };
         self.reindex_payouts(&index_rows(id, &stored), &index_rows(id, &earnings))?;
         self.state.put(Table::Earnings, id.as_bytes(), &earnings)

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::DAY_MS;
-use crate::entities::{BalanceKey, PayoutControl};
+use crate::entities::{BalanceKey, CURRENCY_NOT_SETTLED, PayoutControl};
 use crate::entry::{Entry, settle};
 use crate::id::{ID_BYTES, OrderId, ShowId};
 use crate::outcome::{PayoutRefusal, Refusal};
@@ -42,8 +42,10 @@ impl<S: Read> State<S> {
         let Some(control) = control else { return Ok(()) };
         let times = [
             self.balances_lag()?.then_some(0),
+            control.tagged.migrated_upto.as_ref().map(|_| 0),
+            self.balance_to_cover(control.tagged.trusts_sellers.is_some())?.map(|_| 0),
             self.first_time_ms(Table::EarningsByTime)?,
-            self.first_time_ms(Table::DeliveriesByTime)?.filter(|_| !control.policy.paused),
+            self.first_time_ms(Table::DeliveriesByTime)?.filter(|_| !self.deadlines_are_paused(&control)),
             control.may_transfer().then_some(control.run_ms),
         ];
         self.fronts.payout_ms = times.into_iter().flatten().min();
@@ -89,13 +91,17 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         let (control, max) = (self.state.payout_control()?, max.min(ROWS_PER_ENTRY_MAX));
-        if !control.policy.paused {
+        if !self.state.deadlines_are_paused(&control) {
             let orders = self.state.orders_due(Table::DeliveriesByTime, max)?;
             orders.into_iter().try_for_each(|order| self.remind_or_refund(order))?;
         }
         self.touched.extend(self.state.orders_due(Table::EarningsByTime, max)?);
         self.touch_orders_of_show(max)?;
         self.review_touched()?;
+        self.sweep_cover(control.tagged.trusts_sellers.is_some(), max)?;
+        if let Some(upto) = &control.tagged.migrated_upto {
+            self.migrate_payouts(upto, max)?;
+        }
         let is_current = !self.state.balances_lag()? && self.state.orders_due(Table::EarningsByTime, 1)?.is_empty();
         if is_current && control.may_transfer() && self.now_ms() >= control.run_ms {
             self.continue_run(&control.run_cursor, max)?;
@@ -115,12 +121,16 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    /// Requests the payouts of the next balances. An account that is not ready is read again.
+    /// Requests the payouts of the next balances. An account that is not ready is read again. A currency that the
+    /// provider cannot transfer waits for a payout by hand.
     fn continue_run(&mut self, cursor: &[u8], max: usize) -> Result<(), StoreError> {
         let provider = self.state.deployment()?.provider;
         let due = self.state.keys_after(Table::BalancesDue, &[provider as u8], cursor, max)?;
         for key in &due {
             let key = BalanceKey::parse(key).ok_or_else(|| corrupt(Table::BalancesDue, key, "short key"))?;
+            if self.state.balance(key)?.failure.as_deref() == Some(CURRENCY_NOT_SETTLED) {
+                continue;
+            }
             if settle(self.request_payout(key))? == Err(Refusal::Payout(PayoutRefusal::AccountNotReady)) {
                 self.request_account_read(key.seller, true)?;
             }

@@ -1,5 +1,6 @@
 //! The rules that the commands of refunds share.
 
+mod complaints;
 mod debts;
 mod migration;
 pub(crate) mod outside_refunds;

@@ -4,6 +4,8 @@
 //! |---|---|---|
 //! | a resale | another buyer has paid for the seat | takes the reseller's ticket back, whatever the price was |
 //! | a cancellation | the show was cancelled | suspends its sale, until an operator cancels it again |
+//!
+//! The restore may also have lost an exchange. So since version 9, a refund can name the show that was cancelled.
 
 use super::owed_refunds::Refunding;
 use crate::entities::{Holding, Offer, Order, OrderStatus, RefundReason, ShowStatus, Ticket};
@@ -55,9 +57,9 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    fn suspend_sale(&mut self, id: ShowId) -> Result<(), StoreError> {
-        let show = self.show_required(id)?;
-        if show.status != ShowStatus::Published || show.suspended {
+    /// Suspends the sale of a published show, unless the restore has lost the show too.
+    pub fn suspend_sale(&mut self, id: ShowId) -> Result<(), StoreError> {
+        if self.show(id)?.is_none_or(|show| show.status != ShowStatus::Published || show.suspended) {
             return Ok(());
         }
         self.update_show(id, EventType::ShowUpdated, |show| show.suspended = true).map(drop)

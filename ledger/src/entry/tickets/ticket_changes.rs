@@ -4,13 +4,15 @@
 //! on its show. The order's next payment is rejected once with both descriptions, and a payment in flight is voided.
 //! After a sale, the change entitles the buyer to a refund.
 
-use crate::entities::{Listing, Order, Show, Ticket, TicketChange, TicketDetails};
+use crate::entities::{Holding, Listing, Order, Show, Ticket, TicketChange, TicketDetails};
 use crate::entry::{Entry, Stop};
 use crate::event::EventType;
 use crate::id::{Id, OrderId, ShowId, TicketId};
 use crate::identity;
+use crate::outcome::PayoutRefusal;
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 /// Returns the changes that the buyer of an order has not been shown. `shows` are the order's.
 pub(crate) fn unseen_in(
@@ -50,6 +52,13 @@ impl<S: Write> Entry<'_, S> {
         let (before, mut details) = (&ticket.details, details.clone());
         if !self.has_shows() {
             return Ok(details);
+        }
+        // Under another name, it would escape the cancellation of its show.
+        let is_sold = matches!(ticket.holding, Holding::Sold { .. }) && ticket.show.is_some();
+        let name = |details: &TicketDetails| details.event_name.as_deref().map(identity::normalised);
+        let leaves = name(before) != name(&details) || details.starts_ms.is_none();
+        if is_sold && leaves && ticket.is_sent_by_seller() && self.has(Feature::DeliveryRules) {
+            return Err(PayoutRefusal::EventFixed.into());
         }
         // A ticket for another show, date or seat is a new offer.
         if identity::is_other_place(before, &details) {

@@ -574,6 +574,11 @@ pub fn about_shows() -> BoxedStrategy<Command> {
             Command::MoveShow { show, details, version: None, refunds_end_ms, message }
         }),
         (show(), name()).prop_map(|(show, message)| Command::CancelShow { show, message }),
+        (show(), number()).prop_map(|(show, starts_ms)| Command::PostponeOpenShow {
+            show,
+            starts_ms,
+            tagged: Default::default()
+        }),
         (show(), name()).prop_map(|(show, message)| Command::MessageBuyers { show, message }),
         show().prop_map(|show| Command::PublishShow { show }),
         (show(), maybe(picture)).prop_map(|(show, picture)| Command::PutPicture { show, picture }),
@@ -1023,7 +1028,9 @@ pub fn batch() -> BoxedStrategy<Batch> {
 }
 
 fn about_payouts() -> BoxedStrategy<Command> {
-    use holdfast_ledger::command::{PayoutPolicyChange, PayoutReport, RefundPart};
+    use holdfast_ledger::command::{
+        PayoutPolicyChange, PayoutPolicyFields, PayoutReport, RefundPart, ReportedTransfer,
+    };
     use holdfast_ledger::entities::{ProviderTransfer, TaxRate, TicketFields};
     let command = |(kind, (seller, currency), amount_minor, text, (order, ticket, new), flag): (
         u8,
@@ -1063,6 +1070,21 @@ fn about_payouts() -> BoxedStrategy<Command> {
                     tagged,
                 }
             }
+            11 => Command::ApproveRefunds { seller, tagged },
+            12 => {
+                let transfer = ReportedTransfer {
+                    id: text.clone(),
+                    account: text,
+                    currency,
+                    amount_minor,
+                    created_s: amount_minor,
+                    reversed_minor: amount_minor / 2,
+                    reversals: vec![(0, amount_minor), (amount_minor, amount_minor)],
+                    request: flag.then_some((seller, Default::default())),
+                };
+                let report = PayoutReport::Listed(vec![transfer]).into();
+                Command::RecordPayoutReport { provider: Default::default(), report, tagged }
+            }
             _ => {
                 let (fee, delay_days) = (Some(TaxRate(amount_minor as u32)), Some(amount_minor as u32));
                 Command::SetPayoutPolicy {
@@ -1073,12 +1095,12 @@ fn about_payouts() -> BoxedStrategy<Command> {
                         own_sellers: None,
                         paused: Some(flag),
                     },
-                    tagged,
+                    tagged: PayoutPolicyFields { refunds_need_cover: (kind == 14).then_some(flag) },
                 }
             }
         }
     };
-    (0..13u8, (user(), currency()), number(), text(), (order(), ticket(), new_ticket()), any::<bool>())
+    (0..15u8, (user(), currency()), number(), text(), (order(), ticket(), new_ticket()), any::<bool>())
         .prop_map(command)
         .boxed()
 }

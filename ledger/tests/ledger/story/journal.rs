@@ -3,13 +3,14 @@
 //! | line | meaning |
 //! |---|---|
 //! | `payments: movements p1 "re_1 500 done" [chargeback=500] [disputes=unread] [version=N]` | what the provider lists for a payment |
+//! | `payments: movements p1 "re_1 500 done" cancelled=s1` | a lost refund of one ticket, which names its cancelled show |
 //! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000]` | the same for a lost charge |
 //! | `settle_overpayment o1` | an operator's decision |
 //! | `journal p1`, `journal pi_1` | prints the movements |
 
 use holdfast_ledger::command::{ChargeReport, Command, ListedDispute, ListedRefund, ReportedRefund};
-use holdfast_ledger::entities::Dispute;
-use holdfast_ledger::id::{OrderId, PaymentId};
+use holdfast_ledger::entities::{Dispute, ProviderRequest, RefundReason};
+use holdfast_ledger::id::{Id, OrderId, PaymentId, RefundId, ShowId};
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::Write;
@@ -27,7 +28,15 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let payment = PaymentId(subject(arguments, story)?);
             let current = query::payment(story.state(), payment)?.map_or(0, |payment| payment.version);
             let version = number(arguments, "version")?.unwrap_or(current);
-            Command::RecordMovements { payment, version, report: report(arguments)?.into() }
+            let cancelled = arguments.take_key("cancelled").map(|name| story.names.id(name)).transpose()?;
+            let mut report = report(arguments)?;
+            if let (Some(show), Some(refund)) = (cancelled, report.refunds.first_mut()) {
+                let claim = RefundId(Id::mint(0, 1_000, 0));
+                let request = ProviderRequest { claim, attempt: 0, amounts: vec![Some(refund.amount_minor)] };
+                refund.request = Some((request, RefundReason::Cancellation));
+                report.tagged.cancelled = Some(vec![(claim, ShowId(show))]);
+            }
+            Command::RecordMovements { payment, version, report: report.into() }
         }
         "lost_movements" => Command::RecordLostMovements {
             intent_id: arguments.next_pos().ok_or("which?")?.into(),

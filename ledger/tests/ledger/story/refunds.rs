@@ -9,10 +9,12 @@
 //! | `payments: lost_refund p1 "5000" "none" [number=N]` | a refund that a restore has lost, by line |
 //! | `payments: report p1 "re_1 500 pending\|done\|failed" [disputed=500] [version=N]` | refunds at the provider |
 //! | `payments: report_lost pi_1 "re_1 500 done" [found=2000] [order=o1] [dispute=lost] [rejected=CODE]` | those of a lost charge |
-//! | `paid_by_hand o1 f1`, `resume_sale s1` | an operator's decisions |
+//! | `paid_by_hand o1 f1`, `withdraw_claim o1 f1 reason=…`, `resume_sale s1` | an operator's decisions |
 //! | `account o1`, `owed`, `lost pi_1`, `refunds o1`, `refund_sums s1`, `takings ann`, `requests ann` | prints the state |
 
-use holdfast_ledger::command::{Command, LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState};
+use holdfast_ledger::command::{
+    Claims, Command, LostChargeReport, RefundPart, RefundResult, ReportedRefund, ReportedState,
+};
 use holdfast_ledger::entities::{
     ChargeAccount, Dispute, OrderRefund, RefundChannel, RefundLine, RefundReason, RefundStatus,
 };
@@ -39,6 +41,7 @@ pub const COMMANDS: &[&str] = &[
     "report_lost",
     "paid_by_hand",
     "resume_sale",
+    "withdraw_claim",
 ];
 
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
@@ -56,6 +59,10 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         }
         "retry_refund" => Command::RetryRefund { order, refund: RefundId(subject(arguments, story)?) },
         "paid_by_hand" => Command::RecordManualRefund { order, refund: RefundId(subject(arguments, story)?) },
+        "withdraw_claim" => {
+            let claims = Claims::One(RefundId(subject(arguments, story)?));
+            Command::WithdrawClaim { order, claims, reason, tagged: Default::default() }
+        }
         "resume_sale" => Command::ResumeSale { show: ShowId(id) },
         "ask_tickets" => Command::AskTicketRefund { order, tickets: tickets(arguments, story)?, reason },
         "grant_request" | "refuse_request" => {

@@ -5,6 +5,7 @@
 //! | `ann: create_show "Gala" [venue=…] [starts="20:00:00"] [sale_starts=…] [sale_ends=…] [refunds_end=…] [limit=N] [verified=true]` | a draft |
 //! | `ann: revise_show s1 [name=…] [resale=false] [version=N] …`, `ann: publish s1`, `ann: picture s1 [bytes=N]` | changes of a show |
 //! | `ann: move_show s1 [until=…] [message=…] …`, `ann: cancel_show s1 [message=…]`, `ann: message s1 "Hello"` | jobs |
+//! | `postpone s1 "200:00:00"` | an operator's later start for an open show |
 //! | `ann: category s1 "Stalls" price=20 [id=c1] [capacity=N] [named="Child:5"] [by_name=true]` | a new or changed category |
 //! | `ann: seats s1 c1 "A:1 2 3" "A:4 5" [rank=N] [best=N]` | segments, each with its row and labels |
 //! | `bob: best s1 2 [in=c1] [cheapest=true] [max=20] [named=Child]`, `bob: seat t1 "t2 Child" [named=Child] [price=20]` | locks |
@@ -51,6 +52,11 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
         "cancel_show" => Command::CancelShow {
             show: show(arguments)?,
             message: arguments.take_key("message").unwrap_or_default().into(),
+        },
+        "postpone" => Command::PostponeOpenShow {
+            show: show(arguments)?,
+            starts_ms: DAY_MS + clock(&text(arguments)?)?,
+            tagged: Default::default(),
         },
         "message" => Command::MessageBuyers { show: show(arguments)?, message: text(arguments)? },
         "publish" => Command::PublishShow { show: show(arguments)? },

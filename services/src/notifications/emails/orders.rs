@@ -32,7 +32,12 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             confirmed.and(
                 mailer
                     .tell_sellers_of(&order, |seller, purchase| {
-                        terms.get(&seller).into_iter().fold(sale(about, purchase), EmailContent::says)
+                        super::payouts::with_next_steps(
+                            sale(about, purchase),
+                            about,
+                            (&order, seller),
+                            terms.get(&seller),
+                        )
                     })
                     .await,
             )

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_events::wire::Time;
 use holdfast_events::wire::news::{NewsKind, UserNews};
 use holdfast_intake::display;
 use holdfast_language::Locale;
 use serde::Deserialize;
 
 use super::prelude::*;
+use crate::notifications::orders::Sending;
 
 const PAYOUT: Template = Template::unlimited("payout");
 const DELIVERY: Template = Template::unlimited("delivery");
@@ -21,11 +21,6 @@ struct TermsView {
     own: bool,
     fee_percent: String,
     delay_days: u32,
-}
-
-#[derive(Deserialize)]
-struct ContactView {
-    email: Option<String>,
 }
 
 pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_>) -> Result<(), HandlerError> {
@@ -48,6 +43,9 @@ fn payout(about: About<'_>, news: UserNews) -> Option<EmailContent> {
             .says("If you have not asked for this, change your password and tell the shop at once."),
         NewsKind::PayoutAccountRestricted => email("Your payout waits for your details")
             .says("Our payment provider needs more details before it pays you. Your money stays due."),
+        NewsKind::PayoutByHand => email(&format!("{} will be paid by hand", money(news.amount?, news.currency?)))
+            .says("Our payment provider cannot transfer this currency for the shop. Your money stays due.")
+            .says("Tell the shop's operator where to send it."),
         NewsKind::PaidOut => email(&format!("Payout of {}", money(news.amount?, news.currency?)))
             .says("This money is on its way to you. Your bank may take a few days."),
         _ => return None,
@@ -64,25 +62,25 @@ async fn delivery(
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(order).await? else { return Ok(None) };
     let locale = if reader == order.buyer { mailer.locale(&order.language).await? } else { Locale::english() };
-    locale.scope(delivery_of(mailer, about, reader, kind, order)).await
+    Ok(locale.with(|| delivery_of(about, reader, kind, &order)))
 }
 
-async fn delivery_of(
-    mailer: &Mailer,
-    about: About<'_>,
-    reader: UserId,
-    kind: NewsKind,
-    order: Order,
-) -> Result<Option<EmailContent>, HandlerError> {
-    let wanted = |deadline: Time, is_sent: bool| match kind {
+/// No email has the buyer's address, because that can still be corrected.
+fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) -> Option<EmailContent> {
+    const SEND: &str =
+        "Send these tickets to the buyer, and then mark them as sent. Your sales have the buyer's current address.";
+    let wanted = |Sending { deadline, is_sent, is_off }: Sending| match kind {
         NewsKind::DeliverySent => is_sent,
-        NewsKind::DeliveryReaddressed => is_sent || deadline.ms > about.time_ms,
+        NewsKind::DeliveryReaddressed => !is_off && (is_sent || deadline.ms > about.time_ms),
         NewsKind::DeliveryMissed => !is_sent && deadline.ms <= about.time_ms,
-        _ => !is_sent && deadline.ms > about.time_ms,
+        NewsKind::DeliveryStopped => !is_sent && is_off,
+        NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed | NewsKind::DeliveryPostponed => !is_off,
+        _ => !is_sent && !is_off && deadline.ms > about.time_ms,
     };
-    let Some((purchase, deadline)) = order.deliveries(reader, wanted) else { return Ok(None) };
+    let (purchase, deadline) = order.deliveries(reader, wanted)?;
     let reason = if reader == order.buyer { t!(BUYER) } else { SELLER };
     let email = |subject: &str| EmailContent::new(DELIVERY, about, format!("{subject}: {}", purchase.event), reason);
+    let until = format!("You have until {deadline}. After that, the buyer is refunded.");
     let content = match kind {
         NewsKind::DeliverySent => email(t!("email-sent-to-you"))
             .says(t!("email-seller-says-they-sent"))
@@ -92,49 +90,78 @@ async fn delivery_of(
         }
         NewsKind::DeliveryMissed => email(t!("email-not-sent-in-time"))
             .says("You have not marked these tickets as sent, so the buyer is refunded. Do not send them now."),
-        _ => {
-            let buyer =
-                found(mailer.api.get::<ContactView>(&format!("/api/services/users/{}/contact", order.buyer)).await)?;
-            let Some(address) = buyer.and_then(|buyer| buyer.email) else { return Ok(None) };
-            let send = format!("Send these tickets to {address}, and then mark them as sent.");
-            if kind == NewsKind::DeliveryReaddressed {
-                email("The buyer's address was corrected")
-                    .says(send)
-                    .says("Send them also if you have sent them before.")
-            } else {
-                email(if kind == NewsKind::DeliveryAwaited {
-                    "Send your tickets"
-                } else {
-                    "Reminder to send your tickets"
-                })
-                .says(send)
-                .says(format!("You have until {deadline}. After that, the buyer is refunded."))
-            }
+        NewsKind::DeliveryAwaited => email("Send your tickets").says(SEND).says(until),
+        NewsKind::DeliveryReminder => email("Reminder to send your tickets").says(SEND).says(until),
+        NewsKind::DeliveryReaddressed => {
+            email("The buyer's address was corrected").says(SEND).says("Send them also if you have sent them before.")
         }
+        NewsKind::DeliveryStopped => email("Do not send your tickets")
+            .says("This sale is off: the buyer gets their money back, or their payment has failed. You are not paid for it.")
+            .says("If you have sent the tickets already, tell the shop."),
+        NewsKind::DeliveryDisputed => email("The payment is disputed")
+            .says("The buyer disputes this payment with their bank. Your money is held until the bank has decided.")
+            .says("If you have not sent the tickets, wait until we ask you again. If you have, give the shop your proof."),
+        NewsKind::DeliveryDisputeClosed => email("The dispute is closed")
+            .says("The buyer's bank has decided the dispute. If it has taken money back, your statement shows that.")
+            .says("If tickets are still to be sent, another email asks you for them."),
+        NewsKind::DeliveryPostponed => email("The event is postponed")
+            .says("The shop has given these tickets the event's new date, and has told their buyer.")
+            .says("The deadline for unsent tickets and the day on which you are paid follow that date."),
+        _ => return None,
     };
-    Ok(Some(match reader == order.buyer {
+    Some(match reader == order.buyer {
         true => content.about_order(about, t!("email-show-the-order"), purchase),
         false => content.lists(purchase).leads("Show your sales", format!("{}/sell/sales", about.site)),
-    }))
+    })
 }
 
 /// Tells the buyer in their confirmation which tickets have no code.
 pub(super) fn with_deadline(content: EmailContent, order: &Order) -> EmailContent {
-    let Some((purchase, deadline)) = order.deliveries(order.buyer, |_, _| true) else { return content };
+    let Some((purchase, deadline)) = order.deliveries(order.buyer, |_| true) else { return content };
     content
         .says(t!("email-seller-sends-tickets-address", event = purchase.event))
         .says(t!("email-if-they-not-done", deadline))
 }
 
+/// How a seller is paid for their part of an order.
+pub(super) struct SaleTerms {
+    sentence: String,
+    is_paid_out: bool,
+}
+
 /// Returns how each seller of an order is paid. A shop without payouts says so only to sellers of loose tickets,
 /// because its organiser is usually its operator.
-pub(super) async fn terms(mailer: &Mailer, order: &Order) -> Result<BTreeMap<UserId, String>, HandlerError> {
-    let mut sentences = BTreeMap::new();
+pub(super) async fn terms(mailer: &Mailer, order: &Order) -> Result<BTreeMap<UserId, SaleTerms>, HandlerError> {
+    let mut all = BTreeMap::new();
     for (seller, purchase) in order.sales() {
         let terms = found(mailer.api.get::<TermsView>(&format!("/api/services/users/{seller}/terms")).await)?;
         let terms =
             terms.filter(|it| !purchase.is_free && !it.own && (it.enabled || order.has_loose_ticket_of(seller)));
-        sentences.extend(terms.map(|it| (seller, display::payout_terms(it.enabled, &it.fee_percent, it.delay_days))));
+        all.extend(terms.map(|it| {
+            let sentence = display::payout_terms(it.enabled, &it.fee_percent, it.delay_days);
+            (seller, SaleTerms { sentence, is_paid_out: it.enabled })
+        }));
     }
-    Ok(sentences)
+    Ok(all)
+}
+
+/// Tells a seller in the email about their sale when to send their tickets, and how they are paid.
+pub(super) fn with_next_steps(
+    mut content: EmailContent,
+    about: About<'_>,
+    (order, seller): (&Order, UserId),
+    terms: Option<&SaleTerms>,
+) -> EmailContent {
+    if order.deliveries(seller, |_| true).is_some() {
+        content =
+            content.says("Send them only when our next email asks you to. Until then, the payment can still fail.");
+    }
+    let Some(terms) = terms else { return content };
+    content = content.says(terms.sentence.as_str());
+    if !terms.is_paid_out {
+        return content;
+    }
+    content
+        .says("Your payouts show your balance. Connect your bank account there, if you have not done so.")
+        .leads("Show your payouts", format!("{}/sell/payouts", about.site))
 }

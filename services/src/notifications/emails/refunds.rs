@@ -2,6 +2,8 @@
 //!
 //! From cluster version 6, a refund has its own events, and its emails name its tickets and amount. The events of its
 //! order and payment then cause emails only for money that was returned directly at the provider.
+//!
+//! A seller who sends tickets also hears of refusals, cancellations and refunds of a part, because they decide none.
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundReason, RefundState};
@@ -84,7 +86,8 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             Some(None) => tell_of_request(mailer, about, id).await,
             Some(Some(RefundAnswer::Refused)) => {
                 let tickets = MoneyBack::read(mailer, id).await?.refund_request.unwrap_or_default().refused_ticket_ids;
-                mailer.tell_buyer(id, |order| refund_refused(about, order, &tickets)).await
+                let told = mailer.tell_buyer(id, |order| refund_refused(about, order, &tickets)).await;
+                told.and(tell_senders(mailer, id, Some(&tickets), |purchase| sale_stands(about, purchase)).await)
             }
             _ => Ok(()),
         },
@@ -103,6 +106,21 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
 /// The cancellation notice has already named the sum, so its refund is reported only if it fails.
 async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result<(), HandlerError> {
     let amount_minor = refund.amount.minor(refund.currency).unwrap_or_default();
+    let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
+    if refund.status == RefundState::Done && is_news(amount_minor, refund.version) {
+        let (id, tickets) = (refund.order_id, Some(tickets.as_slice()));
+        match refund.reason {
+            RefundReason::Cancellation
+                if !matches!(refund.channel, RefundChannel::Manual | RefundChannel::BoxOffice) =>
+            {
+                tell_senders(mailer, id, tickets, |purchase| sale_cancelled(about, purchase)).await?;
+            }
+            RefundReason::Amount if amount_minor > 0 => {
+                tell_senders(mailer, id, tickets, |purchase| sale_partly_refunded(about, purchase)).await?;
+            }
+            _ => {}
+        }
+    }
     let is_news = match refund.status {
         _ if refund.channel == RefundChannel::BoxOffice => false,
         RefundState::Done if refund.channel == RefundChannel::Manual => true,
@@ -118,7 +136,6 @@ async fn of_refund(mailer: &Mailer, about: About<'_>, refund: &Refund) -> Result
         return Ok(());
     }
     let Some(order) = mailer.order(refund.order_id).await? else { return Ok(()) };
-    let tickets: Vec<TicketId> = refund.tickets.iter().map(|ticket| ticket.id).collect();
 
     let takes_tickets = entities::RefundReason::from(refund.reason).takes_tickets_back();
     let content = mailer.locale(&order.language).await?.with(|| {
@@ -148,7 +165,8 @@ async fn of_order(mailer: &Mailer, about: About<'_>, body: &types::Order) -> Res
     match (body.status, body.refunded) {
         _ if has_own_email => Ok(()),
         (OrderStatus::Complete, Some(sum)) => {
-            mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum, keeps_tickets)).await
+            let told = mailer.tell_buyer(body.id, |order| partly_refunded(about, order, sum, keeps_tickets)).await;
+            told.and(tell_senders(mailer, body.id, None, |purchase| sale_partly_refunded(about, purchase)).await)
         }
         (OrderStatus::Refunded, _) => {
             let told = mailer.tell_sellers(body.id, |purchase| sale_refunded(about, purchase)).await;
@@ -177,16 +195,29 @@ async fn tell_sellers_of(
     tickets: &[TicketId],
     content: impl Fn(Purchase) -> EmailContent + Send,
 ) -> Result<(), HandlerError> {
-    let (sales, mut told) = (order.sales(), Ok(()));
-    for (seller, sold) in &sales {
-        let sold = sold.groups.iter().flat_map(|group| &group.lines).filter_map(|line| line.ticket);
-        let own: Vec<TicketId> = sold.filter(|ticket| tickets.contains(ticket)).collect();
-        if own.is_empty() {
-            continue;
-        }
-        let content = content(order.purchase_of(&own));
-        let content = if sales.len() == 1 { content } else { content.with_reader(*seller) };
-        told = told.and(mailer.send(*seller, &content).await);
+    let (is_one, mut told) = (order.sales().len() == 1, Ok(()));
+    for (seller, purchase) in order.sales_of(tickets) {
+        let content = content(purchase);
+        let content = if is_one { content } else { content.with_reader(seller) };
+        told = told.and(mailer.send(seller, &content).await);
+    }
+    told
+}
+
+/// Writes to the sellers who send some of these tickets, or any of the order. The buyer's email may have the same
+/// template, so each name ends with its reader.
+async fn tell_senders(
+    mailer: &Mailer,
+    order: OrderId,
+    tickets: Option<&[TicketId]>,
+    content: impl Fn(Purchase) -> EmailContent + Send,
+) -> Result<(), HandlerError> {
+    let Some(order) = Order::read_if_sent(&mailer.api, order).await? else { return Ok(()) };
+    let (mut sent, mut told) = (order.sent_by_sellers(), Ok(()));
+    sent.retain(|ticket| tickets.is_none_or(|tickets| tickets.contains(ticket)));
+    for (seller, purchase) in order.sales_of(&sent) {
+        let content = content(purchase).with_reader(seller);
+        told = told.and(mailer.send(seller, &content).await);
     }
     told
 }
@@ -295,4 +326,27 @@ fn sale_refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
         .says("Your listings show whether the tickets are on sale again.")
         .lists(purchase)
         .leads("Show your listings", format!("{}/sell", about.site))
+}
+
+fn to_sender(template: Template, about: About<'_>, subject: &str, sentence: &str, purchase: Purchase) -> EmailContent {
+    EmailContent::new(template, about, format!("{subject}: {}", purchase.event), SELLER)
+        .says(sentence)
+        .lists(purchase)
+        .leads("Show your sales", format!("{}/sell/sales", about.site))
+}
+
+fn sale_stands(about: About<'_>, purchase: Purchase) -> EmailContent {
+    let sentence = "The shop has refused the buyer's request for a refund, so the sale stands. Send the tickets if your sales still list them.";
+    to_sender(REFUND_REFUSED, about, "Refund request refused", sentence, purchase)
+}
+
+fn sale_cancelled(about: About<'_>, purchase: Purchase) -> EmailContent {
+    let sentence = "The event is cancelled, so the buyer has got the money back. Ask whoever has issued the tickets for your own refund.";
+    to_sender(SALE_REFUNDED, about, "Sale refunded", sentence, purchase)
+}
+
+fn sale_partly_refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
+    let sentence =
+        "A part of this order's money has gone back to the buyer. Your sales show whether any of it is yours.";
+    to_sender(SALE_REFUNDED, about, "Sale partly refunded", sentence, purchase)
 }

@@ -233,6 +233,10 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
         (buyer(), News::DeliverySent(order()), later, Some(past), Some("they have sent you")),
         (buyer(), News::DeliveryMissed(order()), past, None, Some("you get your money back")),
         (seller(), News::DeliveryMissed(order()), past, None, Some("Do not send them now")),
+        (seller(), News::DeliveryDisputed(order()), later, Some(past), Some("disputes this payment")),
+        (seller(), News::DeliveryDisputeClosed(order()), later, None, Some("has decided the dispute")),
+        (seller(), News::DeliveryPostponed(order()), later, None, Some("new date")),
+        (seller(), News::DeliveryStopped(order()), later, None, None),
     ] {
         let (routes, mut line) = (two_seats(&[]), seat(ticket()));
         (line["sendBy"], line["sentAt"]) = (json!(send_by), json!(sent_at));
@@ -243,5 +247,51 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
         let event = Event { more: More::News(news), ..event(EventType::UserNotified, user.0, 4, body) };
         let texts = sent_for(&routes, &event).await.texts("delivery");
         assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
+        assert!(user == buyer() || texts.iter().all(|text| !text.contains("buyer@")), "the address may be corrected");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_seller_who_sends_a_ticket_hears_of_its_money_going_back() {
+    use holdfast_ledger::entities::{RefundAnswer, RefundReason, RefundStatus};
+    let (routes, mut line) = (two_seats(&[]), seat(ticket()));
+    (line["delivery"], line["sendBy"], line["refund"]) =
+        (json!("seller"), json!("2037-02-12T18:30:00.000Z"), json!("in_progress"));
+    let request = json!({ "openTicketIds": [ticket()], "refusedTicketIds": [ticket()] });
+    routes.set(format!("GET /api/tickets/{}", ticket()), 200, line.clone());
+    routes.change(order_path(), json!({ "tickets": [line], "refundRequest": request }));
+    let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
+    routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+    let news = |news| {
+        let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };
+        Event { more: More::News(news), ..event(EventType::UserNotified, seller().0, 4, body) }
+    };
+    let asked = |answer| Event {
+        more: More::RefundRequest { refunded_minor: 0, asked_ms: TIME_MS, answer },
+        ..order_event(EventType::OrderUpdated, 3, OrderStatus::Complete)
+    };
+    let refunded = |reason| super::refunds::refund(20, reason, RefundStatus::Done, 500);
+    for (event, sentence) in [
+        (asked(None), Some("asks for the money back")),
+        (asked(Some(RefundAnswer::Refused { reason: String::new(), answered_ms: TIME_MS })), Some("the sale stands")),
+        (news(News::DeliveryStopped(order())), Some("This sale is off")),
+        (news(News::DeliveryAwaited(order())), None),
+        (refunded(RefundReason::Operator), Some("has got the money back")),
+        (refunded(RefundReason::Cancellation), Some("The event is cancelled")),
+        (refunded(RefundReason::Amount), Some("A part of this order")),
+    ] {
+        let mut texts = sent_for(&routes, &event).await.texts("");
+        texts.retain(|text| text.contains("seller@example.org"));
+        assert!(sentence.map_or(texts.is_empty(), |it| texts.len() == 1 && texts[0].contains(it)), "{texts:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_email_about_a_sale_leads_to_the_payouts() {
+    let routes = two_seats(&[]);
+    let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
+    routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+    let terms = json!({ "enabled": true, "own": false, "feePercent": "5", "delayDays": 0 });
+    routes.set(format!("GET /api/services/users/{}/terms", seller()), 200, terms);
+    super::transfers::only(&sent_for(&routes, &confirmed()).await, "sale.", &["a fee of 5 %", "/sell/payouts"]);
 }

@@ -66,7 +66,8 @@ impl Paid {
 
     /// Makes a refund at the provider, as another instance or a lost history would.
     async fn pay_back(&self, id: RefundId, attempt: u32, amount_minor: u64) {
-        let tag = RefundTag { id, attempt, reason: RefundReason::Amount, amounts: vec![Some(amount_minor)] };
+        let tag =
+            RefundTag { id, attempt, reason: RefundReason::Amount, amounts: vec![Some(amount_minor)], show: None };
         let refund = NewRefund { tag, amount_minor, currency: Currency::USD };
         self.bank.refund_part(&format!("{id}-{attempt}"), &self.intent, &refund).await.unwrap();
     }
@@ -149,7 +150,7 @@ async fn a_key_that_repeats_an_earlier_refund_is_replaced() {
     Scripted::refunds(&silent, Err(ProviderError::Unreachable("timed out".into())));
     paid.work(silent.clone()).await;
     let (id, amounts) = (RefundId(Id::mint(0, 1_000_000, 0)), vec![Some(500)]);
-    let tag = RefundTag { id, attempt: 0, reason: RefundReason::Amount, amounts };
+    let tag = RefundTag { id, attempt: 0, reason: RefundReason::Amount, amounts, show: None };
     let other = NewRefund { tag, amount_minor: 500, currency: Currency::USD };
     paid.bank.refund_part(&silent.refund_keys()[0], &paid.intent, &other).await.unwrap();
     assert_eq!(paid.work(paid.bank.clone()).await, PaymentProgress::Done);

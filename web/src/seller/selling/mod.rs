@@ -22,6 +22,7 @@ mod sales_totals;
 mod seller_name;
 pub mod show;
 mod stats;
+mod tasks;
 pub mod ticket_form;
 mod venue_map;
 
@@ -35,6 +36,7 @@ use serde_json::{Value, json};
 pub use self::event::{confirm as confirm_change, look_over as look_over_change, show as event_tickets};
 use self::listed::Listed;
 pub use self::sales::{file as sales_file, show as sales};
+use self::tasks::Tasks;
 pub use self::ticket_form::{create, edit, new, save};
 use crate::client::api::{cursor_of, encoded, query, read_or_stale};
 use crate::client::error::PageError;
@@ -45,6 +47,7 @@ use crate::ui::price::{self, PriceText};
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::{SeatExt, Ticket};
 use crate::ui::visit::{Visit, go};
+use crate::ui::when::MomentExt;
 
 /// Rows of one page.
 const ROWS: &str = "100";
@@ -86,8 +89,7 @@ struct ListingsPage {
     listed: Listed,
     next: Option<String>,
     further: bool,
-    /// The number of refund requests that wait, in words. Empty if there are none.
-    requests: String,
+    tasks: Tasks,
     notice: String,
     key: String,
 }
@@ -121,7 +123,7 @@ impl FormResult {
     }
 }
 
-/// `GET /sell`: returns the visitor's shows, and their tickets that belong to none.
+/// `GET /sell`: returns what waits for the visitor, their shows, and their tickets that belong to none.
 pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
@@ -134,8 +136,8 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
     let tickets = if listed.is_further { Vec::new() } else { tickets };
     let chrome = Chrome::new(&visit, "sell").paused(paused);
-    let requests = super::refund_requests::count(&visit).await;
-    ok(&ListingsPage { chrome, tickets, listed, next, further, requests, notice, key: fresh_key() })
+    let tasks = Tasks::read(&visit).await;
+    ok(&ListingsPage { chrome, tickets, listed, next, further, tasks, notice, key: fresh_key() })
 }
 
 /// Reads the price of a form on a ticket's page: `null` if its field is empty. The inner error is the page with the

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::payouts::DeliveriesView;
+use holdfast_api::model::deliveries::DeliveriesView;
 use holdfast_api::model::sales::{CauseView, SaleView};
 use holdfast_events::wire::types::OrderStatus;
 use holdfast_intake::text::guard_formula;
@@ -243,7 +243,7 @@ struct SalesPage {
     chrome: Chrome,
     /// Empty on later pages.
     totals: Totals,
-    deliveries: Vec<DeliveriesView>,
+    deliveries: Vec<DeliveriesView<'static>>,
     notice: &'static str,
     sales: Vec<Sale>,
     next: Option<String>,

@@ -50,6 +50,8 @@ struct ShowPage {
     lacks_profile: bool,
     /// What the receipts need and the profile lacks.
     receipts_lack: Option<&'static str>,
+    /// For a draft with prices, in a shop that pays out: the fee and the delay.
+    payout_terms: Option<String>,
     notice: &'static str,
     alert: String,
 }
@@ -91,7 +93,9 @@ impl ShowPage {
         let receipts_lack = receipts_lack(visit, &show).await;
         let has_price = show.categories.iter().any(|it| it.price.minor_in(&show.currency) > Some(0));
         let lacks_profile = visit.version.has_receipts() && has_price && show.seller.is_none() && !show.is_cancelled();
+        let terms = if show.is_draft() && has_price { crate::seller::payouts::terms(visit).await.ok() } else { None };
         Ok(ShowPage {
+            payout_terms: terms.filter(|terms| terms.enabled).and_then(|terms| terms.sentence()),
             kept_dates: String::new(),
             is_review: false,
             admitted: super::stats::admitted(visit, &show).await,

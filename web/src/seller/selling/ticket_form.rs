@@ -125,6 +125,10 @@ impl TicketFormPage {
     fn is_correction(&self) -> bool {
         self.ticket.as_ref().is_some_and(Ticket::has_buyer)
     }
+
+    fn is_sent_by_seller(&self) -> bool {
+        self.ticket.as_ref().is_some_and(|ticket| ticket.seat.is_sent_by_seller())
+    }
 }
 
 #[derive(Default, Deserialize)]

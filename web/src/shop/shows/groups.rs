@@ -44,6 +44,14 @@ impl Group {
         in_one_line(&[t!("count-tickets", count = self.tickets.len()), self.total()])
     }
 
+    /// Says what the buyer gets.
+    pub fn delivery(&self) -> &'static str {
+        match self.first().seat.is_sent_by_seller() {
+            true => t!("event-offer-sent-by-seller"),
+            false => t!("event-offer-own-code"),
+        }
+    }
+
     pub fn venue(&self) -> &str {
         self.first().seat.venue.as_deref().unwrap_or_default()
     }

@@ -1,7 +1,8 @@
 //! The tickets on sale in an open show, arranged so that groups of a wanted size are found quickly.
 //!
 //! Seats are adjacent if their numbers follow each other in the same row. Tickets without a number are together if
-//! seller, title, area and price agree, and each such kind is offered once. No ticket is in two groups. The cheapest
+//! seller, title, area and price agree, and each such kind is offered once. A seller's own code is never together with
+//! a ticket that its seller sends. No ticket is in two groups. The cheapest
 //! groups come first, and of equally cheap ones those that leave no single seat next to them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,7 +48,8 @@ fn position(ticket: &Ticket) -> (String, Option<u32>) {
     let seat = &ticket.seat;
     let [venue, section, row, label] =
         [&seat.venue, &seat.section, &seat.row, &seat.seat].map(|text| text.as_deref().unwrap_or_default());
-    let area = [venue, section, row, &ticket.currency].join("\n");
+    let delivery = if seat.is_sent_by_seller() { "seller" } else { "code" };
+    let area = [venue, section, row, &ticket.currency, delivery].join("\n");
     match seat_number(ticket) {
         Some((letters, number)) => (format!("{area}\n{letters}"), Some(number)),
         None => (format!("{area}\n{label}\n{}\n{}\n{}", ticket.user_id, ticket.title, price_minor(ticket)), None),

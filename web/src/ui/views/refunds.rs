@@ -9,6 +9,7 @@ use holdfast_ledger::id::TicketId;
 use super::order::{Line, Order};
 use super::{LineExt, OrderExt, RefundRequestExt, SeatExt};
 use crate::ui::money;
+use crate::ui::when::{Moment, MomentExt};
 
 /// A refund of tickets or of an amount.
 pub type Refund = RefundView;
@@ -65,6 +66,9 @@ impl RefundExt for Refund {
 
     fn state_at_desk(&self) -> &'static str {
         match self.status {
+            RefundState::Owed if self.waits_for == Some(RefundHold::Cover) => {
+                "Waits for the seller’s balance, or for an operator’s approval"
+            }
             RefundState::Owed if self.channel == RefundChannel::BoxOffice || self.waits_for.is_some() => self.state(),
             RefundState::Pending if self.waits_for.is_some() => "Waits for your balance at Stripe",
             RefundState::Owed => "Waits for its turn",
@@ -113,6 +117,8 @@ pub trait OrderRefundsExt {
     fn unrefunded_tickets(&self) -> Vec<&Line>;
     /// Returns the tickets for which the buyer can request a refund. A change of the show overrules an earlier refusal.
     fn requestable_tickets(&self) -> Vec<&Line>;
+    /// Returns the next time at which a refusal ends.
+    fn next_refusal_end(&self) -> Option<Moment>;
     /// Returns whether a ticket has changed since its sale. Its buyer may then ask for a refund after the deadline.
     fn has_changed_ticket(&self) -> bool;
     /// Returns the names of the tickets in the open request, unless it is for the whole order.
@@ -149,6 +155,7 @@ impl OrderRefundsExt for Order {
         match self.refunds.iter().find_map(|refund| refund.waits_for) {
             Some(RefundHold::Dispute) => t!("order-waits-until-bank-decided"),
             Some(RefundHold::Balance) => t!("order-delayed-on-side-not"),
+            Some(RefundHold::Cover) => t!("order-refund-waits-for-seller"),
             None if self.is_on_invoice() => t!("order-if-paid-invoice-please"),
             None if self.method.is_some() => {
                 t!("order-bought-at-box-office")
@@ -173,11 +180,20 @@ impl OrderRefundsExt for Order {
         let is_refused = |line: &Line| {
             self.refund_request.as_ref().is_some_and(|request| match request.refused_ticket_ids.as_slice() {
                 [] => request.is_refused(),
-                rejected => rejected.contains(&line.id) && !line.changed_after_sale,
+                rejected => {
+                    let is_entitled = line.changed_after_sale && line.sent_at.is_none();
+                    let has_ended = line.refused_until.is_some_and(|end| end.ms() <= self.server_time.ms());
+                    rejected.contains(&line.id) && !is_entitled && !has_ended
+                }
             })
         };
         let is_gone = |line: &Line| matches!(line.custody.as_deref(), Some("transferred" | "resold"));
         self.unrefunded_tickets().into_iter().filter(|line| !is_refused(line) && !is_gone(line)).collect()
+    }
+
+    fn next_refusal_end(&self) -> Option<Moment> {
+        let ends = self.unrefunded_tickets().into_iter().filter_map(|line| line.refused_until);
+        ends.filter(|end| end.ms() > self.server_time.ms()).min_by_key(Moment::ms)
     }
 
     fn has_changed_ticket(&self) -> bool {

@@ -1,9 +1,11 @@
 //! The sellers' and organisers' pages.
 
 mod accounts;
+mod books;
 mod box_office;
 mod changes;
 mod closed_shop;
+mod deliveries;
 mod import;
 mod maps;
 mod organising;

@@ -65,6 +65,7 @@ async fn a_sent_ticket_is_listed_again_with_the_corrected_address() {
         .post("/api/payments", json!({"orderId": order, "token": "tok_visa", "email": "gus@example.con"}))
         .await
         .is(201);
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
     seller.submit("/sell/sales", "/sell/sales/sent", &[]).await.is(303);
     guest.put(&format!("/api/orders/{order}/email"), json!({"email": "gus@example.com"})).await.is(200);
     seller.get("/sell/sales").await.has("gus@example.com").has("send it again").has_not("the buyer is refunded");
