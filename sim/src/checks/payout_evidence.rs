@@ -69,7 +69,8 @@ impl PayoutEvidence {
             if sales.iter().any(|sale| sale.seller == unsent.seller && sale.maturity == Maturity::Due) {
                 self.due_unsent.insert(unsent.ticket);
             }
-            if now_ms >= unsent.deadline_ms && !is_paused && order.refunds.count == 0 {
+            let is_running = !is_paused && order.tagged.delivery_hold.is_none();
+            if now_ms >= unsent.deadline_ms && is_running && order.refunds.count == 0 {
                 self.overdue.entry(unsent.ticket).or_insert((now_ms, now_ms)).1 = now_ms;
             }
         }

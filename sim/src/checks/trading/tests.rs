@@ -85,7 +85,7 @@ impl Run {
     /// Refunds a ticket of `o1`, in the ledger and at the provider.
     fn refund(mut self, cause: Cause, ticket: &str, amount_minor: u64) -> Run {
         let (id, at_ns) = (RefundId(Id::mint(0, self.index, 0)), self.index);
-        let tag = Some(RefundTag { id, attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() });
+        let tag = Some(RefundTag { id, attempt: 0, reason: RefundReason::Resale, amounts: Vec::new(), show: None });
         self.charge("o1").refunds.push(SimRefund {
             tag,
             amount_minor,

@@ -17,7 +17,13 @@ fn an_expired_key_pays_again_until_the_charge_is_used_up() {
         let intent = provider.create_intent("create", &charge).await.expect("a charge");
         provider.authorize("authorize", &intent, GOOD_TOKEN, None).await.expect("a good card");
         provider.capture("capture", &intent).await.expect("the money is reserved");
-        let tag = RefundTag { id: RefundId::default(), attempt: 0, reason: RefundReason::Resale, amounts: Vec::new() };
+        let tag = RefundTag {
+            id: RefundId::default(),
+            attempt: 0,
+            reason: RefundReason::Resale,
+            amounts: Vec::new(),
+            show: None,
+        };
         let refund = NewRefund { tag, amount_minor: 200, currency };
         let send = async || {
             let made = provider.refund_part("refund", &intent, &refund).await.is_ok();
