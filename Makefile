@@ -66,6 +66,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_INCREMENTAL RUST_TES
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
+.PHONY: bench-payouts
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -236,6 +237,10 @@ bench-greedy: bench-build
 
 bench-orders: bench-build
 	"$(RELEASE)/holdfast-bench" orders --holdfast "$(MEASURED)" $(WRITE)
+
+# The daily run of payouts for 10,000 sellers, next to a sale. It uses the tests' build.
+bench-payouts: tools-check
+	$(IGNORED_TESTS) -E 'test(/^payments::daily_run::/)'
 
 # Counts what a lock and a purchase cost.
 bench-cost: bench-build

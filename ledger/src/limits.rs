@@ -286,6 +286,10 @@ pub const PAYOUT_DELAY_DAYS_MAX: u32 = 730;
 pub const PAYOUT_MINOR_MAX: u64 = 1_000_000_000_000;
 /// The maximum number of accounts that the provider creates for one seller. Each other country needs a new one.
 pub const PAYOUT_ACCOUNTS_MAX: u32 = 5;
+/// The most transfers in one report of the payments service.
+pub const REPORTED_TRANSFERS_MAX: usize = 25;
+/// The most reversals that are reported one by one with their transfer.
+pub const REPORTED_REVERSALS_MAX: usize = 10;
 
 /// The runs of finished events in a consumer's progress, and also its sent emails. A report has twice as many in all.
 pub const PROGRESS_ITEMS_MAX: usize = 1_024;

@@ -34,6 +34,11 @@ pub trait Versioned {
     fn takes_movements(&self) -> bool {
         Feature::Journal.enabled(self.cluster_version())
     }
+
+    /// Returns whether the ledger compares transfers and their reversals, and knows when a request is no longer due.
+    fn compares_transfers(&self) -> bool {
+        Feature::GuardedBalances.enabled(self.cluster_version())
+    }
 }
 
 impl Versioned for PaymentRow {

@@ -41,7 +41,7 @@ const TAGGED: [&str; 9] = [
     "/AccountReport",
 ];
 /// The path parameters that are entity ids. Others are strings.
-const ID_PARTS: [&str; 2] = ["id", "categoryId"];
+const ID_PARTS: [&str; 3] = ["id", "categoryId", "sellerId"];
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()

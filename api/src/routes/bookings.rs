@@ -35,7 +35,7 @@ pub fn routes() -> ApiRoutes {
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct PeriodQuery {
+pub struct PeriodQuery {
     /// The first moment of the period (RFC 3339). Default: no limit.
     from: Option<String>,
     /// The first moment after the period. Default: no limit.
@@ -43,7 +43,7 @@ struct PeriodQuery {
 }
 
 impl PeriodQuery {
-    fn read(&self) -> Result<(u64, u64), ApiError> {
+    pub fn read(&self) -> Result<(u64, u64), ApiError> {
         let time = |field: &'static str, text: &Option<String>, default: u64| {
             let message = format!("{field} must be a time such as 2031-07-01T00:00:00Z");
             text.as_deref()

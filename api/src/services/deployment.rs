@@ -49,6 +49,7 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         unreconciled_since: since_ms.map(|since_ms| since_ms / 1_000),
         last_intent_id,
         has_payout_work: query::has_payout_work(state)?,
+        has_payouts: query::has_payouts(state),
     })
 }
 

@@ -35,6 +35,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(deployment::record), Need::SignIn, Load::Exempt)
         .route(routes!(payouts::payout_work), Need::SignIn, Load::Exempt)
         .route(routes!(payouts::record_payout_report), Need::SignIn, Load::Exempt)
+        .route(routes!(payouts::compare_transfers), Need::SignIn, Load::Exempt)
         .route(routes!(payouts::terms_of_seller), Need::SignIn, Load::Exempt)
         .route(routes!(instances::attend), Need::SignIn, Load::Exempt)
         .route(routes!(problems::problems_to_email), Need::SignIn, Load::Exempt)

@@ -2,12 +2,16 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_events::wire::payments::payouts::{AccountTask, OpenRequest, PayoutRecord, Work};
-use holdfast_ledger::command::{Actor, Command, Service};
+use holdfast_events::wire::payments::payouts::{
+    AccountTask, OpenRequest, PayoutRecord, TransferComparison, TransferDifference, Work,
+};
+use holdfast_ledger::command::{Actor, Command, PayoutReport, Service};
 use holdfast_ledger::entities::{PayoutAccount, PayoutRequest};
+use holdfast_ledger::id::UserId;
+use holdfast_ledger::limits::{PAGE_ROWS_MAX, REPORTED_TRANSFERS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
-use holdfast_ledger::query::{BalanceFilter, Cursor, SellerBalance};
+use holdfast_ledger::query::{BalanceFilter, Cursor};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::StatusCode;
@@ -22,31 +26,37 @@ use crate::model::payouts::PayoutTermsView;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{Members, path_id};
 use crate::wire::headers::json;
+use crate::wire::shapes::EntityId;
 
 /// The service works on a page at once. Pages are short, so that it soon notices a pause.
 const WORK_ROWS_MAX: usize = 4;
 
-fn work(app: &App, state: &Ledger, after: Option<&Cursor>) -> Result<Work, StoreError> {
+fn work(app: &App, state: &Ledger, seller: Option<UserId>, after: Option<&Cursor>) -> Result<Work, StoreError> {
     let (control, mut accounts) = (state.payout_control()?, Vec::new());
     for (seller, PayoutAccount { task, connected: account, .. }) in query::payout_account_tasks(state, WORK_ROWS_MAX)? {
         let email = query::personal(state, seller)?.map(|personal| personal.email).unwrap_or_default();
         accounts.extend(task.map(|task| AccountTask { seller, task: task.id, email, country: task.country, account }));
     }
-    let request = |SellerBalance { key, balance, .. }| {
-        let PayoutRequest { id: payout, amount_minor, account, .. } = balance.request?;
-        let (seller, currency, failure) = (key.seller, key.currency, balance.failure);
-        Some(OpenRequest { payout, seller, currency, amount_minor, account, failure })
+    let requested = match seller {
+        Some(seller) => query::balances(state, BalanceFilter::Seller(seller), after, PAGE_ROWS_MAX)?,
+        None => query::balances(state, BalanceFilter::Requested, after, WORK_ROWS_MAX)?,
     };
-    let requested = query::balances(state, BalanceFilter::Requested, after, WORK_ROWS_MAX)?;
+    let mut transfers = Vec::new();
+    for row in requested.rows {
+        let is_stale = query::is_request_stale(state, &row)?;
+        let Some(PayoutRequest { id: payout, amount_minor, account, .. }) = row.balance.request else { continue };
+        let (seller, currency, failure) = (row.key.seller, row.key.currency, row.balance.failure);
+        transfers.push(OpenRequest { payout, seller, currency, amount_minor, account, failure, is_stale });
+    }
     Ok(Work {
         provider: state.deployment()?.provider.into(),
         lineage: state.meta().lineage,
         paused: control.policy.paused,
-        may_transfer: control.may_transfer(),
+        may_transfer: query::may_transfer(state)?,
         compare_since: control.compare_since_ms().map(|since_ms| since_ms / 1_000),
         return_url: format!("{}/sell/payouts?returned=true", app.shop().public_url),
         accounts,
-        transfers: requested.rows.into_iter().filter_map(request).collect(),
+        transfers,
         next: requested.next.map(|next| next.to_string()),
     })
 }
@@ -56,6 +66,9 @@ fn work(app: &App, state: &Ledger, after: Option<&Cursor>) -> Result<Work, Store
 pub struct WorkQuery {
     /// The `next` of the last response.
     after: Option<String>,
+    /// Only the requests for this seller.
+    #[param(value_type = Option<EntityId>)]
+    seller: Option<UserId>,
 }
 
 /// `GET /api/services/payouts`: returns the first tasks of accounts, and a few requests of transfers.
@@ -67,11 +80,11 @@ pub struct WorkQuery {
 pub async fn payout_work(
     State(app): State<App>,
     caller: ServiceCaller,
-    QueryOf(WorkQuery { after }): QueryOf<WorkQuery>,
+    QueryOf(WorkQuery { after, seller }): QueryOf<WorkQuery>,
 ) -> Result<Response, ApiError> {
     caller.require(Service::Payments)?;
     let after = after.and_then(|after| after.parse().ok());
-    let seen = app.read(Consistency::Linearizable, |state| work(&app, state, after.as_ref())).await?;
+    let seen = app.read(Consistency::Linearizable, |state| work(&app, state, seller, after.as_ref())).await?;
     Ok(json(StatusCode::OK, &seen.value, seen.index))
 }
 
@@ -100,6 +113,49 @@ pub async fn record_payout_report(
     let command = Command::RecordPayoutReport { provider: provider.into(), report, tagged: Default::default() };
     let done = app.propose(Actor::Service(Service::Payments), None, command).await??;
     Ok(json(StatusCode::OK, &ReportedView { changed: done.reply != Reply::Unchanged }, done.index))
+}
+
+impl Members for TransferComparison {}
+
+/// `POST /api/services/transfer-comparisons`: compares some of the provider's transfers with the books, and can book
+/// what they lack. Booking requires cluster version 9.
+#[utoipa::path(
+    post, path = "/api/services/transfer-comparisons", tag = "services", security(("service" = [])),
+    request_body = TransferComparison,
+    responses((status = 200, description = "What the books lacked", body = Vec<TransferDifference>))
+)]
+pub async fn compare_transfers(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let TransferComparison { provider, mut transfers, record } = body.parse_known()?;
+    if transfers.len() > REPORTED_TRANSFERS_MAX {
+        return Err(ApiError::bad_field("transfers", "invalid", format!("Send at most {REPORTED_TRANSFERS_MAX}")));
+    }
+    let compare = |state: &Ledger| {
+        let mut differences = Vec::new();
+        for reported in &transfers {
+            differences.extend(state.unbooked(provider.into(), reported)?.map(|unbooked| TransferDifference {
+                id: reported.id.clone(),
+                seller: unbooked.seller,
+                currency: reported.currency,
+                transfer_minor: unbooked.transfer_minor,
+                reversed_minor: unbooked.reversed_minor,
+            }));
+        }
+        Ok(differences)
+    };
+    let seen = app.read(Consistency::Linearizable, compare).await?;
+    transfers.retain(|reported| seen.value.iter().any(|difference| difference.id == reported.id));
+    let mut index = seen.index;
+    if record && !transfers.is_empty() {
+        let report = Box::new(PayoutReport::Listed(transfers));
+        let command = Command::RecordPayoutReport { provider: provider.into(), report, tagged: Default::default() };
+        index = app.propose(Actor::Service(Service::Payments), None, command).await??.index;
+    }
+    Ok(json(StatusCode::OK, &seen.value, index))
 }
 
 /// `GET /api/services/users/:id/terms`: returns how a seller is paid, for their emails.

@@ -27,6 +27,7 @@ const PERMANENT: &[&str] = &[
     "delayDays",
     "ownSellers",
     "paused",
+    "refundsNeedCover",
 ];
 /// Members of responses that change by themselves.
 const VOLATILE: &[&str] = &["serverTime", "updatedAt", "version"];
@@ -62,7 +63,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c", "languages": ["de", "en"]}),
         "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
         "/api/operator/payout-policy" => {
-            json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true})
+            json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true, "refundsNeedCover": false})
         }
         "/api/operator/room-ceiling" => json!({"passesPerSecond": 25}),
         "/api/operator/settings" => json!({

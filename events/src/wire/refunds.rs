@@ -26,8 +26,9 @@ mirrored! {
 }
 
 mirrored! {
-    /// What a refund waits for: the decision of a `dispute`, or money in the shop's `balance` at the provider.
-    RefundHold of RefundHold { Dispute, Balance }
+    /// What a refund waits for: the decision of a `dispute`, money in the shop's `balance` at the provider, or `cover`
+    /// by its seller's balance.
+    RefundHold of RefundHold { Dispute, Balance, Cover }
 }
 
 mirrored! {

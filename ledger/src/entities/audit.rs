@@ -103,6 +103,7 @@ pub enum AuditAction {
     AdjustBalance,
     MarkSent,
     SetShopSettings,
+    ApproveRefunds,
 }
 
 impl Operation {
@@ -189,6 +190,7 @@ impl AuditAction {
             AuditAction::AdjustBalance => "adjust_balance",
             AuditAction::MarkSent => "mark_sent",
             AuditAction::SetShopSettings => "set_shop_settings",
+            AuditAction::ApproveRefunds => "approve_refunds",
         }
     }
 }

@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::deployment::Provider;
 use crate::card_amounts;
-use crate::id::{OrderId, PayoutId, ShowId, UserId};
+use crate::id::{OrderId, PayoutId, RefundId, ShowId, UserId};
 use crate::money::Currency;
-use crate::storage::tagged::NoFields;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// The operator's share of a sale. It is a percentage with three decimals, like that of a tax.
 pub type FeeRate = super::tax_rate::TaxRate;
@@ -32,7 +33,29 @@ pub struct Balance {
     pub request: Option<PayoutRequest>,
     /// The provider's reason why the last request was rejected, or why the open one cannot be sent.
     pub failure: Option<String>,
-    pub tagged: NoFields,
+    pub tagged: BalanceFields,
+}
+
+tagged_fields! {
+    /// The tagged fields of a [`Balance`]. An amount of 0 is absent.
+    pub struct BalanceFields {
+        /// What the refunds that are in progress or have failed will take from the balance.
+        1 => reserved_minor: i64, since Feature::GuardedBalances.since();
+        /// The buyers' money in the refunds that wait for the balance.
+        2 => uncovered_minor: i64, since Feature::GuardedBalances.since();
+        /// An operator has approved the refunds with lower ids.
+        3 => approved_before: RefundId, since Feature::GuardedBalances.since();
+        /// The seller's address at their last payout. It is part of the books, so no erasure removes it.
+        4 => payee: String, since Feature::GuardedBalances.since();
+    }
+}
+
+impl Balance {
+    /// Returns what a further refund can take without the operator's money. A requested transfer may have been sent.
+    pub fn cover_minor(&self) -> i64 {
+        let requested_minor = self.request.as_ref().map_or(0, |request| request.amount_minor as i64);
+        self.pending_minor + self.due_minor - self.tagged.reserved_minor.unwrap_or(0) - requested_minor
+    }
 }
 
 /// An instruction to the provider. It may have been sent, so it never changes.
@@ -77,6 +100,8 @@ pub enum StatementKind {
     Reversal,
     Payout,
     Adjustment,
+    /// The money of a transfer has come back from the seller. Since version 9 of the cluster.
+    PayoutReversal,
 }
 
 /// One change of a balance. It never changes.
@@ -97,6 +122,14 @@ pub enum StatementSource {
     Payout(PayoutId, String),
     /// An operator's reason.
     Adjustment(String),
+    /// A payout or the reversal of one, with its reference. Since version 9 of the cluster.
+    Movement {
+        /// `None` for a reversal.
+        payout: Option<PayoutId>,
+        reference: String,
+        /// The seller's address at that time. It is part of the books, so no erasure removes it.
+        payee: Option<String>,
+    },
 }
 
 /// What a sale fixes of the operator's policy.
@@ -130,7 +163,8 @@ pub struct Earning {
     /// Positions in the order.
     pub lines: Vec<usize>,
     pub terms: SaleTerms,
-    /// The end of its last show at the time of the sale, or 0. No new date brings the payout forward.
+    /// The end of its last show at the time of the sale, or 0. Below version 9 of the cluster, no new date brings
+    /// the payout forward. From then on, an earlier date lowers this, but not to less than two weeks from then.
     pub ends_ms_min: u64,
     /// The price, less what has gone back. 0 until the capture.
     pub left_minor: i64,
@@ -141,6 +175,30 @@ impl Earning {
     /// Returns the seller's share.
     pub fn net_minor(&self, currency: Currency) -> i64 {
         self.left_minor - self.terms.fee_minor(self.left_minor, currency)
+    }
+
+    /// Returns what the seller loses if an amount is refunded. The operator returns the fee for it.
+    pub fn cost_minor(&self, refunded_minor: i64, currency: Currency) -> i64 {
+        let rest_minor = self.left_minor - refunded_minor;
+        self.net_minor(currency) - (rest_minor - self.terms.fee_minor(rest_minor, currency))
+    }
+}
+
+/// The refunds of one sale that are not done.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SaleClaims {
+    /// The buyer's money in those that are in progress or have failed.
+    pub claimed_minor: i64,
+    /// That in the ones which wait for a seller's balance.
+    pub uncovered_minor: i64,
+    pub uncovered: Vec<RefundId>,
+}
+
+tagged_fields! {
+    /// The tagged fields of [`Earnings`].
+    pub struct EarningsFields {
+        /// One for each sale. Absent while all refunds are done.
+        1 => claims: Vec<SaleClaims>, since Feature::GuardedBalances.since();
     }
 }
 
@@ -154,5 +212,12 @@ pub struct Earnings {
     /// The number of the order's bookings that the statements have.
     pub posted: usize,
     pub shows: BTreeSet<ShowId>,
-    pub tagged: NoFields,
+    pub tagged: EarningsFields,
+}
+
+impl Earnings {
+    /// Returns the open refunds of the sale at a position.
+    pub fn claims(&self, at: usize) -> SaleClaims {
+        self.tagged.claims.as_ref().and_then(|claims| claims.get(at)).cloned().unwrap_or_default()
+    }
 }

@@ -107,6 +107,8 @@ pub enum RefundHold {
     Dispute,
     /// It is pending until the shop adds money to its balance at the provider.
     Balance,
+    /// It is owed until its seller's balance covers it, or an operator approves it. Since version 9 of the cluster.
+    Cover,
 }
 
 /// The end of a claim without money.
@@ -162,6 +164,11 @@ pub struct OrderRefund {
 impl OrderRefund {
     pub fn concerns(&self, show: ShowId) -> bool {
         self.lines.iter().any(|line| line.show == Some(show))
+    }
+
+    /// Returns whether the refund waits for its seller's balance. The order's other refunds pass it.
+    pub fn is_uncovered(&self) -> bool {
+        self.tagged.hold == Some(RefundHold::Cover)
     }
 
     /// Returns whether the payments service has to work on the refund.

@@ -168,6 +168,8 @@ pub(crate) struct Entry<'a, S> {
     pub cached: ShowRows,
     /// Whether the current command's caller was allowed to act as a member of staff. The audit resets it.
     pub acts_as_staff: bool,
+    /// Whether the current command's caller is a user without an operator's rights.
+    pub is_by_user: bool,
     /// The current command's user and language, if its request names one that the shop has.
     pub reader: Option<(Option<UserId>, Language)>,
     /// The sold orders that have changed, and whose sellers' balances have not followed yet.
@@ -187,6 +189,7 @@ impl<'a, S: Write> Entry<'a, S> {
             users: BTreeMap::new(),
             cached: ShowRows::new(),
             acts_as_staff: false,
+            is_by_user: false,
             reader: None,
             touched: BTreeSet::new(),
             previous_ms,

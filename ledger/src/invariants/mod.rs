@@ -56,6 +56,7 @@ pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
     let mut scan = Scan {
         state,
         balances: Default::default(),
+        fees: BTreeMap::new(),
         found: Vec::new(),
         counts: Counts::default(),
         indexed: BTreeMap::new(),
@@ -92,6 +93,8 @@ struct Scan<'a, S> {
     doors: door::Recount,
     tills: box_office::TillRecount,
     balances: payouts::BalanceSums,
+    /// The operator's fees, by the keys of their totals.
+    fees: BTreeMap<[u8; 4], i64>,
 }
 
 /// The counters of the meta row, recounted.
@@ -218,6 +221,9 @@ const INDEXES: &[Table] = &[
     Table::BalancesDue,
     Table::PayoutsOpen,
     Table::PayoutsFailed,
+    Table::FeeTotals,
+    Table::RefundsUncovered,
+    Table::BalancesUncovered,
     Table::BalanceTotals,
     Table::PayoutReferences,
     Table::PayoutAccountTasks,

@@ -227,6 +227,11 @@ pub(crate) fn payee(provider: Provider, seller: UserId) -> [u8; 1 + ID_BYTES] {
     joined(&[&[provider as u8], seller.as_bytes()])
 }
 
+/// Returns the key of something that a provider has named.
+pub(crate) fn at_provider(provider: Provider, id: &str) -> Vec<u8> {
+    [&[provider as u8], id.as_bytes()].concat()
+}
+
 impl BalanceKey {
     pub(crate) fn bytes(&self) -> [u8; ID_BYTES + 4] {
         joined(&[&payee(self.provider, self.seller), self.currency.code().as_bytes()])

@@ -360,6 +360,20 @@ tables! {
     Progress = 238,
     /// `()` → [`ShopSettings`](crate::entities::ShopSettings). At most one row.
     ShopSettings = 133,
+    /// provider, its id of an account → seller, also for former accounts. Since version 9, like the next six.
+    PayoutAccountOwners = 249,
+    /// provider, its id of a transfer → the amount that is booked as reversed.
+    TransferReversals = 250,
+    /// provider, currency → the sum of the operator's fees.
+    FeeTotals = 251,
+    /// provider, seller, currency, refund, order → `()`, for refunds that wait for this balance.
+    RefundsUncovered = 252,
+    /// provider, seller, currency → `()`, for balances that refunds wait for.
+    BalancesUncovered = 253,
+    /// provider, seller, currency → `()`, for those that have changed since the sweep has compared them with the refunds.
+    BalancesToCover = 254,
+    /// show → `()`, for shows that their organiser has cancelled without an operator.
+    SellersCancellations = 248,
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use crate::walk::NOON_MS;
 
 pub struct Ledger {
     pub state: State<MemoryStore>,
-    sellers: Vec<SignedIn>,
+    pub sellers: Vec<SignedIn>,
     buyer: Actor,
 }
 
@@ -40,7 +40,7 @@ impl Ledger {
         ledger
     }
 
-    fn apply(&mut self, actor: Actor, command: Command) -> Settled {
+    pub fn apply(&mut self, actor: Actor, command: Command) -> Settled {
         let batch = Batch { time_ms: NOON_MS, commands: vec![Submitted { actor, idempotency: None, command }] };
         self.state.apply(self.state.meta().index + 1, &batch).unwrap().outcomes.remove(0).settled
     }

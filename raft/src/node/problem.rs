@@ -84,10 +84,12 @@ pub enum ProblemKind {
     MemberFlaps,
     /// The cluster has several voters, but fewer than its target.
     VotersMissing,
+    /// Refunds wait for their seller's balance, or for an operator's approval.
+    RefundsUncovered,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 36] = [
+    pub const ALL: [ProblemKind; 37] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -124,6 +126,7 @@ impl ProblemKind {
         ProblemKind::BrokerDegraded,
         ProblemKind::MemberFlaps,
         ProblemKind::VotersMissing,
+        ProblemKind::RefundsUncovered,
     ];
 
     /// The last kind that release 0.3.0 can read.
@@ -190,6 +193,7 @@ impl ProblemKind {
             ProblemKind::BrokerDegraded => "broker_degraded",
             ProblemKind::MemberFlaps => "member_flaps",
             ProblemKind::VotersMissing => "voters_missing",
+            ProblemKind::RefundsUncovered => "refunds_uncovered",
         }
     }
 }

@@ -19,6 +19,9 @@ use tracing::{error, info, warn};
 use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
+use super::payout_provider::TransferFilter;
+use super::payouts::comparison::{CompareError, Purpose, compare};
+use super::payouts::work::Round;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::refunds::{self, Refunds};
@@ -67,12 +70,19 @@ enum Hint {
     Charge(String),
     /// That of some charge has changed, and the account's events name it.
     Events,
+    /// This transfer was made without the ledger, or reversed.
+    Transfer(String),
 }
 
 impl Account {
     /// Queues a check of a charge. `false` if too many wait.
     pub fn enqueue(&self, intent_id: String) -> bool {
         self.0.try_send(Hint::Charge(intent_id)).is_ok()
+    }
+
+    /// Queues a comparison of a transfer. `false` if too many checks wait.
+    pub fn enqueue_transfer(&self, transfer_id: String) -> bool {
+        self.0.try_send(Hint::Transfer(transfer_id)).is_ok()
     }
 
     /// Queues a read of the account's events. `false` if too many checks wait.
@@ -153,9 +163,24 @@ impl AccountWatch {
                             waiting.insert(intent_id);
                         }
                     }
+                    Hint::Transfer(transfer_id) => {
+                        if let Err(error) = self.compare_transfer(&transfer_id).await {
+                            warn!(transfer_id, %error, "a transfer was not compared; reconcile --record books it");
+                        }
+                    }
                     Hint::Events => (next, events_due) = (next.min(Instant::now() + HINT_DELAY), Instant::now()),
                 },
             }
+        }
+    }
+
+    /// Books what the ledger lacks of a transfer. Otherwise, the seller's next payout does.
+    async fn compare_transfer(&self, transfer_id: &str) -> Result<(), CompareError> {
+        let deployment = read_deployment(&self.api).await?;
+        let round = Round::new(&self.api, &*self.provider, &deployment);
+        match round.filter(|round| round.compares_transfers && deployment.has_payouts) {
+            Some(round) => compare(&round, Purpose::Record(TransferFilter::Id(transfer_id))).await.map(drop),
+            None => Ok(()),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use futures_util::future::BoxFuture;
 use holdfast_events::wire::payments::payouts::OpenRequest;
+use holdfast_ledger::command::ReportedTransfer;
 use holdfast_ledger::entities::ProviderTransfer;
 use holdfast_ledger::id::{PayoutId, UserId};
 use holdfast_ledger::money::Currency;
@@ -37,17 +38,72 @@ impl NewTransfer {
 /// A transfer of the platform.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListedTransfer {
-    pub id: String,
-    /// The ledger and the request that its metadata names. `None` if it was made in another way.
-    pub origin: Option<(String, NewTransfer)>,
+    /// With the request that its metadata names, which may be another ledger's.
+    pub transfer: ReportedTransfer,
+    /// The ledger that its metadata names. `None` if it was made in another way.
+    pub ledger: Option<String>,
+}
+
+impl ListedTransfer {
+    /// Returns the transfer that a provider without a clock makes of a request.
+    pub fn of_request(id: String, ledger: &str, new: &NewTransfer) -> ListedTransfer {
+        let transfer = ReportedTransfer {
+            id,
+            account: new.account.clone(),
+            currency: new.currency,
+            amount_minor: new.amount_minor,
+            created_s: 0,
+            reversed_minor: 0,
+            reversals: Vec::new(),
+            request: Some((new.seller, new.payout)),
+        };
+        ListedTransfer { transfer, ledger: Some(ledger.into()) }
+    }
+
+    /// Returns the request that its metadata names.
+    pub fn request(&self) -> Option<NewTransfer> {
+        let ReportedTransfer { currency, amount_minor, request, .. } = self.transfer;
+        let account = self.transfer.account.clone();
+        request.map(|(seller, payout)| NewTransfer { payout, seller, currency, amount_minor, account })
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum TransferFilter {
-    /// Other ledgers at the same provider may have a payout with this id too.
-    Payout(PayoutId),
+pub enum TransferFilter<'a> {
+    /// The one with this id of the provider.
+    Id(&'a str),
+    /// All to one account.
+    Account(&'a str),
     /// In seconds since the Unix epoch.
     Since(u64),
+}
+
+/// Some transfers, newest first.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TransferPage {
+    pub transfers: Vec<ListedTransfer>,
+    /// The id after which the next page begins, unless this is the last.
+    pub next: Option<String>,
+}
+
+impl TransferPage {
+    /// Returns a page of a provider in memory, whose ids ascend. It ignores the time of a filter.
+    pub fn of<'a>(
+        newest_first: impl Iterator<Item = &'a ListedTransfer>,
+        filter: TransferFilter<'_>,
+        after: Option<&str>,
+        size: usize,
+    ) -> TransferPage {
+        let is_wanted = |it: &&ListedTransfer| match filter {
+            _ if after.is_some_and(|after| it.transfer.id.as_str() >= after) => false,
+            TransferFilter::Id(id) => it.transfer.id == id,
+            TransferFilter::Account(account) => it.transfer.account == account,
+            TransferFilter::Since(_) => true,
+        };
+        let transfers: Vec<_> = newest_first.filter(is_wanted).take(size).cloned().collect();
+        let next = transfers.last().filter(|_| transfers.len() == size).map(|last| last.transfer.id.clone());
+        TransferPage { transfers, next }
+    }
 }
 
 pub trait PayoutProvider: Send + Sync {
@@ -59,8 +115,13 @@ pub trait PayoutProvider: Send + Sync {
         country: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>>;
 
-    /// Returns whether an account can receive transfers.
-    fn is_ready<'a>(&'a self, account: &'a str) -> BoxFuture<'a, Result<bool, ProviderError>>;
+    /// Returns whether an account can receive transfers, or `None` if it was deleted or closed.
+    fn is_ready<'a>(&'a self, account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>>;
+
+    /// Returns whether the shop can have a balance in a currency, from which transfers are made.
+    fn settles_in(&self, _currency: Currency) -> BoxFuture<'_, Result<bool, ProviderError>> {
+        Box::pin(async { Ok(true) })
+    }
 
     /// Returns the address of the page on which the seller enters their details.
     fn onboarding_link<'a>(
@@ -77,10 +138,10 @@ pub trait PayoutProvider: Send + Sync {
         new: &'a NewTransfer,
     ) -> BoxFuture<'a, Result<String, ProviderError>>;
 
-    /// Returns a page of transfers, newest first. An empty one is the last.
+    /// Returns the page of transfers that follows the one with the id `after`.
     fn transfers<'a>(
         &'a self,
-        filter: TransferFilter,
+        filter: TransferFilter<'a>,
         after: Option<&'a str>,
-    ) -> BoxFuture<'a, Result<Vec<ListedTransfer>, ProviderError>>;
+    ) -> BoxFuture<'a, Result<TransferPage, ProviderError>>;
 }

@@ -8,10 +8,13 @@
 //! carry count as well. Lost charges that an operator has decided to keep are no differences.
 //!
 //! The report also has the [balances](super::balances) of all charges, with all that is still owed.
+//!
+//! Since version 9 of the cluster, a shop that pays out also has its [transfers](super::payouts::comparison) compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::payments::lost_charges::{LostChargeView, StatusName};
+use holdfast_events::wire::payments::payouts::TransferDifference;
 use holdfast_events::wire::refunds::RefundState;
 use holdfast_events::wire::types::{DisputeStatus, PaymentStatus};
 use holdfast_ledger::id::PaymentId;
@@ -21,6 +24,9 @@ use super::balances::{self, Balances};
 use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
+use super::payout_provider::TransferFilter;
+use super::payouts::comparison::{CompareError, Purpose, compare as compare_transfers};
+use super::payouts::work::Round;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::refunds::attempts;
 use super::row::{PaymentRow, RefundRow, read_payment};
@@ -58,6 +64,8 @@ pub enum Kind {
     Unbalanced,
     /// A refund has failed at the provider, and the ledger has no record of it.
     FailedRefundUnknown,
+    /// A seller's balance lacks a transfer to their account, or a reversal of one.
+    TransferUnrecorded,
 }
 
 /// One difference.
@@ -67,6 +75,7 @@ pub struct Difference {
     pub kind: Kind,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payment: Option<PaymentId>,
+    /// The provider's id of the charge, or of the transfer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub intent_id: Option<String>,
     pub ledger: String,
@@ -84,6 +93,9 @@ pub struct Report {
     pub captured: usize,
     /// Charges of other ledgers on the same account.
     pub others: usize,
+    /// The provider's transfers. Absent if they are not compared.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub transfers: Option<usize>,
     /// The sums that the provider has captured and not refunded, in minor units by currency.
     pub captured_minor: BTreeMap<String, u64>,
     #[serde(flatten)]
@@ -104,6 +116,15 @@ pub enum ReconcileError {
     VersionTooLow,
 }
 
+impl From<CompareError> for ReconcileError {
+    fn from(error: CompareError) -> ReconcileError {
+        match error {
+            CompareError::Ledger(error) => error.into(),
+            CompareError::Provider(error) => error.into(),
+        }
+    }
+}
+
 /// Reads both sides and compares them.
 pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<Report, ReconcileError> {
     let before = payments(api).await?;
@@ -120,6 +141,7 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     }
     let deployment = read_deployment(api).await?;
     let lost = if deployment.stores_deployment() { lost_charges::all(api).await? } else { Vec::new() };
+    let round = Round::new(api, provider, &deployment).filter(|it| it.compares_transfers && deployment.has_payouts);
     let names = deployment.payment_keys.into_iter().chain([api.key_id().to_string()]).collect();
     let (mut own, others) = split(names, intents, &before);
     let paid = before.values().filter(|row| row.journal.is_some()).filter_map(|row| row.intent_id.as_ref());
@@ -142,14 +164,44 @@ pub async fn reconcile(api: &Signed, provider: &dyn PaymentProvider) -> Result<R
     let charges = Charges { by_id: own.iter().map(|intent| (intent.id.as_str(), intent)).collect(), money_back };
     add_lost(&mut report, &lost, &charges);
     add_balances(&mut report, provider, (&before, &after), &charges).await?;
+    if let Some(round) = round {
+        add_transfers(&mut report, &round).await?;
+    }
     Ok(report)
 }
 
-/// Enters the refunds and disputes of the charges that differ in their journals. It moves no money. A charge that
-/// cannot be entered stays a difference.
+/// Adds the transfers that the books lack. A seller with an open request is left out, because its attempt books them.
+async fn add_transfers(report: &mut Report, round: &Round<'_>) -> Result<(), CompareError> {
+    let compared = compare_transfers(round, Purpose::Check).await?;
+    report.transfers = Some(compared.transfers);
+    for TransferDifference { id, seller, currency, transfer_minor, reversed_minor } in compared.differences {
+        if round.read_of(seller).await?.transfers.iter().any(|request| request.currency == currency) {
+            report.under_way += 1;
+            continue;
+        }
+        report.differences.push(Difference {
+            kind: Kind::TransferUnrecorded,
+            payment: None,
+            intent_id: Some(id),
+            ledger: format!("not in the balance of seller {seller}"),
+            provider: format!(
+                "{transfer_minor} transferred and {reversed_minor} reversed, in minor units of {currency}"
+            ),
+        });
+    }
+    Ok(())
+}
+
+/// Enters the refunds and disputes of the charges that differ in their journals, and the missing transfers in the
+/// sellers' balances. It moves no money. A charge that cannot be entered stays a difference.
 pub async fn record(api: &Signed, provider: &dyn PaymentProvider, report: &Report) -> Result<(), ReconcileError> {
-    if !read_deployment(api).await?.takes_movements() {
+    let deployment = read_deployment(api).await?;
+    if !deployment.takes_movements() {
         return Err(ReconcileError::VersionTooLow);
+    }
+    let lacks_transfers = report.differences.iter().any(|it| it.kind == Kind::TransferUnrecorded);
+    if let Some(round) = Round::new(api, provider, &deployment).filter(|_| lacks_transfers) {
+        compare_transfers(&round, Purpose::Record(TransferFilter::Since(0))).await?;
     }
     let kinds = [Kind::RefundDiffers, Kind::Disputed, Kind::Unbalanced, Kind::FailedRefundUnknown];
     let differences = report.differences.iter().filter(|it| kinds.contains(&it.kind));

@@ -3,13 +3,17 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use holdfast_events::wire::payments::deployment::Deployment;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::warn;
 
 use super::deployment::Gate;
 use super::lost_charges::Refunds;
-use super::provider::PaymentProvider;
+use super::payout_provider::TransferFilter;
+use super::payouts::comparison::{CompareError, Purpose, RESTORE_MARGIN_S, compare};
+use super::payouts::work::Round;
+use super::provider::{PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
 use super::recovery::Recovery;
 use crate::client::Signed;
@@ -54,6 +58,20 @@ impl<'a> RestoreWatch<'a> {
         }
     }
 
+    /// Books the transfers of a shop whose backup is older than its payouts, which makes the ledger pause them.
+    async fn find_forgotten_payouts(&self, deployment: &Deployment, since_s: u64) -> Result<(), CompareError> {
+        let round = Round::new(self.api, self.provider, deployment);
+        let Some(round) = round.filter(|round| round.compares_transfers && !deployment.has_payouts) else {
+            return Ok(());
+        };
+        let since_s = since_s.min(self.api.now_s()).saturating_sub(RESTORE_MARGIN_S);
+        match compare(&round, Purpose::Record(TransferFilter::Since(since_s))).await {
+            // The key of a shop that has never paid out need not have the right to read transfers.
+            Err(CompareError::Provider(ProviderError::Fault(_))) => Ok(()),
+            compared => compared.map(drop),
+        }
+    }
+
     async fn poll(&self, recovery: &mut Option<Recovery<'a>>, refunds: &mut Refunds) -> Result<(), ReconcileError> {
         let Some(deployment) = self.gate.deployment(None, false).await? else {
             *recovery = None;
@@ -67,6 +85,7 @@ impl<'a> RestoreWatch<'a> {
             let resumed = recovery.take().filter(|recovery| recovery.lineage == deployment.lineage);
             let started = resumed.unwrap_or_else(|| Recovery::new(self.api, self.provider, deployment.lineage));
             recovery.insert(started).run(&deployment, since_s).await?;
+            self.find_forgotten_payouts(&deployment, since_s).await?;
             self.gate.record_reconciled(&deployment).await?;
             self.reconciled_since.send_replace(since_s);
         }

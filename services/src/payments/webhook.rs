@@ -137,6 +137,8 @@ struct EventObject {
 #[derive(Deserialize, Default)]
 struct EventMetadata {
     payment: Option<String>,
+    /// Present in a transfer that a ledger has requested.
+    payout: Option<String>,
 }
 
 impl Webhooks {
@@ -189,6 +191,8 @@ async fn handle(shared: &Shared, headers: &HeaderMap, body: &[u8]) -> (StatusCod
     let object = event.related_object.or(event.data.and_then(|data| data.object)).unwrap_or_default();
     let is_queued = shared.account.as_ref().is_none_or(|account| match kind {
         CANCELED => object.id.clone().is_none_or(|intent_id| account.enqueue(intent_id)),
+        "transfer.created" if object.metadata.as_ref().is_some_and(|metadata| metadata.payout.is_some()) => true,
+        "transfer.created" | "transfer.reversed" => object.id.clone().is_none_or(|id| account.enqueue_transfer(id)),
         _ if !is_about_money_back(kind) => true,
         _ if is_thin => account.enqueue_events(),
         _ => object.payment_intent.is_none_or(|intent_id| account.enqueue(intent_id)),

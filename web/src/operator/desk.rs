@@ -100,6 +100,7 @@ impl OperatorLayout {
             "test" => "The test email is requested. Its result appears in the checklist.",
             "check" => "The check has started.",
             "payout" => "The payout is recorded. Make the bank transfer now.",
+            "refunds-approved" => "The refunds are approved, and on their way to the buyers.",
             "transfer" => "The transfer is requested.",
             "saved" => "Your changes are saved.",
             "removed" => "The webhook is removed.",

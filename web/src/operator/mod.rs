@@ -20,6 +20,7 @@ mod rooms;
 mod search;
 mod sellers;
 mod settings;
+mod statement;
 mod users;
 mod webhooks;
 
@@ -62,6 +63,7 @@ pub fn routes() -> PageRoutes {
         .form("/operator/invariants", "", Load::Exempt, health::check)
         .page("/operator/audit", Load::Exempt, audit::show)
         .merge(payouts::routes())
+        .merge(statement::routes())
         .page("/operator/sellers", Load::Exempt, sellers::show)
         .form("/operator/sellers", "/policy", Load::Exempt, sellers::set_policy)
         .form("/operator/sellers", "/approve", Load::Exempt, sellers::approve)

@@ -5,7 +5,6 @@ use axum::response::Response;
 use holdfast_api::model::payouts::{
     BalanceView, PayoutAccountStatus, PayoutAccountView, PayoutLinkView, PayoutTermsView, StatementRowView,
 };
-use holdfast_ledger::entities::StatementKind;
 use http::Uri;
 use serde_json::json;
 
@@ -17,6 +16,7 @@ use crate::ui::form::{Form, FormState};
 use crate::ui::money::{self, AmountExt};
 use crate::ui::routes::{Load, PageRoutes};
 use crate::ui::views::order_number;
+use crate::ui::views::statement::StatementRowExt;
 use crate::ui::visit::Visit;
 use crate::ui::when::MomentExt;
 
@@ -69,24 +69,8 @@ impl PayoutsPage {
         })
     }
 
-    fn label(&self, row: &StatementRowView) -> &'static str {
-        match row.kind {
-            StatementKind::Sale => "Sale",
-            StatementKind::Fee if row.amount.is_negative => "Fee",
-            StatementKind::Fee => "Fee returned",
-            StatementKind::Refund => "Refund",
-            StatementKind::Chargeback => "Chargeback",
-            StatementKind::Reversal => "Refund or chargeback reversed",
-            StatementKind::Payout => "Payout",
-            StatementKind::Adjustment => "Adjustment",
-        }
-    }
-
-    fn source(&self, row: &StatementRowView) -> String {
-        row.order_id
-            .map(|id| format!("Order {}", order_number(&id.to_string())))
-            .or(row.note.clone())
-            .unwrap_or_default()
+    fn number(&self, order: &impl ToString) -> String {
+        order_number(&order.to_string()).to_string()
     }
 }
 

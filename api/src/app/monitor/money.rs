@@ -18,17 +18,23 @@ const LOST: &str =
 const SUSPENDED: &str = "A show is not on sale, because a restore has undone its cancellation. \
     Cancel it again or resume its sale at /operator/payments.";
 
-const PAYOUTS_PAUSED: &str = "A restore has paused the payouts to sellers. Follow the steps at /operator/payouts.";
+const UNCOVERED: &str = "Buyers wait for refunds that their seller's balance does not cover. \
+    Collect the money, or approve them at /operator/payouts.";
+const PAYOUTS_PAUSED: &str = "An operator has paused the payouts to sellers. End the pause at /operator/payouts.";
+const PAYOUTS_RESTORED: &str = "A restore has paused the payouts to sellers. Follow the steps at /operator/payouts.";
 const PAYOUTS_FAILED: &str = "A transfer to a seller has failed, or its result is not known. See /operator/payouts.";
 
 type Check = fn(&Ledger) -> Result<Option<String>, StoreError>;
 
 pub(super) fn check(app: &App) {
-    let checks: [(ProblemKind, Check); 5] = [
+    let checks: [(ProblemKind, Check); 6] = [
         (ProblemKind::RefundsHeld, refunds_held),
         (ProblemKind::PaymentsFailed, |state| Ok(query::has_failed_payment(state)?.then(|| FAILED.into()))),
         (ProblemKind::LostCharges, lost_charges),
         (ProblemKind::PayoutsStopped, payouts_stopped),
+        (ProblemKind::RefundsUncovered, |state| {
+            Ok(query::balances(state, query::BalanceFilter::Uncovered, None, 1)?.rows.first().map(|_| UNCOVERED.into()))
+        }),
         (ProblemKind::ShowsSuspended, |state| {
             Ok(query::shows_suspended(state, None, 1)?.rows.first().map(|_| SUSPENDED.into()))
         }),
@@ -41,7 +47,11 @@ pub(super) fn check(app: &App) {
 }
 
 fn payouts_stopped(state: &Ledger) -> Result<Option<String>, StoreError> {
-    if state.payout_control()?.lost_since_ms.is_some() {
+    let control = state.payout_control()?;
+    if control.lost_since_ms.is_some() {
+        return Ok(Some(PAYOUTS_RESTORED.into()));
+    }
+    if control.policy.paused {
         return Ok(Some(PAYOUTS_PAUSED.into()));
     }
     Ok(query::balances(state, query::BalanceFilter::Failed, None, 1)?.rows.first().map(|_| PAYOUTS_FAILED.into()))

@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::BalanceTotals;
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::limits::{PAGE_ROWS_MAX, PAYOUT_MINOR_MAX, REASON_CHARS_MAX};
 use holdfast_ledger::money::{Currency, Decimal};
@@ -19,7 +18,7 @@ use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::{Operator, OperatorReader};
-use crate::extract::{Fresh, PageQuery, QueryOf, ReadQuery, idempotency};
+use crate::extract::{Fresh, PageQuery, PathText, QueryOf, ReadQuery, idempotency};
 use crate::model::payouts::{BalanceTotalsView, BalanceView, PayoutAccountStatus, PayoutView, SignedAmount};
 use crate::wire::choices;
 use crate::wire::error::ApiError;
@@ -34,13 +33,15 @@ enum BalanceState {
     Due,
     Requested,
     Failed,
+    Uncovered,
 }
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct BalancesQuery {
-    /// Only those with money that is due, with a transfer in progress, or with one that needs the operator.
+    /// Only those with money that is due, with a transfer in progress, with one that needs the operator, or with refunds
+    /// that wait for them.
     #[param(inline)]
     state: Option<BalanceState>,
     /// Only those of one seller, in any state.
@@ -65,12 +66,14 @@ pub async fn all_balances(
         (_, Some(BalanceState::Due)) => BalanceFilter::Due,
         (_, Some(BalanceState::Requested)) => BalanceFilter::Requested,
         (_, Some(BalanceState::Failed)) => BalanceFilter::Failed,
+        (_, Some(BalanceState::Uncovered)) => BalanceFilter::Uncovered,
         (None, None) => BalanceFilter::All,
     };
     let read = |state: &Ledger, after: Option<&Cursor>, limit| {
         let (page, mut rows) = (query::balances(state, filter, after, limit)?, Vec::new());
         for row in &page.rows {
             let email = query::personal(state, row.key.seller)?.map(|personal| personal.email);
+            let email = email.or_else(|| row.balance.tagged.payee.clone());
             let account = Some(PayoutAccountStatus::of(&state.payout_account(row.key.provider, row.key.seller)?));
             rows.push(BalanceView { seller_id: Some(row.key.seller), email, account, ..BalanceView::new(row) });
         }
@@ -90,13 +93,47 @@ pub async fn balance_totals(
     _: OperatorReader,
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
-    let view = |(currency, sums): (Currency, BalanceTotals)| {
-        let minors = [sums.owed_minor, sums.due_minor, sums.debts_minor, sums.paid_out_minor];
-        let [owed, due, debts, paid_out] = minors.map(|minor| SignedAmount::new(minor, currency));
-        BalanceTotalsView { currency, owed, due, debts, paid_out }
+    let read = |state: &Ledger| {
+        let mut views = Vec::new();
+        for (currency, sums) in query::balance_totals(state)? {
+            let amount = |minor| SignedAmount::new(minor, currency);
+            let [owed, due, debts, paid_out] =
+                [sums.owed_minor, sums.due_minor, sums.debts_minor, sums.paid_out_minor].map(amount);
+            let fees = query::fee_total(state, currency)?.map(amount);
+            views.push(BalanceTotalsView { currency, owed, due, debts, paid_out, fees });
+        }
+        Ok(views)
     };
-    let seen = app.read(freshness, query::balance_totals).await?;
-    Ok(json(StatusCode::OK, &seen.value.into_iter().map(view).collect::<Vec<_>>(), seen.index))
+    app.read(freshness, read).await.map(|seen| json(StatusCode::OK, &seen.value, seen.index))
+}
+
+/// `POST /api/operator/balances/:sellerId/approve-refunds`: has all refunds paid that now wait for this seller's
+/// balances. The seller owes that money from then on. Requires cluster version 9.
+#[utoipa::path(
+    post, path = "/api/operator/balances/{sellerId}/approve-refunds", tag = "operators",
+    security(("session" = ["operator-admin"])), params(IdempotencyParam),
+    responses(
+        (status = 200, description = "The seller's balances. Many refunds take a moment", body = Vec<BalanceView>),
+        (status = 404, description = "There is no such seller", body = Problem),
+    )
+)]
+pub async fn approve_refunds(
+    State(app): State<App>,
+    Operator(caller): Operator,
+    headers: HeaderMap,
+    PathText(seller): PathText,
+) -> Result<Response, ApiError> {
+    let seller = fields::path_id(&seller, "sellerId")?;
+    let command = Command::ApproveRefunds { seller, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    Ok(marked(balances_at(&app, seller, done.index, StatusCode::OK).await?, done.replayed))
+}
+
+/// Responds with a seller's balances after the entry at `index`.
+async fn balances_at(app: &App, seller: UserId, index: u64, status: StatusCode) -> Result<Response, ApiError> {
+    let read = |state: &Ledger| query::balances(state, BalanceFilter::Seller(seller), None, PAGE_ROWS_MAX);
+    let seen = app.read_own(index, read).await?;
+    Ok(json(status, &seen.value.rows.iter().map(BalanceView::new).collect::<Vec<_>>(), seen.index))
 }
 
 /// `GET /api/operator/unknown-transfers`: returns the provider's transfers to sellers whom a restore has lost.
@@ -253,9 +290,5 @@ pub async fn adjust_balance(
     let (amount_minor, reason) = errors.settle(amount.zip(reason))?;
     let command = Command::AdjustBalance { seller, currency, amount_minor, reason, tagged: Default::default() };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    let seen = app
-        .read_own(done.index, |state| query::balances(state, BalanceFilter::Seller(seller), None, PAGE_ROWS_MAX))
-        .await?;
-    let balances: Vec<_> = seen.value.rows.iter().map(BalanceView::new).collect();
-    Ok(marked(json(StatusCode::CREATED, &balances, seen.index), done.replayed))
+    Ok(marked(balances_at(&app, seller, done.index, StatusCode::CREATED).await?, done.replayed))
 }

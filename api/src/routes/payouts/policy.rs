@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::rfc3339;
-use holdfast_ledger::command::{Command, PayoutPolicyChange};
+use holdfast_ledger::command::{Command, PayoutPolicyChange, PayoutPolicyFields};
 use holdfast_ledger::entities::PayoutPolicy;
 use holdfast_ledger::limits::{OWN_SELLERS_MAX, PAYOUT_DELAY_DAYS_MAX};
 use holdfast_ledger::storage::store::StoreError;
@@ -16,6 +16,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::roles::{Operator, OperatorReader};
 use crate::extract::{Fresh, ReadQuery, idempotency};
 use crate::model::payouts::PayoutPolicyView;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields;
 use crate::wire::fields::{FieldErrors, Members, Raw};
@@ -27,7 +28,18 @@ fn read(state: &Ledger) -> Result<PayoutPolicyView, StoreError> {
     let (restored_to, comparing) = (control.lost_since_ms.map(rfc3339), control.compare_since_ms().map(|_| true));
     let PayoutPolicy { enabled, terms, own_sellers, paused } = control.policy;
     let (fee_percent, delay_days) = (terms.fee.to_string(), terms.delay_days);
-    Ok(PayoutPolicyView { enabled, fee_percent, delay_days, own_sellers, paused, restored_to, comparing })
+    let needs_cover = control.tagged.trusts_sellers.is_none();
+    let refunds_need_cover = versions::has_guarded_balances(state.meta().version).then_some(needs_cover);
+    Ok(PayoutPolicyView {
+        enabled,
+        fee_percent,
+        delay_days,
+        own_sellers,
+        paused,
+        refunds_need_cover,
+        restored_to,
+        comparing,
+    })
 }
 
 /// `GET /api/operator/payout-policy`: returns whether and when sellers are paid.
@@ -64,12 +76,15 @@ struct PolicyBody<'a> {
     /// Stops transfers, and the refunds of missed deliveries. A restore sets it.
     #[schema(value_type = Option<bool>)]
     paused: Raw<'a>,
+    /// `false` pays sellers' refunds whatever their balance is, also those that wait. Requires cluster version 9.
+    #[schema(value_type = Option<bool>)]
+    refunds_need_cover: Raw<'a>,
 }
 
 impl Members for PolicyBody<'_> {}
 
 impl PolicyBody<'_> {
-    fn change(&self) -> Result<PayoutPolicyChange, ApiError> {
+    fn command(&self) -> Result<Command, ApiError> {
         let mut errors = FieldErrors::default();
         let ids = |raw| fields::array(raw, OWN_SELLERS_MAX)?.into_iter().map(|id| fields::id(Some(id))).collect();
         let percent = |raw| fields::scalar(raw)?.parse().ok();
@@ -87,7 +102,8 @@ impl PolicyBody<'_> {
             own_sellers: errors.optional(self.own_sellers, ids, "ownSellers", "Use a list of at most 100 ids"),
             paused: self.paused.map(|raw| errors.flag(Some(raw), "paused")),
         };
-        errors.settle(Some(change))
+        let refunds_need_cover = self.refunds_need_cover.map(|raw| errors.flag(Some(raw), "refundsNeedCover"));
+        errors.settle(Some(Command::SetPayoutPolicy { change, tagged: PayoutPolicyFields { refunds_need_cover } }))
     }
 }
 
@@ -106,10 +122,8 @@ pub async fn set_payout_policy(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let change = body.without_read_only::<PolicyBody, PayoutPolicyView>().parse_known::<PolicyBody>()?.change()?;
-    let done =
-        idempotency::once(&app, &caller, &headers, Command::SetPayoutPolicy { change, tagged: Default::default() })
-            .await??;
+    let command = body.without_read_only::<PolicyBody, PayoutPolicyView>().parse_known::<PolicyBody>()?.command()?;
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
     let seen = app.read_own(done.index, read).await?;
     Ok(marked(json(StatusCode::OK, &seen.value, seen.index), done.replayed))
 }

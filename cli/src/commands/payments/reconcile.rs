@@ -1,4 +1,4 @@
-//! `holdfast payments reconcile`: compares the provider's charges with the ledger.
+//! `holdfast payments reconcile`: compares the provider's charges and transfers with the ledger.
 
 use clap::Args;
 use comfy_table::{Table, presets};
@@ -21,7 +21,7 @@ pub struct ReconcileArgs {
     /// Print the report as JSON
     #[arg(long)]
     json: bool,
-    /// Record the refunds and disputes that the ledger has missed, and compare again
+    /// Record the refunds, disputes and transfers that the ledger has missed, and compare again
     #[arg(long)]
     record: bool,
 }
@@ -78,6 +78,9 @@ fn show(report: &Report) {
             "the ledger, in minor units of {currency}: {captured} captured, {kept} kept, {returned} returned, {owed} owed"
         );
     }
+    if let Some(transfers) = report.transfers {
+        say!("{transfers} transfers of the provider");
+    }
     for (what, list) in [("owed", &report.money.owed), ("overpaid", &report.money.overpaid)] {
         for Owed { order, intent_id, amount_minor, currency } in list {
             say!("{what}: {amount_minor} minor units of {currency} for order {order}, charge {intent_id}");
@@ -97,7 +100,7 @@ fn show_differences(report: &Report) {
     table.load_style(presets::UTF8_FULL_CONDENSED).set_header([
         "difference",
         "payment",
-        "charge",
+        "charge or transfer",
         "ledger",
         "provider",
     ]);

@@ -234,6 +234,10 @@ class Api:
                 return dict(account.about)
             case "read_account":
                 return self.connect.read_account(target, query.get("include[0]", []))
+            case "read_transfer":
+                return self.connect.read_transfer(target)
+            case "balance":
+                return self.connect.balance()
             case "list_transfers":
                 return page(self.connect.listed(query), query)
             case "read":
@@ -346,6 +350,12 @@ class Api:
                         connected["status"] = "restricted"
                 case "needs-card-payments":
                     self.connect.needs_card_payments = True
+                case "delete-accounts":
+                    self.connect.accounts.clear()
+                case "currencies":
+                    self.connect.currencies = params["names"].split(",")
+                case "reverse":
+                    self.connect.reverse(params["transfer"], int(params["amount"]))
                 case "transfers":
                     return self.connect.transfers
                 case "thin":
@@ -394,9 +404,11 @@ def route(method: str, words: list[str]) -> tuple[str, str | None]:
             return "create_link", None
         case (_, ["transfers"]):
             return "transfer" if method == "POST" else "list_transfers", None
+        case ("GET", ["transfers", target]):
+            return "read_transfer", target
         case ("GET", ["disputes"]):
             return "list_disputes", None
-        case ("GET", [("events" | "account") as what]):
+        case ("GET", [("events" | "account" | "balance") as what]):
             return what, None
     return "unknown", None
 

@@ -38,6 +38,7 @@ class Connect:
         self.links: dict[str, Thing] = {}
         self.transfers: list[Thing] = []
         self.needs_card_payments = False
+        self.currencies = ["eur", "usd"]
 
     def create_account(self, params: Params, _: bool) -> Thing:
         """https://docs.stripe.com/api/v2/core/accounts/create"""
@@ -66,8 +67,9 @@ class Connect:
         self.accounts[account_id] = {"applied": sorted(wanted), "status": "restricted"}
         return self.read_account(account_id, [])
 
-    def account(self, account_id: str | None) -> Thing:
-        require(account_id in self.accounts, "resource_missing")
+    def account(self, account_id: str | None, missing: str = "not_found") -> Thing:
+        """Below /v1 the code is another: https://docs.stripe.com/error-codes#resource-missing"""
+        require(account_id in self.accounts, missing)
         return self.accounts[account_id or ""]
 
     def read_account(self, account_id: str | None, include: list[str]) -> Thing:
@@ -109,6 +111,8 @@ class Connect:
     def available(self, currency: str) -> int:
         """https://docs.stripe.com/connect/account-balances"""
         platform = self.platform
+        if currency not in self.currencies:
+            return 0
         if platform.balance is not None:
             return platform.balance
 
@@ -120,7 +124,17 @@ class Connect:
         captured = total(platform.intents.values(), "succeeded") * 985 // 1000
         refunded = total(platform.refunds.values(), "succeeded")
         disputed = total(platform.disputes.values(), "lost")
-        return captured - refunded - disputed - total(self.transfers, None)
+        own = [row for row in self.transfers if row["currency"] == currency]
+        sent = sum(row["amount"] - row["amount_reversed"] for row in own)
+        return captured - refunded - disputed - sent
+
+    def balance(self) -> Thing:
+        """It has the currencies that the platform holds: https://docs.stripe.com/api/balance/balance_object"""
+        rows = [
+            {"amount": self.available(name), "currency": name}
+            for name in self.currencies
+        ]
+        return {"object": "balance", "available": rows}
 
     def transfer(self, params: Params, _: bool) -> Thing:
         """https://docs.stripe.com/connect/separate-charges-and-transfers"""
@@ -129,7 +143,8 @@ class Connect:
         amount, currency = int(params["amount"]), params["currency"]
         require(amount and stripe_money.is_whole(amount, currency), "amount_invalid")
         # https://docs.stripe.com/connect/account-capabilities
-        if self.account(params.get("destination"))["status"] != "active":
+        account = self.account(params.get("destination"), "resource_missing")
+        if account["status"] != "active":
             code = "insufficient_capabilities_for_transfer"
             raise Refused(400, "invalid_request_error", code, "Not active.")
         if amount > self.available(currency):
@@ -139,13 +154,30 @@ class Connect:
             "id": self.platform.new_id("tr"),
             "created": int(self.platform.now()),
             "amount": amount,
+            "amount_reversed": 0,
+            "reversals": {"object": "list", "data": [], "has_more": False},
             "currency": currency,
             "destination": params["destination"],
             "transfer_group": params.get("transfer_group"),
             "metadata": metadata(params),
         }
         self.transfers.append(made)
+        self.platform.tell("transfer.created", made)
         return made
+
+    def read_transfer(self, transfer_id: str | None) -> Thing:
+        found = [row for row in self.transfers if row["id"] == transfer_id]
+        require(found, "resource_missing")
+        return found[0]
+
+    def reverse(self, transfer_id: str, amount: int) -> None:
+        """At most what is left of the transfer: https://docs.stripe.com/api/transfer_reversals/create"""
+        row = self.read_transfer(transfer_id)
+        require(0 < amount <= row["amount"] - row["amount_reversed"], "amount_invalid")
+        row["amount_reversed"] += amount
+        reversal = {"amount": amount, "created": int(self.platform.now())}
+        row["reversals"]["data"].insert(0, reversal)
+        self.platform.tell("transfer.reversed", row)
 
     def listed(self, query: dict[str, list[str]]) -> list[Thing]:
         """There is no search by metadata: https://docs.stripe.com/api/transfers/list"""

@@ -56,6 +56,10 @@ pub struct Deployment {
     #[serde(default)]
     #[schema(required = true)]
     pub has_payout_work: bool,
+    /// Whether the shop has used payouts, so that its transfers are compared.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub has_payouts: bool,
 }
 
 /// What the payments service records.

@@ -1,6 +1,6 @@
 //! The ledger's work on sellers' accounts and transfers, and the service's reports about it.
 
-use holdfast_ledger::command::PayoutReport;
+use holdfast_ledger::command::{PayoutReport, ReportedTransfer};
 use holdfast_ledger::entities::ConnectedAccount;
 use holdfast_ledger::id::{PayoutId, RequestId, UserId};
 use holdfast_ledger::money::Currency;
@@ -61,6 +61,36 @@ pub struct OpenRequest {
     pub account: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
+    /// Whether it must not be sent any more, because it is no longer due.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub is_stale: bool,
+}
+
+/// A part of the provider's list of transfers.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct TransferComparison {
+    pub provider: ProviderKind,
+    /// At most 25.
+    #[schema(value_type = Vec<Object>)]
+    pub transfers: Vec<ReportedTransfer>,
+    /// Whether the differences are booked.
+    pub record: bool,
+}
+
+/// What the books lack of a transfer.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TransferDifference {
+    /// The provider's id.
+    pub id: String,
+    #[schema(value_type = EntityId)]
+    pub seller: UserId,
+    #[schema(value_type = CurrencyCode)]
+    pub currency: Currency,
+    /// Its whole amount, or 0.
+    pub transfer_minor: u64,
+    pub reversed_minor: u64,
 }
 
 #[derive(Serialize, Deserialize, ToSchema)]

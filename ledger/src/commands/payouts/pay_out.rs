@@ -1,7 +1,8 @@
 //! `RecordPayout` and `RequestPayout`: pay a seller by hand, or through the provider. By an operator.
 //!
-//! A payout is at most what is due, and none begins while a transfer is in progress. Only during a pause can one by
-//! hand exceed what is due, so that the operator can repeat those that a restore has lost.
+//! A payout is at most what is due, and none begins while a transfer is in progress. Only during the pause after a
+//! restore can one by hand exceed what is due, so that the operator can repeat the lost ones. Below version 9 of the
+//! cluster, it can during any pause.
 //!
 //! Stories: "a debt is settled by the next sale", "a transfer is made once".
 
@@ -11,6 +12,7 @@ use crate::money::Currency;
 use crate::outcome::PayoutRefusal;
 use crate::storage::store::Write;
 use crate::validate::required_line;
+use crate::version::Feature;
 
 pub(crate) fn by_hand<S: Write>(
     entry: &mut Entry<S>,
@@ -23,7 +25,9 @@ pub(crate) fn by_hand<S: Write>(
     if entry.state.has_payout(key, &reference)? {
         return Err(PayoutRefusal::Exists.into());
     }
-    if amount_minor > entry.payable_minor(key)? && !entry.state.payout_control()?.policy.paused {
+    let control = entry.state.payout_control()?;
+    let may_exceed = control.policy.paused && (control.lost_since_ms.is_some() || !entry.has(Feature::GuardedBalances));
+    if amount_minor > entry.payable_minor(key)? && !may_exceed {
         return Err(PayoutRefusal::ExceedsDue.into());
     }
     let payout = PayoutId(entry.mint());

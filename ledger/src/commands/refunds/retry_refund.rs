@@ -1,7 +1,7 @@
 //! `RetryRefund`: owes a failed refund again. By an operator or the cluster. Since version 6 of the cluster.
 //!
-//! It keeps its id, and gets a new idempotency key. A refund that waits for a dispute is requested at once. Any
-//! other stays as it is.
+//! It keeps its id, and gets a new idempotency key. A refund that waits for a dispute or for its seller's balance is
+//! requested at once. Any other stays as it is.
 //!
 //! Story: "a failed refund keeps its money reserved".
 

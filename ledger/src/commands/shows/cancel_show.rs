@@ -35,6 +35,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, m
         show.status = ShowStatus::Cancelled;
         (show.reminder_ms, show.suspended) = (None, false);
     })?;
+    entry.note_cancellation(id)?;
     let job = JobId(entry.mint());
     entry.begin_job(id, job, JobKind::Cancellation, message)?;
     Ok(Reply::ShowJob { show: id, job, version })

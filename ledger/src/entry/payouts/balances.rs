@@ -3,8 +3,8 @@
 use super::IndexRows;
 use crate::card_amounts;
 use crate::entities::{
-    ACCOUNT_RESTRICTED, Balance, BalanceKey, BalanceTotals, PayoutRequest, StatementKind, StatementRow,
-    StatementSource, User,
+    ACCOUNT_RESTRICTED, Balance, BalanceKey, BalanceTotals, CURRENCY_NOT_SETTLED, PayoutRequest, Personal,
+    StatementKind, StatementRow, StatementSource, User,
 };
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::event::News;
@@ -16,13 +16,16 @@ use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn index_rows(key: BalanceKey, balance: &Balance) -> IndexRows {
-    let needs_operator = balance.failure.as_ref().is_some_and(|failure| failure != ACCOUNT_RESTRICTED);
+    let failure = balance.failure.as_deref();
+    let needs_operator = failure.is_some_and(|failure| ![ACCOUNT_RESTRICTED, CURRENCY_NOT_SETTLED].contains(&failure));
     let tables = [
         (balance.due_minor > 0).then_some(Table::BalancesDue),
         balance.request.is_some().then_some(Table::PayoutsOpen),
         needs_operator.then_some(Table::PayoutsFailed),
+        balance.tagged.uncovered_minor.map(|_| Table::BalancesUncovered),
     ];
     tables.into_iter().flatten().map(|table| (table, key.bytes().to_vec())).collect()
 }
@@ -70,6 +73,10 @@ impl<S: Write> Entry<'_, S> {
         totals.count(&balance, 1);
         self.state.put(Table::BalanceTotals, &key.of_totals(), &totals)?;
         self.reindex_payouts(&index_rows(key, &was), &index_rows(key, &balance))?;
+        if was != balance && was.tagged.uncovered_minor.or(balance.tagged.uncovered_minor).is_some() {
+            self.state.set_mark(Table::BalancesToCover, &key.bytes(), true)?;
+            self.state.fronts.payout_ms = Some(0);
+        }
         self.state.put(Table::Balances, &key.bytes(), &balance)
     }
 
@@ -85,8 +92,41 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         let row = StatementRow { kind, amount_minor, currency: key.currency, at_ms: self.now_ms(), source };
-        let key = [&keys::payee(key.provider, key.seller)[..], self.mint().as_bytes()].concat();
-        self.state.insert(Table::Statements, &key, &row)
+        let row_key = [&keys::payee(key.provider, key.seller)[..], self.mint().as_bytes()].concat();
+        if kind == StatementKind::Fee && self.state.counts_fee(&row_key)? {
+            self.count_fee(key, amount_minor)?;
+        }
+        self.state.insert(Table::Statements, &row_key, &row)
+    }
+
+    /// Adds a fee to the operator's sum. `amount_minor` has the sign of the seller's statement.
+    pub(super) fn count_fee(&mut self, key: BalanceKey, amount_minor: i64) -> Result<(), StoreError> {
+        let sum_minor: i64 = self.state.row(Table::FeeTotals, &key.of_totals())?.unwrap_or(0);
+        self.state.put(Table::FeeTotals, &key.of_totals(), &(sum_minor - amount_minor))
+    }
+
+    /// Returns the seller's address for the books. After an erasure, it is that of their last payout.
+    fn payee(&self, key: BalanceKey) -> Result<Option<String>, StoreError> {
+        if !self.has(Feature::GuardedBalances) {
+            return Ok(None);
+        }
+        match self.state.row::<Personal>(Table::Personal, key.seller.as_bytes())? {
+            Some(personal) => Ok(Some(personal.email)),
+            None => Ok(self.state.balance(key)?.tagged.payee),
+        }
+    }
+
+    /// Returns the source of the row for a payout, or without one for a reversal.
+    pub(super) fn movement(
+        &self,
+        key: BalanceKey,
+        payout: Option<PayoutId>,
+        reference: &str,
+    ) -> Result<StatementSource, StoreError> {
+        Ok(match payout {
+            Some(payout) if !self.has(Feature::GuardedBalances) => StatementSource::Payout(payout, reference.into()),
+            _ => StatementSource::Movement { payout, reference: reference.into(), payee: self.payee(key)? },
+        })
     }
 
     /// Returns what may be paid out of a balance now.
@@ -127,13 +167,10 @@ impl<S: Write> Entry<'_, S> {
         }
         let paid_minor = amount_minor as i64;
         self.state.mark(Table::PayoutReferences, &reference_key(key, reference))?;
-        self.add_statement_row(
-            key,
-            StatementKind::Payout,
-            -paid_minor,
-            StatementSource::Payout(payout, reference.into()),
-        )?;
+        let (source, payee) = (self.movement(key, Some(payout), reference)?, self.payee(key)?);
+        self.add_statement_row(key, StatementKind::Payout, -paid_minor, source)?;
         self.change_balance(key, |balance| {
+            balance.tagged.payee = payee;
             balance.due_minor -= paid_minor;
             balance.paid_out_minor += paid_minor;
             balance.request.take_if(|request| request.id == payout);

@@ -1,13 +1,16 @@
 //! Sellers' balances, their payouts, and the tickets that they send. Since version 8 of the cluster.
 //!
-//! No rule about refunds knows of balances. Whatever changes a sold order only touches it, and after the command
-//! `earnings.rs` derives the sellers' money from the order's bookings and claims.
+//! Whatever changes a sold order only touches it, and after the command `earnings.rs` derives the sellers' money from
+//! the order's bookings and claims. The only rule about refunds that reads a balance is in `cover.rs`.
 
 pub(crate) mod accounts;
 pub(crate) mod balances;
+mod cover;
 pub(crate) mod deliveries;
 pub(crate) mod earnings;
+mod migration;
 mod schedule;
+pub(crate) mod transfers;
 
 use std::collections::BTreeSet;
 

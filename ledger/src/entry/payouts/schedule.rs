@@ -12,11 +12,15 @@ use crate::storage::keys;
 use crate::storage::rows::corrupt;
 use crate::storage::store::{Order as Direction, Read, StoreError, Write, prefix_end};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// The time of day of the run, in UTC.
 const RUN_AT_MS: u64 = 6 * 3_600_000;
 /// The most orders or balances of each kind in one entry. Each costs about as much as a purchase.
 const ROWS_PER_ENTRY_MAX: usize = 32;
+/// The most balances of the daily run in one entry, since version 9 of the cluster. Each of a purchase's writes waits
+/// for such an entry.
+const RUN_ROWS_PER_ENTRY_MAX: usize = 8;
 
 fn run_after(now_ms: u64) -> u64 {
     (now_ms + DAY_MS - RUN_AT_MS) / DAY_MS * DAY_MS + RUN_AT_MS
@@ -104,6 +108,7 @@ impl<S: Write> Entry<'_, S> {
         }
         let is_current = !self.state.balances_lag()? && self.state.orders_due(Table::EarningsByTime, 1)?.is_empty();
         if is_current && control.may_transfer() && self.now_ms() >= control.run_ms {
+            let max = if self.has(Feature::GuardedBalances) { max.min(RUN_ROWS_PER_ENTRY_MAX) } else { max };
             self.continue_run(&control.run_cursor, max)?;
         }
         self.state.read_payout_front()

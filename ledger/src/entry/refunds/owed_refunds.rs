@@ -161,7 +161,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(None);
         }
         let mut refunding = self.open_refunds(order, row)?;
-        let Some(id) = self.add_refund(&mut refunding, amounts, reason) else { return Ok(None) };
+        let Some(id) = self.add_refund(&mut refunding, amounts, reason)? else { return Ok(None) };
         self.save_refunds(refunding)?;
         Ok(Some(id))
     }
@@ -179,7 +179,7 @@ impl<S: Write> Entry<'_, S> {
             refund.retry();
         }
         let amounts: Vec<_> = tickets.iter().map(|ticket| (*ticket, u64::MAX)).collect();
-        let last = self.add_refund(&mut refunding, &amounts, reason).or(failed.last().copied());
+        let last = self.add_refund(&mut refunding, &amounts, reason)?.or(failed.last().copied());
         if last.is_some() {
             self.save_refunds(refunding)?;
         }
@@ -191,9 +191,9 @@ impl<S: Write> Entry<'_, S> {
         to: &mut Refunding,
         amounts: &[(TicketId, u64)],
         reason: RefundReason,
-    ) -> Option<RefundId> {
+    ) -> Result<Option<RefundId>, StoreError> {
         if to.is_refunded_whole() || to.is_charged_back() {
-            return None;
+            return Ok(None);
         }
         let book = &to.book;
         let is_resold =
@@ -206,9 +206,13 @@ impl<S: Write> Entry<'_, S> {
             ((amount_minor > 0 || takes) && !repeats).then_some((*ticket, amount_minor))
         };
         let amounts: Vec<_> = amounts.iter().filter_map(capped).collect();
-        let id = (!amounts.is_empty()).then(|| RefundId(self.mint()))?;
-        to.book.add(id, reason, &amounts);
-        Some(id)
+        if amounts.is_empty() {
+            return Ok(None);
+        }
+        let id = RefundId(self.mint());
+        let claim = to.book.add(id, reason, &amounts);
+        self.hold_if_uncovered((to.id, &to.order), claim)?;
+        Ok(Some(id))
     }
 
     /// Reserves money that came back to the seller for the payer, as a failed refund that an operator can retry.

@@ -32,8 +32,9 @@ pub(crate) fn queue_key(lane: u8, order: OrderId) -> Vec<u8> {
 /// Returns the lane in which an order waits, or `None` if it has no refund that could be requested now.
 pub(crate) fn lane(book: &RefundBook, is_captured: bool) -> Option<u8> {
     let lane = |reason| if reason == RefundReason::Cancellation { CANCELLATIONS } else { SINGLE };
-    let first = book.with_status(RefundStatus::Owed).map(|(_, refund)| lane(refund.reason)).min();
-    let is_held = book.with_status(RefundStatus::Owed).any(|(_, refund)| refund.tagged.hold.is_some());
+    let owed = || book.with_status(RefundStatus::Owed).map(|(_, refund)| refund).filter(|it| !it.is_uncovered());
+    let first = owed().map(|refund| lane(refund.reason)).min();
+    let is_held = owed().any(|refund| refund.tagged.hold.is_some());
     first.filter(|_| is_captured && !is_held && book.current().is_none())
 }
 
@@ -147,7 +148,7 @@ impl<S: Write> Entry<'_, S> {
         for id in self.state.ids_under(Table::RefundQueue, &[], room as usize)?.into_iter().map(OrderId) {
             let mut refunding = self.open_refunds(id, self.order_required(id)?)?;
             let mut refunds = refunding.book.refunds.iter_mut().map(|(_, refund)| refund);
-            let owed = refunds.find(|refund| refund.status == RefundStatus::Owed);
+            let owed = refunds.find(|refund| refund.status == RefundStatus::Owed && !refund.is_uncovered());
             owed.expect("a queued order has an owed refund").status = RefundStatus::Requested;
             self.save_refunds(refunding)?;
         }

@@ -3,8 +3,8 @@
 
 use super::owed_refunds::Refunding;
 use crate::entities::{
-    OrderRefund, OrderRefunds, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundCause, RefundReason,
-    RefundStatus,
+    OrderRefund, OrderRefunds, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundCause, RefundHold,
+    RefundReason, RefundStatus,
 };
 use crate::entry::Entry;
 use crate::entry::bookings::Posting;
@@ -50,6 +50,9 @@ impl<S: Write> Entry<'_, S> {
         self.touch(refunding.id);
         refunding.balance(&mut || RefundId(self.mint()));
         refunding.book.complete_empty();
+        for (_, claim) in refunding.book.refunds.iter_mut().filter(|(_, it)| it.status != RefundStatus::Owed) {
+            claim.tagged.hold.take_if(|hold| *hold == RefundHold::Cover);
+        }
         self.route_to_box_office(refunding.id, &refunding.order, &mut refunding.book)?;
         if refunding.has_records {
             let account = refunding.book.account(refunding.order.total_minor());

@@ -75,7 +75,10 @@ impl Charge {
     }
 
     fn at(version: Version, prices: &[u64]) -> Charge {
-        let mut ledger = Ledger::at(version);
+        Charge::in_ledger(Ledger::at(version), prices)
+    }
+
+    pub fn in_ledger(mut ledger: Ledger, prices: &[u64]) -> Charge {
         let (bought, backup) = (ledger.buy(prices), ledger.state.store().clone());
         Charge {
             ledger,

@@ -1,8 +1,9 @@
-//! The journal of one charge, against a model of the provider. The full scan checks every step.
+//! The journal of one charge and the payouts of its sellers, against a model of the provider. The full scan checks every step.
 
 mod charge;
 mod histories;
 mod lost;
+mod payouts;
 
 use holdfast_ledger::entities::Dispute;
 use proptest::collection::vec;
@@ -35,6 +36,15 @@ proptest! {
         let mut charge = Charge::new(&[50, 25, 3]);
         charge.run(&steps).settle();
         prop_assert_eq!(charge.booked_by_id(), charge.moved_by_id());
+    }
+
+    #[test]
+    fn the_providers_money_is_the_sellers_balances_and_the_operators_share(steps in vec(payouts::step(step()), 1..50)) {
+        let mut shop = payouts::Shop::new();
+        steps.into_iter().for_each(|step| shop.take(step));
+        shop.settle();
+        prop_assert_eq!(shop.paid_out_minor(), shop.transferred_minor());
+        prop_assert_eq!(shop.held_minor(), shop.balances_minor() + shop.operators_share_minor());
     }
 
     #[test]

@@ -2,22 +2,27 @@
 //!
 //! | line | meaning |
 //! |---|---|
-//! | `payouts [on=true] [fee=10] [days=7] [own=ann] [paused=true]` | changes the policy |
+//! | `payouts [on=true] [fee=10] [days=7] [own=ann] [paused=true] [cover=false]` | changes the policy |
 //! | `pay_out ann 500 "Bank 1"`, `transfer ann`, `adjust ann "-500" "Reason"` | an operator's payouts and adjustment |
 //! | `ann: connect DE`, `payments: connected ann acct_1 [ready=false]` | a seller's account |
 //! | `payments: transferred ann tr_1 500`, `payments: rejected ann CODE [final=false]` | the result of a request |
+//! | `payments: lists tr_1 acct_1 500 [reversed=200] [of=ann] [earlier=true]` | a transfer in the provider's list: of Ann's request, or with its reversal from before version 9 |
+//! | `approve_refunds ann` | an operator's approval of the refunds that wait for cover |
 //! | `payments: compared` | the end of a comparison after a restore |
 //! | `ann: sell_issued "Cup" [starts=…]`, `ann: own_code t1` | a ticket for 20.00 that Ann sends, and no longer does |
 //! | `ann: sent o1`, `ann: refund_sale o1` | what Ann does after its sale |
 //! | `balance ann`, `statement ann` | prints them |
 
-use holdfast_ledger::command::{AccountReport, Command, NewTicket, PayoutPolicyChange, PayoutReport, RefundPart};
+use holdfast_ledger::command::{
+    AccountReport, Command, NewTicket, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, RefundPart,
+    ReportedTransfer,
+};
 use holdfast_ledger::entities::{ConnectedAccount, ProviderTransfer, TicketFields};
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
-use holdfast_ledger::query::{BalanceFilter, SellerBalance};
+use holdfast_ledger::query::{BalanceFilter, SellerBalance, StatementFilter};
 use holdfast_ledger::storage::store::Write;
 
 use super::arguments::{Arguments, details, subject, timing};
@@ -34,6 +39,8 @@ pub const COMMANDS: &[&str] = &[
     "transferred",
     "rejected",
     "compared",
+    "lists",
+    "approve_refunds",
     "sell_issued",
     "own_code",
     "sent",
@@ -60,8 +67,12 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 own_sellers: own.map(|id| [UserId(id)].into()),
                 paused: flag(arguments, "paused"),
             };
-            Command::SetPayoutPolicy { change, tagged }
+            Command::SetPayoutPolicy {
+                change,
+                tagged: PayoutPolicyFields { refunds_need_cover: flag(arguments, "cover") },
+            }
         }
+        "approve_refunds" => Command::ApproveRefunds { seller: UserId(subject(arguments, story)?), tagged },
         "pay_out" => {
             let (seller, amount_minor) = (UserId(subject(arguments, story)?), text(arguments)?.parse()?);
             Command::RecordPayout { seller, currency, amount_minor, reference: text(arguments)?, tagged }
@@ -106,6 +117,17 @@ fn report<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> 
             paused: state.payout_control()?.policy.paused,
         });
     }
+    if name == "lists" {
+        let (id, account, amount_minor) = (text(arguments)?, text(arguments)?, text(arguments)?.parse()?);
+        let reversed_minor = arguments.take_key("reversed").map_or(Ok(0), str::parse)?;
+        let seller = arguments.take_key("of").map(|name| story.names.id(name)).transpose()?;
+        let created_s = if flag(arguments, "earlier") == Some(true) { 0 } else { state.meta().now_ms / 1_000 };
+        let (request, reversals) =
+            (seller.map(|id| (UserId(id), Default::default())), vec![(created_s, reversed_minor)]);
+        let transfer =
+            ReportedTransfer { id, account, currency, amount_minor, created_s, reversed_minor, reversals, request };
+        return Ok(PayoutReport::Listed(vec![transfer]));
+    }
     let (seller, id) = (UserId(subject(arguments, story)?), text(arguments)?);
     let balance = query::balances(state, BalanceFilter::Seller(seller), None, 1)?.rows.pop();
     let payout = balance.and_then(|it| it.balance.request).map(|request| request.id).unwrap_or_default();
@@ -144,6 +166,7 @@ impl<S: Write> Story<S> {
             optional("next due", next_due_ms.map(time)),
             optional("requested", balance.request.map(|it| it.amount_minor)),
             optional("failure", balance.failure),
+            optional("refunds waiting", balance.tagged.uncovered_minor),
         ];
         Ok(format!(
             "pending {}, due {}, paid out {}{}",
@@ -155,11 +178,12 @@ impl<S: Write> Story<S> {
     }
 
     pub(super) fn printed_statement(&self, arguments: &mut Arguments) -> Fallible<String> {
-        let rows = query::statement(self.state(), UserId(subject(arguments, self)?), None, PAGE_ROWS_MAX)?.rows;
+        let own = StatementFilter { seller: Some(UserId(subject(arguments, self)?)), ..Default::default() };
+        let rows = query::statement(self.state(), own, None, PAGE_ROWS_MAX)?.rows;
         Ok(rows
             .iter()
             .rev()
-            .map(|row| format!("{} {}", words(row.kind), row.amount_minor))
+            .map(|line| format!("{} {}", words(line.row.kind), line.row.amount_minor))
             .collect::<Vec<_>>()
             .join(", "))
     }

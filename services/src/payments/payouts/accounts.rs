@@ -44,7 +44,11 @@ async fn account(round: &Round<'_>, work: &Work, task: &AccountTask) -> Result<C
     if let Some(known) =
         task.account.clone().filter(|it| task.country.as_ref().is_none_or(|wanted| *wanted == it.country))
     {
-        return Ok(ConnectedAccount { is_ready: round.provider.is_ready(&known.id).await?, ..known });
+        let is_ready = round.provider.is_ready(&known.id).await?;
+        // A deleted account is replaced as soon as its seller wants a link.
+        if is_ready.is_some() || task.country.is_none() {
+            return Ok(ConnectedAccount { is_ready: is_ready == Some(true), ..known });
+        }
     }
     let (key, country) =
         (format!("account:{}:{}", round.ledger_name(), task.task), task.country.clone().unwrap_or_default());

@@ -2,8 +2,9 @@
 //! does not wait for the daily run.
 
 mod accounts;
+pub(super) mod comparison;
 mod transfers;
-mod work;
+pub(super) mod work;
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -62,16 +63,11 @@ impl Payouts<'_> {
     async fn next_round(&self) -> Round<'_> {
         loop {
             self.gate.payouts_wanted.notified().await;
-            if let Some(provider) = self.provider.payouts()
-                && self.partition.owns(Default::default())
+            if self.partition.owns(Default::default())
                 && let Ok(Some(deployment)) = self.gate.deployment(None, false).await
+                && let Some(round) = Round::new(self.api, self.provider, &deployment)
             {
-                return Round {
-                    api: self.api,
-                    provider,
-                    kind: self.provider.kind(),
-                    ledger_names: deployment.payment_keys.clone(),
-                };
+                return round;
             }
         }
     }

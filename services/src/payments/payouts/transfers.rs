@@ -1,7 +1,9 @@
 //! Makes each requested transfer once, and finds those that a restore has lost.
 //!
 //! - A request has one idempotency key, so attempts that overlap make one transfer.
-//! - Keys expire, so every attempt first looks for the transfer. No instance knows whether it is the first to try.
+//! - Keys expire, so every attempt first compares the account's transfers. No instance knows whether it is the first to
+//!   try, or what was sent in the provider's dashboard.
+//! - A request that is no longer due after that comparison is closed, and not sent.
 //! - A request from before a restore is never sent. The lost history may have closed it, and paid under another id.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,18 +13,20 @@ use futures_util::future::join_all;
 use holdfast_events::backoff::Backoff;
 use holdfast_events::wire::payments::payouts::{OpenRequest, Work};
 use holdfast_ledger::command::PayoutReport;
+use holdfast_ledger::entities::CURRENCY_NOT_SETTLED;
 use holdfast_ledger::id::PayoutId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tokio::time::Instant;
 use tracing::warn;
 
+use super::comparison::{CompareError, Purpose, RESTORE_MARGIN_S, compare};
 use super::work::{Round, reason};
-use crate::payments::payout_provider::{ListedTransfer, NewTransfer, TransferFilter};
+use crate::payments::payout_provider::{NewTransfer, TransferFilter};
 use crate::payments::provider::ProviderError;
 use crate::payments::step_error::StepError;
 
-/// A comparison begins this long before the restored entry, for clocks that differ.
-const COMPARE_MARGIN_S: u64 = 86_400;
+/// The provider's code for a transfer beyond the shop's balance in its currency.
+const BALANCE_TOO_LOW: &str = "balance_insufficient";
 /// The wait before the first retry. It doubles with each further one.
 const BACKOFF_MIN: Duration = Duration::from_secs(2);
 
@@ -39,11 +43,11 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
             return Ok(());
         }
         if let Some(since_s) = work.compare_since {
-            return compare(round, &work, since_s).await;
+            return compare_restored(round, &work, since_s).await;
         }
         open.extend(work.transfers.iter().map(|request| request.payout));
         let is_due = |it: &&OpenRequest| retries.get(&it.payout).is_none_or(|(_, end)| Instant::now() >= *end);
-        let may_end = |it: &&OpenRequest| work.may_transfer || is_restored(&work, it.payout);
+        let may_end = |it: &&OpenRequest| work.may_transfer || is_void(&work, it);
         let due: Vec<&OpenRequest> = work.transfers.iter().filter(is_due).filter(may_end).collect();
         let attempts: Vec<_> = due.iter().map(|request| attempt(round, &work, request)).collect();
         for (result, request) in join_all(attempts).await.into_iter().zip(due) {
@@ -60,38 +64,59 @@ pub(super) async fn run(round: &Round<'_>, retries: &mut Retries, backoff_max: D
     }
 }
 
-fn is_restored(work: &Work, payout: PayoutId) -> bool {
-    payout.0.lineage() != work.lineage
+/// Returns whether a request must never be sent.
+fn is_void(work: &Work, request: &OpenRequest) -> bool {
+    request.is_stale || request.payout.0.lineage() != work.lineage
 }
 
 async fn attempt(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<(), StepError> {
     let new = NewTransfer::from(request);
-    match settle(round, work, &new).await {
-        Ok(report) => Ok(round.report(work, report).await?),
-        Err(error) => {
-            if request.failure != Some(reason(&error)) {
-                round.report(work, no_transfer(&new, Some(&error), false)).await?;
-            }
+    match settle(round, work, request).await {
+        Ok(Some(report)) => Ok(round.report(work, report).await?),
+        Ok(None) => Ok(()),
+        Err(CompareError::Provider(error)) if request.failure != Some(reason(&error)) => {
+            round.report(work, no_transfer(&new, Some(&error), false)).await?;
             Err(error.into())
         }
+        Err(error) => Err(error.into()),
     }
 }
 
-/// Returns the report that closes a request. After an error, nobody knows whether it has a transfer.
-async fn settle(round: &Round<'_>, work: &Work, new: &NewTransfer) -> Result<PayoutReport, ProviderError> {
-    let is_its = |listed: &ListedTransfer| listed.origin.as_ref().is_some_and(|(_, request)| request == new);
-    let found = round.provider.transfers(TransferFilter::Payout(new.payout), None).await?.into_iter().find(is_its);
-    if let Some(found) = found.filter(|_| !at_work(Bug::PayoutRetryPaysAgain)) {
-        return Ok(PayoutReport::Transfer(new.made(found.id)));
+/// Returns the report that closes a request, or `None` if it is closed or has to wait. After an error, nobody knows
+/// whether it has a transfer.
+async fn settle(round: &Round<'_>, work: &Work, request: &OpenRequest) -> Result<Option<PayoutReport>, CompareError> {
+    let new = NewTransfer::from(request);
+    if !at_work(Bug::PayoutRetryPaysAgain) && compare(round, Purpose::Attempt(&new)).await?.has_request {
+        return Ok(None);
     }
-    if is_restored(work, new.payout) {
-        return Ok(no_transfer(new, None, true));
+    // The comparison takes time, and may have changed what is due.
+    let fresh = if round.compares_transfers { Some(round.read_of(new.seller).await?) } else { None };
+    let work = fresh.as_ref().unwrap_or(work);
+    let Some(request) = work.transfers.iter().find(|open| open.payout == new.payout) else { return Ok(None) };
+    if is_void(work, request) {
+        return Ok(Some(no_transfer(&new, None, true)));
     }
-    match round.provider.transfer(&format!("payout:{}:{}", new.account, new.payout), round.ledger_name(), new).await {
-        Ok(id) => Ok(PayoutReport::Transfer(new.made(id))),
-        Err(error @ ProviderError::Refused(_)) => Ok(no_transfer(new, Some(&error), true)),
-        Err(error) => Err(error),
+    if !work.may_transfer {
+        return Ok(None);
     }
+    let key = format!("payout:{}:{}", new.account, new.payout);
+    match round.provider.transfer(&key, round.ledger_name(), &new).await {
+        Ok(id) => Ok(Some(PayoutReport::Transfer(new.made(id)))),
+        Err(ProviderError::Refused(code)) => {
+            let rejection = ProviderError::Refused(explained(round, &new, code).await);
+            Ok(Some(no_transfer(&new, Some(&rejection), true)))
+        }
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// Tells a balance that is too low from a currency in which the shop has none. A key need not have the right for that.
+async fn explained(round: &Round<'_>, new: &NewTransfer, code: String) -> String {
+    let may_be_currency = round.compares_transfers && code.starts_with(BALANCE_TOO_LOW);
+    if may_be_currency && round.provider.settles_in(new.currency).await == Ok(false) {
+        return CURRENCY_NOT_SETTLED.into();
+    }
+    code
 }
 
 fn no_transfer(new: &NewTransfer, error: Option<&ProviderError>, is_final: bool) -> PayoutReport {
@@ -104,22 +129,9 @@ fn no_transfer(new: &NewTransfer, error: Option<&ProviderError>, is_final: bool)
     }
 }
 
-/// Reports all of this ledger's transfers since the restored entry. The ledger ignores those that it has.
-async fn compare(round: &Round<'_>, work: &Work, since_s: u64) -> Result<(), StepError> {
-    let filter = TransferFilter::Since(since_s.min(round.api.now_s()).saturating_sub(COMPARE_MARGIN_S));
-    let mut after: Option<String> = None;
-    loop {
-        let page = round.provider.transfers(filter, after.as_deref()).await?;
-        let Some(last) = page.last() else {
-            return Ok(round
-                .report(work, PayoutReport::Compared { lineage: work.lineage, paused: work.paused })
-                .await?);
-        };
-        after = Some(last.id.clone());
-        for ListedTransfer { id, origin } in page {
-            if let Some((_, request)) = origin.filter(|(ledger, _)| round.ledger_names.contains(ledger)) {
-                round.report(work, PayoutReport::Transfer(request.made(id))).await?;
-            }
-        }
-    }
+/// Books what a restore has lost. That can be the reversal of a transfer of any age.
+async fn compare_restored(round: &Round<'_>, work: &Work, since_s: u64) -> Result<(), StepError> {
+    let since_s = since_s.min(round.api.now_s()).saturating_sub(RESTORE_MARGIN_S);
+    compare(round, Purpose::Record(TransferFilter::Since(if round.compares_transfers { 0 } else { since_s }))).await?;
+    Ok(round.report(work, PayoutReport::Compared { lineage: work.lineage, paused: work.paused }).await?)
 }

@@ -1,25 +1,46 @@
 //! The ledger's work on payouts, and the way back for its results.
 
+use holdfast_events::wire::payments::deployment::Deployment;
 use holdfast_events::wire::payments::payouts::{PayoutRecord, Work};
 use holdfast_ledger::command::PayoutReport;
+use holdfast_ledger::id::UserId;
 use serde_json::Value;
 
 use crate::client::{RequestError, Signed};
 use crate::payments::payout_provider::PayoutProvider;
-use crate::payments::provider::{ProviderError, ProviderKind, cut};
+use crate::payments::provider::{PaymentProvider, ProviderError, ProviderKind, cut};
+use crate::versions::Versioned;
 
 const PATH: &str = "/api/services/payouts";
 
 /// What one round of work needs.
-pub(super) struct Round<'a> {
+pub struct Round<'a> {
     pub api: &'a Signed,
     pub provider: &'a dyn PayoutProvider,
     pub kind: ProviderKind,
     /// The names under which this ledger's transfers are made. New ones get the first, as charges do.
     pub ledger_names: Vec<String>,
+    /// Whether the cluster is at version 9, so that it books all transfers and their reversals.
+    pub compares_transfers: bool,
 }
 
-impl Round<'_> {
+impl<'a> Round<'a> {
+    /// Returns `None` for a provider that makes no transfers.
+    pub fn new(api: &'a Signed, provider: &'a dyn PaymentProvider, deployment: &Deployment) -> Option<Round<'a>> {
+        Some(Round {
+            api,
+            provider: provider.payouts()?,
+            kind: provider.kind(),
+            ledger_names: deployment.payment_keys.clone(),
+            compares_transfers: deployment.compares_transfers(),
+        })
+    }
+
+    /// Reads the work with the requests for one seller. Since version 9 of the cluster.
+    pub async fn read_of(&self, seller: UserId) -> Result<Work, RequestError> {
+        self.api.get(&format!("{PATH}?seller={seller}")).await
+    }
+
     pub fn ledger_name(&self) -> &str {
         self.ledger_names.first().map_or(self.api.key_id(), String::as_str)
     }
@@ -29,7 +50,11 @@ impl Round<'_> {
     }
 
     pub async fn report(&self, work: &Work, report: PayoutReport) -> Result<(), RequestError> {
-        let record = PayoutRecord { provider: work.provider, report: Box::new(report) };
+        self.report_for(work.provider, report).await
+    }
+
+    pub async fn report_for(&self, provider: ProviderKind, report: PayoutReport) -> Result<(), RequestError> {
+        let record = PayoutRecord { provider, report: Box::new(report) };
         self.api.post::<Value>(PATH, &record).await.map(drop)
     }
 }

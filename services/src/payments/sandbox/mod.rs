@@ -7,7 +7,7 @@
 //! [`sandbox_server`](super::sandbox_server).
 
 mod charge_line;
-mod payouts;
+pub mod payouts;
 
 pub use charge_line::ChargeLine;
 pub(super) use charge_line::INTENT_PREFIX;
@@ -41,7 +41,7 @@ pub struct Sandbox {
     book: Mutex<BTreeMap<String, ChargeLine>>,
     /// Where buyers reach the shop, and the sandbox's 3-D Secure page.
     site: Option<String>,
-    pub(super) payouts: payouts::SandboxPayouts,
+    pub payouts: payouts::SandboxPayouts,
 }
 
 impl Sandbox {

@@ -8,15 +8,22 @@ use futures_util::future::BoxFuture;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::{CHARGES_MAX, PAGE, ready};
-use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter};
+use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter, TransferPage};
 use crate::payments::provider::ProviderError;
 
 /// The newest transfers, by their ids.
 #[derive(Default)]
-pub struct SandboxPayouts(Mutex<BTreeMap<String, (String, NewTransfer)>>);
+pub struct SandboxPayouts(Mutex<BTreeMap<String, ListedTransfer>>);
 
 impl SandboxPayouts {
-    fn made(&self) -> MutexGuard<'_, BTreeMap<String, (String, NewTransfer)>> {
+    /// Takes a part of a transfer back, as an operator can in a provider's dashboard.
+    pub fn reverse(&self, id: &str, amount_minor: u64) {
+        if let Some(ListedTransfer { transfer, .. }) = self.made().get_mut(id) {
+            transfer.reversed_minor = transfer.amount_minor.min(transfer.reversed_minor.saturating_add(amount_minor));
+        }
+    }
+
+    fn made(&self) -> MutexGuard<'_, BTreeMap<String, ListedTransfer>> {
         self.0.lock().expect("no panic while the transfers are locked")
     }
 }
@@ -31,8 +38,8 @@ impl PayoutProvider for SandboxPayouts {
         ready(Ok(format!("acct_sandbox_{:016x}", xxh3_64(key.as_bytes()))))
     }
 
-    fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<bool, ProviderError>> {
-        ready(Ok(true))
+    fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>> {
+        ready(Ok(Some(true)))
     }
 
     fn onboarding_link<'a>(
@@ -53,21 +60,15 @@ impl PayoutProvider for SandboxPayouts {
         if made.len() >= CHARGES_MAX {
             made.pop_first();
         }
-        made.insert(id.clone(), (ledger.into(), new.clone()));
+        made.insert(id.clone(), ListedTransfer::of_request(id.clone(), ledger, new));
         ready(Ok(id))
     }
 
     fn transfers<'a>(
         &'a self,
-        filter: TransferFilter,
+        filter: TransferFilter<'a>,
         after: Option<&'a str>,
-    ) -> BoxFuture<'a, Result<Vec<ListedTransfer>, ProviderError>> {
-        let made = self.made();
-        let older = made.iter().rev().filter(|(id, _)| after.is_none_or(|after| id.as_str() < after));
-        let wanted = older.filter(|(_, (_, it))| !matches!(filter, TransferFilter::Payout(id) if id != it.payout));
-        ready(Ok(wanted
-            .take(PAGE)
-            .map(|(id, it)| ListedTransfer { id: id.clone(), origin: Some(it.clone()) })
-            .collect()))
+    ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
+        ready(Ok(TransferPage::of(self.made().values().rev(), filter, after, PAGE)))
     }
 }

@@ -59,14 +59,14 @@ async fn transfer(State(sandbox): State<Arc<Sandbox>>, headers: HeaderMap, Form(
 
 async fn transfers(State(sandbox): State<Arc<Sandbox>>, headers: HeaderMap, Form(query): Form<Fields>) -> Reply {
     signed_in(&headers)?;
-    let payout = field(&query, "transfer_group").and_then(|group| group.parse().ok());
-    let filter = payout.map_or(TransferFilter::Since(0), TransferFilter::Payout);
-    let view = |ListedTransfer { id, origin }| {
-        let (ledger, NewTransfer { payout, seller, currency, amount_minor, account }) = origin?;
-        let metadata = json!({ "payout": payout, "seller": seller, "ledger": ledger });
-        let amount = card_amounts::to_stripe(currency, amount_minor);
+    let filter = field(&query, "destination").map_or(TransferFilter::Since(0), TransferFilter::Account);
+    let view = |listed: &ListedTransfer| {
+        let NewTransfer { payout, seller, currency, amount_minor, account } = listed.request()?;
+        let metadata = json!({ "payout": payout, "seller": seller, "ledger": listed.ledger });
+        let (id, amount) = (&listed.transfer.id, card_amounts::to_stripe(currency, amount_minor));
         Some(json!({ "id": id, "amount": amount, "currency": currency, "destination": account, "metadata": metadata }))
     };
     let page = sandbox.payouts.transfers(filter, field(&query, "starting_after")).await?;
-    Ok(Json(json!({ "data": page.into_iter().filter_map(view).collect::<Vec<_>>() })))
+    let data: Vec<_> = page.transfers.iter().filter_map(view).collect();
+    Ok(Json(json!({ "data": data, "has_more": page.next.is_some() })))
 }

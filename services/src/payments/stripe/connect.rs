@@ -4,6 +4,10 @@ use std::collections::BTreeMap;
 
 use futures_util::future::BoxFuture;
 use holdfast_ledger::card_amounts;
+use holdfast_ledger::command::ReportedTransfer;
+use holdfast_ledger::entities::ACCOUNT_RESTRICTED;
+use holdfast_ledger::limits::REPORTED_REVERSALS_MAX;
+use holdfast_ledger::money::Currency;
 use http::Method;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -12,7 +16,7 @@ use serde_json::{Value, json};
 use super::bodies::{ListBody, PRICE_INVALID};
 use super::pace::Endpoint;
 use super::{PAGE, Stripe, path_part};
-use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter};
+use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter, TransferPage};
 use crate::payments::provider::ProviderError;
 
 /// The first version with Accounts v2. Only requests below `/v2` name it.
@@ -36,21 +40,47 @@ struct TransferBody {
     currency: String,
     destination: Option<String>,
     #[serde(default)]
+    created: u64,
+    #[serde(default)]
+    amount_reversed: u64,
+    /// The newest ones.
+    reversals: Option<ListBody<ReversalBody>>,
+    #[serde(default)]
     metadata: BTreeMap<String, String>,
 }
 
+#[derive(Deserialize)]
+struct ReversalBody {
+    amount: u64,
+    created: u64,
+}
+
 impl TransferBody {
-    fn origin(&self) -> Option<(String, NewTransfer)> {
+    /// Returns `None` for a transfer that no balance can have, such as one in an unknown currency.
+    fn listed(mut self) -> Option<ListedTransfer> {
         let currency = self.currency.to_ascii_uppercase().parse().ok()?;
-        let request = NewTransfer {
-            payout: self.metadata.get("payout")?.parse().ok()?,
-            seller: self.metadata.get("seller")?.parse().ok()?,
+        let minor = |units| card_amounts::from_stripe(currency, units);
+        let seller = self.metadata.get("seller").and_then(|id| id.parse().ok());
+        let payout = self.metadata.get("payout").and_then(|id| id.parse().ok());
+        let reversals = self.reversals.into_iter().flat_map(|list| list.data).take(REPORTED_REVERSALS_MAX);
+        let transfer = ReportedTransfer {
+            id: self.id,
+            account: self.destination?,
             currency,
-            amount_minor: card_amounts::from_stripe(currency, self.amount)?,
-            account: self.destination.clone()?,
+            amount_minor: minor(self.amount)?,
+            created_s: self.created,
+            reversed_minor: minor(self.amount_reversed)?,
+            reversals: reversals.filter_map(|it| Some((it.created, minor(it.amount)?))).collect(),
+            request: seller.zip(payout),
         };
-        Some((self.metadata.get("ledger")?.clone(), request))
+        Some(ListedTransfer { transfer, ledger: self.metadata.remove("ledger") })
     }
+}
+
+/// Returns whether Stripe does not know the account that a request names. Its two APIs have different codes for that.
+fn is_missing(error: &ProviderError) -> bool {
+    let (ProviderError::Fault(code) | ProviderError::Refused(code)) = error else { return false };
+    matches!(code.split(' ').next(), Some("not_found" | "resource_missing"))
 }
 
 impl Stripe {
@@ -105,10 +135,24 @@ impl PayoutProvider for Stripe {
         })
     }
 
-    fn is_ready<'a>(&'a self, account: &'a str) -> BoxFuture<'a, Result<bool, ProviderError>> {
+    fn is_ready<'a>(&'a self, account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>> {
         Box::pin(async move {
-            let recipient = &self.connected_account(account).await?["configuration"]["recipient"];
-            Ok(recipient["capabilities"]["stripe_balance"]["stripe_transfers"]["status"] == "active")
+            let account = match self.connected_account(account).await {
+                Err(error) if is_missing(&error) => return Ok(None),
+                account => account?,
+            };
+            let transfers =
+                &account["configuration"]["recipient"]["capabilities"]["stripe_balance"]["stripe_transfers"];
+            Ok((account["closed"] != true).then(|| transfers["status"] == "active"))
+        })
+    }
+
+    /// The balance lists each currency that the account holds: <https://docs.stripe.com/api/balance/balance_object>
+    fn settles_in(&self, currency: Currency) -> BoxFuture<'_, Result<bool, ProviderError>> {
+        Box::pin(async move {
+            let balance: Value = self.get("/v1/balance").await?;
+            let is_wanted = |row: &Value| row["currency"] == currency.code().to_ascii_lowercase();
+            Ok(balance["available"].as_array().is_none_or(|rows| rows.iter().any(is_wanted)))
         })
     }
 
@@ -138,7 +182,7 @@ impl PayoutProvider for Stripe {
                 ("amount", units.ok_or_else(|| ProviderError::Refused(PRICE_INVALID.into()))?.to_string()),
                 ("currency", new.currency.code().to_ascii_lowercase()),
                 ("destination", new.account.clone()),
-                // Stripe lists transfers by their group, and not by their metadata.
+                // A service of release 0.4.0 looks for a transfer by its group.
                 ("transfer_group", new.payout.to_string()),
                 ("metadata[payout]", new.payout.to_string()),
                 ("metadata[seller]", new.seller.to_string()),
@@ -146,26 +190,43 @@ impl PayoutProvider for Stripe {
             ];
             // Unlike the step of a charge, this is never repeated under another key.
             let request = self.request(Method::POST, "/v1/transfers").header("idempotency-key", key).form(&form);
-            Ok(self.send(Endpoint::Connect, request).await?.read_transfer::<CreatedBody>()?.id)
+            match self.send(Endpoint::Connect, request).await?.read_transfer::<CreatedBody>() {
+                // The seller of a deleted account has to enter their details again, like that of a restricted one.
+                Err(error @ ProviderError::Refused(_)) if is_missing(&error) => {
+                    Err(ProviderError::Refused(ACCOUNT_RESTRICTED.into()))
+                }
+                created => Ok(created?.id),
+            }
         })
     }
 
     fn transfers<'a>(
         &'a self,
-        filter: TransferFilter,
+        filter: TransferFilter<'a>,
         after: Option<&'a str>,
-    ) -> BoxFuture<'a, Result<Vec<ListedTransfer>, ProviderError>> {
+    ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
         Box::pin(async move {
             let mut path = match filter {
-                TransferFilter::Payout(payout) => format!("/v1/transfers?limit={PAGE}&transfer_group={payout}"),
+                TransferFilter::Id(id) => {
+                    let body: TransferBody = self.get(&format!("/v1/transfers/{}", path_part(id)?)).await?;
+                    return Ok(TransferPage { transfers: Vec::from_iter(body.listed()), next: None });
+                }
+                TransferFilter::Account(id) => format!("/v1/transfers?limit={PAGE}&destination={}", path_part(id)?),
                 TransferFilter::Since(since_s) => format!("/v1/transfers?limit={PAGE}&created[gte]={since_s}"),
             };
             if let Some(after) = after {
                 path = format!("{path}&starting_after={}", path_part(after)?);
             }
-            let page: ListBody<TransferBody> =
-                self.send(Endpoint::Connect, self.request(Method::GET, &path)).await?.read()?;
-            Ok(page.data.into_iter().map(|body| ListedTransfer { origin: body.origin(), id: body.id }).collect())
+            let listed = self.send(Endpoint::Connect, self.request(Method::GET, &path)).await?.read();
+            let page: ListBody<TransferBody> = match listed {
+                // A deleted account's transfers are still in the whole list.
+                Err(error) if is_missing(&error) && matches!(filter, TransferFilter::Account(_)) => {
+                    return self.transfers(TransferFilter::Since(0), after).await;
+                }
+                listed => listed?,
+            };
+            let next = page.data.last().filter(|_| page.has_more != Some(false)).map(|last| last.id.clone());
+            Ok(TransferPage { transfers: page.data.into_iter().filter_map(TransferBody::listed).collect(), next })
         })
     }
 }

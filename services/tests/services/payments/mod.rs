@@ -1,6 +1,7 @@
 //! Payments: the saga, its providers and its webhooks against a real node and its routes.
 
 mod credentials;
+mod daily_run;
 mod deployment;
 mod money_back;
 mod ordering;

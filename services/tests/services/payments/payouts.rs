@@ -6,8 +6,10 @@ use std::time::Duration;
 use holdfast_events::wire::payments::payouts::Work;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::id::PayoutId;
+use holdfast_ledger::version::{Version, Versions};
 use holdfast_services::payments::payout_provider::{NewTransfer, PayoutProvider, TransferFilter};
 use holdfast_services::payments::provider::{PaymentProvider, ProviderKind};
+use holdfast_services::payments::reconcile::{Kind, reconcile, record};
 use holdfast_services::payments::sandbox::Sandbox;
 use serde_json::{Value, json};
 
@@ -25,7 +27,11 @@ struct Shop {
 impl Shop {
     /// Returns the shop, and the open request for the seller's money.
     async fn with_request() -> (Shop, NewTransfer) {
-        let world = World::new(usual()).await;
+        Shop::at_version(Versions::SHIPPED.max).await
+    }
+
+    async fn at_version(version: Version) -> (Shop, NewTransfer) {
+        let world = World::at_version(usual(), version).await;
         let (mut seller, mut buyer) = (world.person().await, world.person().await);
         let mut shop = Shop { operator: world.operator().await, world, bank: Arc::default() };
         shop.set_policy(json!({ "enabled": true, "feePercent": "0", "delayDays": 0 })).await;
@@ -54,7 +60,19 @@ impl Shop {
     async fn serve(&self, kind: ProviderKind) -> Vec<NewTransfer> {
         self.serve_during(kind, tokio::time::sleep(Duration::from_secs(3))).await;
         let listed = self.payouts().transfers(TransferFilter::Since(0), None).await.unwrap();
-        listed.into_iter().map(|transfer| transfer.origin.unwrap().1).collect()
+        listed.transfers.iter().map(|transfer| transfer.request().unwrap()).collect()
+    }
+
+    /// Sends the seller money in the provider's dashboard. Returns that transfer and its id.
+    async fn send_outside(&self, request: &NewTransfer, amount_minor: u64) -> (NewTransfer, String) {
+        let outside = NewTransfer { payout: PayoutId(lost_id()), amount_minor, ..request.clone() };
+        let id = self.payouts().transfer("outside", "no ledger", &outside).await.unwrap();
+        (outside, id)
+    }
+
+    async fn adjust(&mut self, request: &NewTransfer, amount: i64) {
+        let body = json!({ "sellerId": request.seller, "currency": "USD", "amount": amount, "reason": "Agreed" });
+        self.operator.send("POST", "/api/operator/adjustments", Some(body)).await.is(201);
     }
 
     fn payouts(&self) -> &dyn PayoutProvider {
@@ -97,4 +115,70 @@ async fn a_restored_request_is_closed_unsent_and_a_lost_transfer_is_recorded() {
     assert_eq!(shop.serve(ProviderKind::StripeTest).await, [lost]);
     let balance = shop.balance().await;
     assert_eq!((&balance["paidOut"], &balance["requested"]), (&json!(5), &Value::Null), "{balance}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_request_of_a_banned_seller_is_closed_unsent() {
+    let (mut shop, request) = Shop::with_request().await;
+    shop.world.as_system(Command::BanUser { user: request.seller }).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, []);
+    assert_eq!(shop.balance().await["requested"], Value::Null);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transfer_in_the_dashboard_is_not_paid_again_and_reconcile_finds_its_reversal() {
+    let (mut shop, request) = Shop::with_request().await;
+    let (outside, id) = shop.send_outside(&request, 2_000).await;
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, [outside]);
+    assert_eq!(shop.balance().await["paidOut"], 20);
+
+    shop.bank.payouts.reverse(&id, 500);
+    let api = shop.world.signed(Service::Payments);
+    let provider = Scripted { bank: shop.bank.clone(), kind: ProviderKind::StripeTest, ..Scripted::default() };
+    let report = reconcile(&api, &provider).await.unwrap();
+    assert_eq!(report.differences.iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::TransferUnrecorded]);
+    assert_eq!(shop.balance().await["paidOut"], 20);
+    record(&api, &provider, &report).await.unwrap();
+    assert_eq!(reconcile(&api, &provider).await.unwrap().differences, []);
+    assert_eq!(shop.balance().await["paidOut"], 15);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_that_its_comparison_makes_due_again_still_waits_for_the_end_of_a_pause() {
+    let (mut shop, first) = Shop::with_request().await;
+    shop.serve(ProviderKind::StripeTest).await;
+    shop.adjust(&first, 5).await;
+    let request = json!({ "sellerId": first.seller, "currency": "USD", "channel": "provider" });
+    shop.operator.send("POST", "/api/operator/payouts", Some(request)).await.is(202);
+    shop.adjust(&first, -5).await;
+    shop.set_policy(json!({ "paused": true })).await;
+    shop.bank.payouts.reverse(&format!("tr_sandbox_{}", first.payout), 500);
+    assert_eq!(shop.serve(ProviderKind::StripeTest).await, [first]);
+    assert_eq!(shop.balance().await["requested"], 5);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restore_to_before_the_first_payout_finds_the_transfers_and_pauses() {
+    let world = World::new(usual()).await;
+    let seller = world.person().await.get("/api/users/currentuser").await["currentUser"]["id"].take();
+    let mut shop = Shop { operator: world.operator().await, world, bank: Arc::default() };
+    let (seller, currency) = (seller.as_str().unwrap().parse().unwrap(), "USD".parse().unwrap());
+    let lost =
+        NewTransfer { payout: PayoutId(lost_id()), seller, currency, amount_minor: 500, account: "acct_1".into() };
+    shop.payouts().transfer("lost", key(Service::Payments).key_id(), &lost).await.unwrap();
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    shop.serve(ProviderKind::StripeTest).await;
+    assert_eq!(shop.balance().await["paidOut"], 5);
+    assert_eq!(shop.operator.get("/api/operator/payout-policy").await["paused"], true);
+}
+
+#[tokio::test(start_paused = true)]
+async fn below_version_9_a_comparison_books_only_the_ledgers_own_transfers() {
+    let (mut shop, request) = Shop::at_version(8).await;
+    shop.send_outside(&request, 500).await;
+    shop.payouts().transfer("made", key(Service::Payments).key_id(), &request).await.unwrap();
+    shop.world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    shop.serve(ProviderKind::StripeTest).await;
+    let balance = shop.balance().await;
+    assert_eq!((&balance["paidOut"], &balance["requested"]), (&json!(20), &Value::Null), "{balance}");
 }

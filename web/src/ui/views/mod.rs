@@ -9,6 +9,7 @@ pub mod receipt;
 mod refunds;
 mod seat;
 mod show;
+pub mod statement;
 pub mod takings;
 mod ticket;
 

@@ -100,9 +100,15 @@ async fn a_sent_ticket_is_paid_out_and_the_next_sale_settles_its_cancellation() 
     accepted(shop.post(&shop.people.operator, &format!("/api/shows/{show}/cancel"), json!({})).await);
     shop.until_balance("pending", json!(0)).await;
     assert_eq!(shop.operator_get("balance-totals").await[0]["debts"], 90);
+    // The operator collects a part of the debt in the dashboard, and a webhook tells of it.
+    let first = id(&shop.stripe.control("transfers", &[]).await[0]);
+    shop.stripe.control("reverse", &[("transfer", &first), ("amount", "1000")]).await;
+    shop.until_balance("paidOut", json!(80)).await;
     shop.sell_and_send(150).await;
     shop.pay_out(135).await;
-    assert_eq!(shop.transferred().await, [9_000, 4_500]);
+    assert_eq!(shop.transferred().await, [9_000, 5_500]);
+    let (agrees, report) = shop.reconcile().await;
+    assert!(agrees && report["transfers"] == 2, "{report}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -183,5 +189,16 @@ async fn a_seller_corrects_an_account_that_cannot_be_paid() {
     assert!(abroad.body.to_string().contains("pay you by hand"), "{}", abroad.body);
     shop.stripe.control("needs-card-payments", &[]).await;
     shop.onboard("FR").await;
+
+    shop.stripe.control("delete-accounts", &[]).await;
+    shop.transfer().await;
+    shop.until_balance("account", json!("incomplete")).await;
+    shop.onboard("FR").await;
+
+    shop.stripe.control("currencies", &[("names", "usd")]).await;
+    shop.transfer().await;
+    shop.until_balance("failure", json!("currency_not_settled")).await;
+    assert_eq!(shop.operator_get("balances?state=failed").await, json!([]));
+    shop.stripe.control("currencies", &[("names", "usd,eur")]).await;
     shop.pay_out(90).await;
 }
