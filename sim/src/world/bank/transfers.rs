@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use holdfast_services::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter};
+use holdfast_services::payments::payout_provider::{
+    ListedTransfer, NewTransfer, PayoutProvider, TransferFilter, TransferPage,
+};
 use holdfast_services::payments::provider::ProviderError;
 use rand::RngExt;
 
@@ -23,8 +25,8 @@ impl PayoutProvider for SimProvider {
         Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| key.replace(':', "_")) })
     }
 
-    fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<bool, ProviderError>> {
-        Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| true) })
+    fn is_ready<'a>(&'a self, _account: &'a str) -> BoxFuture<'a, Result<Option<bool>, ProviderError>> {
+        Box::pin(async move { self.take_time_up_to(STEP_MS_MAX).await.map(|()| Some(true)) })
     }
 
     fn onboarding_link<'a>(
@@ -50,9 +52,7 @@ impl PayoutProvider for SimProvider {
                     (Err("balance_insufficient".into()), Duration::MAX)
                 } else {
                     let id = format!("tr_{:08}", accounts.transfers.len());
-                    accounts
-                        .transfers
-                        .push(ListedTransfer { id: id.clone(), origin: Some((ledger.into(), new.clone())) });
+                    accounts.transfers.push(ListedTransfer::of_request(id.clone(), ledger, new));
                     (Ok(id), elapsed() + KEY_TTL)
                 };
                 accounts.answered.insert(key.into(), stored);
@@ -68,16 +68,12 @@ impl PayoutProvider for SimProvider {
 
     fn transfers<'a>(
         &'a self,
-        filter: TransferFilter,
+        filter: TransferFilter<'a>,
         after: Option<&'a str>,
-    ) -> BoxFuture<'a, Result<Vec<ListedTransfer>, ProviderError>> {
+    ) -> BoxFuture<'a, Result<TransferPage, ProviderError>> {
         Box::pin(async move {
             self.take_time_up_to(STEP_MS_MAX).await?;
-            let is_wanted = |listed: &ListedTransfer| match filter {
-                TransferFilter::Payout(id) => listed.origin.as_ref().is_some_and(|(_, request)| request.payout == id),
-                TransferFilter::Since(_) => after.is_none_or(|after| listed.id.as_str() < after),
-            };
-            Ok(self.accounts().transfers.iter().rev().filter(|it| is_wanted(it)).take(PAGE).cloned().collect())
+            Ok(TransferPage::of(self.accounts().transfers.iter().rev(), filter, after, PAGE))
         })
     }
 }
@@ -85,6 +81,6 @@ impl PayoutProvider for SimProvider {
 impl SimProvider {
     /// Returns all transfers, oldest first.
     pub fn transferred(&self) -> Vec<NewTransfer> {
-        self.accounts().transfers.iter().filter_map(|it| Some(it.origin.clone()?.1)).collect()
+        self.accounts().transfers.iter().filter_map(ListedTransfer::request).collect()
     }
 }
