@@ -213,6 +213,12 @@ bugs! {
     GrantToEveryProcess = "grant-to-every-process",
     /// A leader whose clock has never agreed with a majority grants locks at the old ledger time.
     StampWithoutAgreement = "stamp-without-agreement",
+    /// The archiver reports its segments as stored, but uploads none.
+    ArchiveNothing = "archive-nothing",
+    /// A leader proposes no ticks, so ledger time moves only when somebody writes.
+    NeverTick = "never-tick",
+    /// The leader rejects every raise of the cluster's version.
+    RefuseRaise = "refuse-raise",
 }
 
 impl fmt::Display for Bug {

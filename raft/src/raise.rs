@@ -3,6 +3,7 @@
 //! A version is raised only when every member, voter or learner, is reachable and runs a build that knows it. Later,
 //! joining nodes with an older build are rejected. A raise cannot be undone, so none is made automatically.
 
+use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::Version;
 use serde::{Deserialize, Serialize};
 
@@ -51,7 +52,7 @@ fn refusal(view: &View, own: &Build, to: Version, members: &[MemberState]) -> Op
         knows: build.versions,
         version: to,
     };
-    if !own.versions.contains(to) {
+    if !own.versions.contains(to) || at_work(Bug::RefuseRaise) {
         return Some(too_old(view.leader, own));
     }
     let others = members.iter().filter(|member| member.node_id != view.leader);

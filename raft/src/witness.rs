@@ -7,11 +7,12 @@
 use holdfast_ledger::State;
 use holdfast_ledger::command::Batch;
 use holdfast_ledger::outcome::Applied;
+use openraft::EntryPayload;
 
 use crate::batch::Group;
 use crate::response::Unavailable;
 use crate::state::store::StateStore;
-use crate::types::{Entry, LogId, Vote};
+use crate::types::{Entry, LogId, NodeId, StoredMembership, Vote};
 
 /// The number that the beginning and the end of a proposal or a read share.
 pub type RequestNumber = u64;
@@ -32,10 +33,20 @@ pub enum Step<'a> {
     Synced { end: u64 },
     /// openraft is told that this vote is durable, and may send it.
     Voted { vote: Vote },
+    /// This candidate has got the vote of the process at `addr`. It may not count yet.
+    Granted { voter: NodeId, addr: &'a str, term: u64 },
+    /// This node knows that the entry is committed, and is about to apply it.
+    Applying { entry: &'a Entry },
     /// An entry with commands has been applied, with this state as its result.
     Applied { log_id: LogId, batch: &'a Batch, applied: &'a Applied, state: &'a State<StateStore> },
     /// The state up to this entry is handed to its database, which may make it durable at any time.
     Flushing { last: Option<LogId> },
+}
+
+/// Returns the membership that an entry sets, if it sets one.
+pub fn membership_of(entry: &Entry) -> Option<StoredMembership> {
+    let EntryPayload::Membership(membership) = &entry.payload else { return None };
+    Some(StoredMembership::new(Some(entry.log_id), membership.clone()))
 }
 
 #[cfg(madsim)]

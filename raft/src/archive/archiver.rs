@@ -194,7 +194,9 @@ impl<S: ArchiveStore> Archiver<S> {
         let segment = Segment { header, entries };
         let (tail, (name, content)) = runtime::blocking(move || (Tail::of(&segment), segment.encode())).await;
         let bytes = content.len() as u64;
-        self.store.put(name, content).await.map_err(message)?;
+        if !at_work(Bug::ArchiveNothing) {
+            self.store.put(name, content).await.map_err(message)?;
+        }
         metrics::counter!("holdfast_archive_segments_total").increment(1);
         metrics::counter!("holdfast_archive_bytes_total").increment(bytes);
         self.status.set_stored(tail.position());

@@ -41,6 +41,7 @@ use crate::format::{self, LogIdRecord};
 use crate::session::{Lane, RequestError};
 use crate::snapshot::SnapshotFiles;
 use crate::types::{NodeId, NodeRecord, TypeConfig, Vote};
+use crate::witness::{self, Step};
 use counting::Promise;
 use message::{TransferMessage, TransferRefusal, VoteMessage, VoteReply, method};
 
@@ -122,6 +123,7 @@ impl Peer {
         }
         if method == method::VOTE {
             let term = request.vote.leader_id.term;
+            witness::report(Step::Granted { voter: self.target, addr: session.addr(), term });
             links.metrics_reach(move |metrics| metrics.vote.leader_id.term >= term).await;
         }
         let counted = links.count(self.target, &session, Promise::Grants { method, request: &body }, timeout).await;

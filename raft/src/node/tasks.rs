@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::planted::{Bug, at_work};
 use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 use tokio::sync::Semaphore;
@@ -165,7 +166,7 @@ async fn tick(core: Arc<Core>) {
             return;
         }
         let old = core.guard.monotonic_ms().saturating_sub(ticked_ms) >= core.settings.cleanup_interval_ms;
-        if !core.leads() || core.is_rolled_back() || !(old || is_due(&core)) {
+        if !core.leads() || core.is_rolled_back() || !(old || is_due(&core)) || at_work(Bug::NeverTick) {
             continue;
         }
         let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };

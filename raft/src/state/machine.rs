@@ -108,6 +108,7 @@ impl StateMachine {
     }
 
     fn apply_entry(&self, entry: Entry) -> Result<Option<Applied>, StorageFault> {
+        witness::report(Step::Applying { entry: &entry });
         let log_id = entry.log_id;
         let applied = match entry.payload {
             EntryPayload::Blank => {
