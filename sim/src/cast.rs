@@ -1,19 +1,49 @@
-//! The clients of a run other than the seller, who is client 0, and the start of each one's work.
+//! The workload that a schedule describes: the seller, who is client 0, and the other clients by their roles.
 
 use std::iter::repeat_n;
-use std::sync::Arc;
+use std::sync::OnceLock;
 
-use crate::clients::client::{Client, Clients};
+use crate::clients::client::Client;
 use crate::clients::{
     after_sale, errands, listings, parties, private_sellers, racers, room, shows, staff, venue, workload,
 };
-use crate::schedule::{Schedule, Workload};
-use crate::setup::become_operator;
+use crate::schedule::{Load, Schedule};
+use crate::setup::{become_operator, open};
+use crate::workload::{BoxFuture, Workload};
 use crate::world::clocks::elapsed;
+
+/// Its checks are those of [`checks`](crate::checks), which judge every run.
+pub struct Cast {
+    pub schedule: Schedule,
+    /// The tickets that were on sale at the start.
+    pub tickets: OnceLock<Vec<String>>,
+}
+
+impl Workload for Cast {
+    fn name(&self) -> &'static str {
+        "sale"
+    }
+
+    fn clients(&self) -> u32 {
+        1 + roles(&self.schedule.workload).len() as u32
+    }
+
+    fn setup<'a>(&'a self, seller: &'a mut Client) -> BoxFuture<'a, Option<()>> {
+        Box::pin(async { self.tickets.set(open(seller, &self.schedule).await?).ok() })
+    }
+
+    fn run(&self, client: Client, position: u32) -> BoxFuture<'_, ()> {
+        let (work, tickets) = (self.schedule.workload.clone(), self.tickets.get().cloned().unwrap_or_default());
+        match position.checked_sub(1) {
+            None => Box::pin(workload::sell(client, work, tickets)),
+            Some(at) => Box::pin(play(roles(&work)[at as usize], client, self.schedule.clone(), tickets)),
+        }
+    }
+}
 
 /// The work of a client.
 #[derive(Debug, Clone, Copy)]
-pub enum Role {
+enum Role {
     Buyer,
     Operator,
     Reader,
@@ -48,7 +78,7 @@ pub enum Role {
 }
 
 /// Returns the roles of the clients from number 1 on.
-pub fn roles(work: &Workload) -> Vec<Role> {
+fn roles(work: &Load) -> Vec<Role> {
     let shows = work.shows.clone().unwrap_or_default();
     let trading = work.trading.clone().unwrap_or_default();
     let pressing = work.pressing.clone().unwrap_or_default();
@@ -81,21 +111,23 @@ fn email_of(role: Role, number: u32) -> String {
     format!("{role:?}{number}@example.com").to_lowercase()
 }
 
-/// Does the work of client `number` until closing. `tickets` are those that were on sale at the start.
-pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Schedule, tickets: Vec<String>) {
+/// Does the work of a client until closing.
+async fn play(role: Role, mut client: Client, schedule: Schedule, tickets: Vec<String>) {
     let began = elapsed();
-    let email = email_of(role, number);
-    let Some(client) = sign_in(role, number, &email, clients.clone()).await else { return };
-    let (work, closing) = (schedule.workload, clients.closing.clone());
+    let email = email_of(role, client.number());
+    if !sign_in(role, &mut client, &email).await {
+        return;
+    }
+    let work = schedule.workload;
     let shows = work.shows.clone().unwrap_or_default();
     let trading = work.trading.clone().unwrap_or_default();
     let box_office = work.box_office.clone().unwrap_or_default();
     let pressing = work.pressing.clone().unwrap_or_default();
     match role {
-        Role::Buyer => workload::buy(client, work, email, closing).await,
-        Role::Operator => workload::operate(client, work, closing).await,
-        Role::Reader => workload::look(client, work, schedule.nodes, tickets, closing).await,
-        Role::Door => after_sale::attend(client, work, closing).await,
+        Role::Buyer => workload::buy(client, work, email).await,
+        Role::Operator => workload::operate(client, work).await,
+        Role::Reader => workload::look(client, work, schedule.nodes, tickets).await,
+        Role::Door => after_sale::attend(client, work).await,
         Role::Lister => listings::list_and_move(client, shows).await,
         Role::Organiser => shows::organise(client, shows, work.trading).await,
         Role::Fan => shows::buy_as_fan(client, work, email).await,
@@ -118,25 +150,13 @@ pub async fn play(role: Role, number: u32, clients: Arc<Clients>, schedule: Sche
     }
 }
 
-/// Returns a client with the account that its role needs. `None` if it gave up.
-async fn sign_in(role: Role, number: u32, email: &str, clients: Arc<Clients>) -> Option<Client> {
+/// Gives a client the account that its role needs. Returns `false` if it gave up.
+async fn sign_in(role: Role, client: &mut Client, email: &str) -> bool {
     match role {
         Role::Operator | Role::Door | Role::Gate | Role::Refunder | Role::Canceller | Role::PrivateSeller => {
-            become_operator(number, email, clients).await
+            become_operator(client, email).await
         }
-        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker => Some(Client::new(number, clients).await),
-        Role::Buyer
-        | Role::Lister
-        | Role::Organiser
-        | Role::Fan
-        | Role::Gatecrasher
-        | Role::Owner
-        | Role::Clerk
-        | Role::Patron
-        | Role::Party
-        | Role::Racer => {
-            let mut client = Client::new(number, clients).await;
-            workload::sign_up(&mut client, email).await.then_some(client)
-        }
+        Role::Reader | Role::Guest | Role::Visitor | Role::RuleBreaker => true,
+        _ => workload::sign_up(client, email).await,
     }
 }

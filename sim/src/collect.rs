@@ -26,11 +26,11 @@ use crate::checks::evidence::{
 };
 use crate::clients::history::Call;
 use crate::clients::request::{Listing, Request};
-use crate::world::bank::Line;
-
+use crate::schedule::Program;
 use crate::world::World;
 use crate::world::archive::{peek, rows};
-use crate::world::services::{DURABLES, LISTENER};
+use crate::world::bank::Line;
+use crate::world::services::{LISTENER, durables};
 
 /// Returns whether no work is in progress any more, and all machines are voters with the same log.
 pub fn is_settled(world: &World) -> bool {
@@ -41,13 +41,13 @@ pub fn is_settled(world: &World) -> bool {
 fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String> {
     let published = world.env.broker.published(lineage);
     if published < emitted {
-        let live = world.env.live();
-        let relays = world.env.relays();
+        let live = world.env.live.lock();
+        let relays = world.env.relays.lock();
         let trouble = live.keys().find_map(|number| relays.get(number)?.status().trouble);
         let trouble = trouble.map_or(String::new(), |trouble| format!(": {trouble}"));
         return Some(format!("of {emitted} events {published} are published{trouble}"));
     }
-    let known = world.leader().and_then(|leader| Some(world.env.relays().get(&leader)?.status().published));
+    let known = world.leader().and_then(|leader| Some(world.env.relays.lock().get(&leader)?.status().published));
     if let Some(known) = known.filter(|known| *known < emitted) {
         return Some(format!("of {emitted} published events the leader's relay reports {known}"));
     }
@@ -59,12 +59,12 @@ fn events_in_flight(world: &World, lineage: u16, emitted: u64) -> Option<String>
 pub fn unacknowledged(world: &World, lineage: u16) -> u64 {
     // The listener reads the streams of earlier lineages to their ends.
     let earlier = |lineage| world.env.broker.unacknowledged(lineage, &[LISTENER]);
-    world.env.broker.unacknowledged(lineage, &DURABLES) + (0..lineage).map(earlier).sum::<u64>()
+    world.env.broker.unacknowledged(lineage, &durables(&world.env)) + (0..lineage).map(earlier).sum::<u64>()
 }
 
 /// Describes work that is still in progress.
 pub fn work_in_progress(world: &World) -> Option<String> {
-    let live = world.env.live();
+    let live = world.env.live.lock();
     if let Some((number, node)) = live.iter().find(|(_, node)| !node.readiness().is_ready()) {
         return Some(format!("n{number} is not ready: {:?}", node.readiness()));
     }
@@ -88,7 +88,20 @@ pub fn work_in_progress(world: &World) -> Option<String> {
     if awaits_transfer {
         return Some("a seller waits for a requested transfer".into());
     }
-    if !is_reconciled {
+    if world.env.bank.is_busy() {
+        return Some("a request to the bank is on its way".into());
+    }
+    if world.awaits_raise() {
+        return Some("all members know a higher version, and the raise is not done".into());
+    }
+    if world.env.archive_interval.is_some() {
+        let (end, last) = (world.env.store.archive_end(meta.lineage), world.env.archive.last_event_index());
+        if end < Some(last) {
+            return Some(format!("the archive ends at {end:?}, before the last event at index {last}"));
+        }
+        world.env.observed.lock().judge("archives", None);
+    }
+    if !is_reconciled && world.env.services.contains(&Program::Payments) {
         return Some("the restored ledger is not reconciled with the bank".into());
     }
     if let Some(intent) = unheard {
@@ -242,7 +255,7 @@ fn read_books(state: &State<StateStore>, evidence: &mut Evidence) -> Result<(), 
 
 /// Collects everything but the calls.
 pub async fn collect(world: &World) -> Evidence {
-    let (charges, clocks_misled) = (world.env.bank.lines(), world.env.observed().clocks_misled);
+    let (charges, clocks_misled) = (world.env.bank.lines(), world.env.observed.lock().clocks_misled);
     let mut evidence = Evidence { charges, clocks_misled, ..Evidence::default() };
     world.archive_events(&world.statuses());
     let (archived, lost, clusters) = world.env.archive.all();
@@ -257,6 +270,7 @@ pub async fn collect(world: &World) -> Evidence {
         at_rest: is_settled(world) && !may_be_dropped,
         archived,
         lost,
+        absent: Program::ALL.into_iter().filter(|program| !world.env.services.contains(program)).collect(),
         heard: world.env.heard_events.events(),
         mails: world.env.sent_mail.mails(),
         copy: world.env.ticket_copy.tickets(),
@@ -264,7 +278,7 @@ pub async fn collect(world: &World) -> Evidence {
         addresses: addresses(world),
         ..EventEvidence::default()
     };
-    let nodes: Vec<(u32, Node)> = world.env.live().iter().map(|(number, node)| (*number, node.clone())).collect();
+    let nodes: Vec<(u32, Node)> = world.env.live.lock().iter().map(|(number, node)| (*number, node.clone())).collect();
     for (number, node) in &nodes {
         let end = peek(node, |state| {
             let violations = check_invariants(state).err().unwrap_or_default();

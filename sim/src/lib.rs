@@ -8,6 +8,8 @@
 //! A broken guarantee is a finding, not an error: the `report` has its `Class`, which becomes the
 //! exit code. A schedule that cannot be read is `Invalid`.
 //!
+//! A [`workload`] adds clients and an invariant, and [`cli::main`] gives a program with it all commands.
+//!
 //! It exists only under `cfg(madsim)`: see the `sim` alias of cargo, or `make sim`.
 //!
 //! RocksDB, TCP and the bytes of HTTP are not simulated. Tests with real processes cover them.
@@ -16,8 +18,8 @@
 
 mod cast;
 pub mod checks;
+pub mod cli;
 pub mod clients;
-pub mod code_hash;
 pub mod collect;
 pub mod finding;
 pub mod panics;
@@ -28,4 +30,5 @@ pub mod schedule;
 pub mod setup;
 pub mod trace;
 pub mod view;
+pub mod workload;
 pub mod world;

@@ -1,8 +1,5 @@
 //! `cargo sim`: runs of the simulated cluster, by seed or from a file.
 
-#[cfg(madsim)]
-mod cli;
-
 /// A run allocates memory some millions of times.
 #[cfg(madsim)]
 #[global_allocator]
@@ -10,7 +7,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[cfg(madsim)]
 fn main() -> std::process::ExitCode {
-    cli::main()
+    holdfast_sim::cli::main(Vec::new)
 }
 
 /// Fails, because an ordinary build has no simulator to run. Cargo takes its flags from one place only, and that of

@@ -1,8 +1,8 @@
 //! Prepares a run: its environment, its settings, the sale, and the operator's account.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
@@ -10,16 +10,16 @@ use holdfast_ledger::entities::{Policy, Roles};
 use holdfast_raft::settings::Settings;
 use holdfast_raft::storage::StorageSettings;
 use madsim::net::Endpoint;
-use madsim::runtime::NodeHandle;
+use parking_lot::Mutex;
 use rand::RngExt;
 use tokio::time::timeout;
 
 use crate::checks::lineages::EndedLineages;
-use crate::clients::client::{Client, Clients};
+use crate::clients::client::Client;
 use crate::clients::request::Request;
 use crate::clients::workload;
 use crate::random::stream;
-use crate::schedule::{Configuration, Schedule};
+use crate::schedule::{CLOCK_TOLERANCE_MS, Configuration, ELECTION_HEARTBEATS, Program, Schedule};
 use crate::trace::Trace;
 use crate::world::archive::Archive;
 use crate::world::backup_store::SimStore;
@@ -32,6 +32,7 @@ use crate::world::network::NetworkFaults;
 use crate::world::observer::Observed;
 use crate::world::rpc::Propose;
 use crate::world::services;
+use crate::world::triggers::Triggers;
 
 /// How long a new cluster may take to form.
 pub(crate) const FORMING_MAX: Duration = Duration::from_secs(60);
@@ -59,21 +60,24 @@ pub fn plant_divergence() {
 pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment {
     let mut machines = BTreeMap::new();
     let mut rng = stream(schedule.seed, "clocks");
-    for number in 1..=schedule.nodes {
+    for number in 1..=schedule.nodes + 1 {
         let machine = Machine::new(schedule.seed, number, schedule.cluster.founding_version());
         let offset_ms = rng.random_range(0..=2 * schedule.cluster.clock_offset_ms) as i64;
         machine.clock.jump(offset_ms - schedule.cluster.clock_offset_ms as i64);
         machines.insert(number, machine);
     }
     let unlike = if UNLIKE.load(Ordering::Relaxed) { RUNS.fetch_add(1, Ordering::Relaxed) } else { 0 };
-    let configuration = configuration(schedule);
+    let (configuration, triggers) = (configuration(schedule), Arc::new(Triggers::default()));
     Environment {
         seed: schedule.seed,
         settings: configuration.raft,
         storage: configuration.storage,
         links: schedule.cluster.links.clone(),
         network: Arc::new(NetworkFaults::new(schedule.seed, trace.clone())),
-        bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone())),
+        bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone(), triggers.clone())),
+        services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
+        service_fault_permille: AtomicU32::new(0),
+        triggers,
         has_mishaps: schedule.workload.trading.as_ref().is_some_and(|trading| trading.mishap_ms > 0),
         broker: Arc::new(SimBroker::new(schedule.seed, trace.clone())),
         store: Arc::new(SimStore::new(schedule.seed, trace.clone())),
@@ -110,8 +114,8 @@ fn settings(schedule: &Schedule) -> Settings {
     let heartbeat_ms = schedule.cluster.heartbeat_ms();
     Settings {
         heartbeat_ms,
-        election_min_ms: 4 * heartbeat_ms,
-        election_max_ms: 8 * heartbeat_ms,
+        election_min_ms: ELECTION_HEARTBEATS / 2 * heartbeat_ms,
+        election_max_ms: ELECTION_HEARTBEATS * heartbeat_ms,
         append_timeout_ms: 10 * heartbeat_ms,
         connect_timeout_ms: 5 * heartbeat_ms,
         snapshot_entries: schedule.cluster.snapshot_entries,
@@ -123,7 +127,7 @@ fn settings(schedule: &Schedule) -> Settings {
         proposal_timeout_ms: 3_000,
         read_timeout_ms: 2_000,
         clock_interval_ms: 200,
-        clock_tolerance_ms: 1_000,
+        clock_tolerance_ms: CLOCK_TOLERANCE_MS,
         cleanup_interval_ms: 5_000,
         housekeeping_interval_ms: 200,
         unfinished_wait_ms: 2_000,
@@ -154,15 +158,10 @@ fn policy(schedule: &Schedule) -> Policy {
     }
 }
 
-/// Sets the policy, and puts the tickets on sale.
-pub(crate) async fn open(
-    machine: &NodeHandle,
-    schedule: &Schedule,
-    clients: Arc<Clients>,
-) -> Option<(Client, Vec<String>)> {
-    let opening_max = FORMING_MAX + TICKET_MAX * schedule.workload.tickets;
-    let (schedule, policy) = (schedule.clone(), configuration(schedule).policy);
-    let opening = machine.spawn(async move {
+/// Sets the policy, puts the tickets on sale, and returns their ids.
+pub(crate) async fn open(seller: &mut Client, schedule: &Schedule) -> Option<Vec<String>> {
+    let policy = configuration(schedule).policy;
+    let opening = async {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a client's own machine has a free port");
         for command in [Command::SetPolicy(policy)].into_iter().chain(services::registrations(schedule.seed)) {
             let submitted = Submitted { actor: Actor::System, idempotency: None, command };
@@ -170,35 +169,32 @@ pub(crate) async fn open(
             let response = call.await.ok()?.ok()?;
             response.outcome.settled.ok()?;
         }
-        let mut seller = Client::new(0, clients).await;
-        if !workload::sign_up(&mut seller, "seller@example.com").await {
+        if !workload::sign_up(seller, "seller@example.com").await {
             return None;
         }
-        let tickets = workload::put_on_sale(&mut seller, &schedule.workload).await;
-        (!tickets.is_empty()).then_some((seller, tickets))
-    });
-    timeout(opening_max, opening).await.ok()?.ok()?
+        Some(workload::put_on_sale(seller, &schedule.workload).await).filter(|tickets| !tickets.is_empty())
+    };
+    timeout(FORMING_MAX + TICKET_MAX * schedule.workload.tickets, opening).await.ok()?
 }
 
-/// Signs up the account `email` with an operator's role, and signs it in. Returns `None` if the client gave up.
-pub(crate) async fn become_operator(number: u32, email: &str, clients: Arc<Clients>) -> Option<Client> {
-    let mut operator = Client::new(number, clients.clone()).await;
-    if !workload::sign_up(&mut operator, email).await {
-        return None;
-    }
-    let user = operator.user.as_ref()?.parse().ok()?;
+/// Signs up the account `email` with an operator's role, and signs it in. Returns `false` if the client gave up.
+pub async fn become_operator(operator: &mut Client, email: &str) -> bool {
+    let is_signed_up = workload::sign_up(operator, email).await;
+    let Some(user) = operator.user.as_ref().and_then(|id| id.parse().ok()).filter(|_| is_signed_up) else {
+        return false;
+    };
     let command = Command::SetRoles { user, roles: Roles { operator_admin: true, ..Roles::default() } };
     let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a client's own machine has a free port");
     let mut node = 0;
     for _ in 0..ROLE_ATTEMPTS_MAX {
-        node = clients.members.next(node);
+        node = operator.shared().members.next(node);
         let submitted = Submitted { actor: Actor::System, idempotency: None, command: command.clone() };
         let proposed = endpoint.call_timeout(http_addr(node), Propose(submitted), ROLE_WAIT).await;
         if proposed.is_ok_and(|answer| answer.is_ok_and(|answer| answer.outcome.settled.is_ok())) {
             // A new role has ended the previous sessions.
             let signed_in = operator.call(Request::SignIn { email: email.into() }).await;
-            return signed_in.filter(|(answer, _)| answer.status == 200).map(|_| operator);
+            return signed_in.is_some_and(|(answer, _)| answer.status == 200);
         }
     }
-    None
+    false
 }

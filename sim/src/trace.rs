@@ -4,9 +4,9 @@
 //! included. So a difference shows at the first event that differs, and not at its first visible effect.
 
 use std::fmt::{self, Write};
-use std::sync::{Mutex, MutexGuard};
 
 use madsim::time::TimeHandle;
+use parking_lot::Mutex;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 /// The highest number of stored lines. The hash covers all events.
@@ -43,13 +43,9 @@ impl Trace {
         Trace { events: Mutex::default(), keeps_lines }
     }
 
-    fn events(&self) -> MutexGuard<'_, Events> {
-        self.events.lock().expect("nothing panics while it writes the trace")
-    }
-
     /// Records an event at the current time. Must be called inside a simulation.
     pub fn note(&self, what: fmt::Arguments<'_>) {
-        let mut events = self.events();
+        let mut events = self.events.lock();
         let events = &mut *events;
         // The next line reuses the memory of the last one.
         events.line.clear();
@@ -63,7 +59,7 @@ impl Trace {
 
     /// Returns the record so far, and removes its lines.
     pub fn take(&self) -> Recorded {
-        let mut events = self.events();
+        let mut events = self.events.lock();
         Recorded { hash: events.hash, events: events.count, lines: std::mem::take(&mut events.lines) }
     }
 }

@@ -102,6 +102,7 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
                 &[400, 409]
             }
             Request::Office(office) => office.statuses(),
+            Request::Other { .. } => &[],
         }
     };
     let gone = taken_away(evidence);
@@ -113,7 +114,8 @@ pub fn answers(evidence: &Evidence) -> Vec<String> {
         call.request.names().into_iter().chain(own.filter_map(account)).any(is_gone)
     };
     let is_allowed = |call: &Call, status: u16| {
-        allowed(&call.request).contains(&status) || (400..500).contains(&status) && depends_on_a_loss(call)
+        let is_other = matches!(call.request, Request::Other { .. }) && status < 500;
+        is_other || allowed(&call.request).contains(&status) || (400..500).contains(&status) && depends_on_a_loss(call)
     };
     let unexpected = evidence.answered().filter(|(call, answer)| !is_allowed(call, answer.status));
     unexpected

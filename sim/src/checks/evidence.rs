@@ -12,9 +12,11 @@ use super::inside::evidence::InsideEvidence;
 use super::lineages::{self, EndedLineage, lineage_of_event};
 use super::linearizability::Survey;
 use super::room_evidence::RoomEvidence;
+use crate::clients::export;
 use crate::clients::history::{Call, CallResult};
 use crate::clients::request::{Place, Request};
 use crate::clients::trade::Code;
+use crate::schedule::Program;
 use crate::world::bank::Line;
 
 /// The final state of one machine.
@@ -96,18 +98,39 @@ pub struct Evidence {
     pub events: EventEvidence,
     /// Whether so many clocks ever had the same error that a majority may have agreed on a wrong time.
     pub clocks_misled: bool,
+    /// The most by which ledger time may be behind true time, in milliseconds. `None` unless most clocks were right.
+    pub clock_lag_max_ms: Option<u64>,
     /// The most tickets that the policy allows in one order. `None` if it is not known.
     pub order_tickets_max: Option<u32>,
     /// The same for all locks of one user.
     pub user_locks_max: Option<u32>,
     /// The result of the linearizability checker, once it has run.
     pub survey: OnceLock<Survey>,
+    /// The names of the successful calls, once they are needed.
+    pub call_names: OnceLock<BTreeSet<String>>,
 }
 
 impl Evidence {
     /// Returns the completed calls, with their responses.
     pub fn answered(&self) -> impl Iterator<Item = (&Call, &CallResult)> {
         self.calls.iter().filter_map(|call| Some((call, call.answer.as_ref()?)))
+    }
+
+    /// Returns whether the run has an event of this type, or a successful call with this name in the exported history.
+    pub(super) fn has(&self, name: &str) -> bool {
+        let succeeded = self.answered().filter(|(_, answer)| answer.status < 300);
+        match name.contains(':') {
+            true => self.events.rows.iter().any(|row| row.kind == name),
+            false => self
+                .call_names
+                .get_or_init(|| succeeded.map(|(call, _)| export::name(&call.request).0).collect())
+                .contains(name),
+        }
+    }
+
+    /// Returns whether a call was rejected with this code.
+    pub(super) fn has_code(&self, code: &str) -> bool {
+        self.answered().any(|(_, answer)| answer.code.as_deref() == Some(code))
     }
 
     /// Returns the account of each client.
@@ -364,6 +387,8 @@ pub struct ListingEnd {
 pub struct EventEvidence {
     /// Whether everything had come to rest. Otherwise missing events may still be in flight.
     pub at_rest: bool,
+    /// The services that did not run.
+    pub absent: Vec<Program>,
     /// All events in order, from the outbox and from the archive of its dropped rows.
     pub rows: Vec<Row>,
     /// The events as they were archived during the run.

@@ -10,7 +10,7 @@
 //! calls may survive a restore although their response came after the backup. These are calls that were decided before
 //! they completed, and payments, because the provider forgets nothing. They count as calls without a response.
 
-use std::sync::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use crate::clients::history::Call;
 use crate::clients::request::Request;
@@ -39,29 +39,25 @@ struct Lineages {
 }
 
 impl EndedLineages {
-    fn lineages(&self) -> MutexGuard<'_, Lineages> {
-        self.0.lock().expect("nothing panics while it holds the lineages")
-    }
-
     pub fn all(&self) -> Vec<EndedLineage> {
-        self.lineages().ended.clone()
+        self.0.lock().ended.clone()
     }
 
     /// Returns the last lineage that has served clients.
     pub fn current(&self) -> u16 {
-        self.lineages().current
+        self.0.lock().current
     }
 
     /// Ends the current lineage: its machines are lost, and the next one continues from this entry and event.
     pub fn begin(&self, index: u64, event_seq: u64) {
-        let Lineages { ended, current } = &mut *self.lineages();
+        let Lineages { ended, current } = &mut *self.0.lock();
         ended.retain(|end| end.until_ns != u64::MAX);
         ended.push(EndedLineage { lineage: *current, index, event_seq, until_ns: u64::MAX });
     }
 
     /// Records that the lineage `next` serves clients from now on.
     pub fn end(&self, next: u16, now_ns: u64) {
-        let Lineages { ended, current } = &mut *self.lineages();
+        let Lineages { ended, current } = &mut *self.0.lock();
         *current = next;
         if let Some(last) = ended.last_mut() {
             last.until_ns = now_ns;

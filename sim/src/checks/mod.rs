@@ -5,7 +5,7 @@
 //! checks share no code with the ledger, except `invariants`, which reports the ledger's own full scan.
 //!
 //! Only those of [inside] look into running nodes. The [observer](crate::world::observer) compares states at the same
-//! index, the leaders of a term and ledger time during the run.
+//! index during the run, and `world::consensus` judges each vote, victory and commit.
 
 mod after_sale;
 mod answers;
@@ -35,7 +35,9 @@ use std::collections::BTreeMap;
 
 use evidence::{End, Evidence};
 
+use crate::clients::request::Request;
 use crate::finding::{Class, Finding};
+use crate::schedule::from_seed::WorldKind;
 
 /// One promise and its check, which returns violations as sentences.
 pub struct Check {
@@ -43,93 +45,120 @@ pub struct Check {
     /// The class of its findings.
     pub class: Class,
     pub judge: CheckFn,
+    /// The world whose seeds must give it something to judge. `None` if only a scenario does.
+    pub world: Option<WorldKind>,
+    /// Returns whether a run gives it something to judge.
+    pub applies: fn(&Evidence) -> bool,
 }
 
 type CheckFn = fn(&Evidence) -> Vec<String>;
 
-impl Check {
-    const fn safety(name: &'static str, judge: CheckFn) -> Check {
-        Check { name, class: Class::Safety, judge }
-    }
-
-    const fn liveness(name: &'static str, judge: CheckFn) -> Check {
-        Check { name, class: Class::Liveness, judge }
-    }
+const fn safety(name: &'static str, judge: CheckFn, world: Option<WorldKind>, applies: fn(&Evidence) -> bool) -> Check {
+    Check { name, class: Class::Safety, judge, world, applies }
 }
 
-/// All checks.
+const fn liveness(check: Check) -> Check {
+    Check { class: Class::Liveness, ..check }
+}
+
+const CLUSTER: Option<WorldKind> = Some(WorldKind::Cluster);
+const MONEY: Option<WorldKind> = Some(WorldKind::Money);
+const SHOP: Option<WorldKind> = Some(WorldKind::Shop);
+
+/// The checks that are made during a run, and the work that must end after it. Seeds of `cluster` reach all of them.
+pub const DURING_THE_RUN: [&str; 8] =
+    ["votes", "leaders", "commits", "writes", "failover", "archives", "raises", "moves"];
+
+/// All checks after a run.
 pub const CHECKS: &[Check] = &[
-    Check::safety("invariants", invariants),
-    Check::safety("replicas", replicas),
-    Check::safety("purchases", sales::purchases),
-    Check::safety("sold once", sales::sold_once),
-    Check::safety("charges", charges::charges),
-    Check::safety("authorisations", inside::authorizations),
-    Check::safety("at most once", sales::at_most_once),
-    Check::safety("leases", locks::leases),
-    Check::safety("lock limits", policy::lock_limits),
-    Check::safety("restrictions", policy::restrictions),
-    Check::safety("real time", answers::real_time),
-    Check::safety("answers", answers::answers),
-    Check::safety("503 codes", answers::unavailable),
-    Check::safety("refusals", sales::refusals),
-    Check::liveness("nothing left open", nothing_left_open),
-    Check::safety("releases", sales::releases),
-    Check::safety("admissions", trading::codes::admissions),
-    Check::safety("refund requests", after_sale::refund_requests),
-    Check::safety("offers", locks::offers),
-    Check::safety("events", events::events),
-    Check::safety("stream", events::stream),
-    Check::safety("listeners", events::listeners),
-    Check::safety("mails", events::mails),
-    Check::safety("mirror", events::mirror),
-    Check::safety("bans", events::bans),
-    Check::safety("ledger time", time::ledger_time),
-    Check::safety("pace", time::pace),
-    Check::safety("one order", linearizability::linearizable),
-    Check::safety("restores", answers::restores),
-    Check::safety("migration", listings::migration),
-    Check::safety("seats", listings::seats),
-    Check::safety("seen seats", listings::seen_seats),
-    Check::safety("capacity", shows::capacity),
-    Check::safety("stock", shows::stock),
-    Check::safety("best available", shows::best_available),
-    Check::safety("buyer limit", shows::buyer_limit),
-    Check::safety("guests", shows::guests),
-    Check::safety("codes", trading::codes::codes),
-    Check::safety("refunds", trading::refunds::refunds),
-    Check::safety("balances", trading::balances::balances),
-    Check::safety("movements", journal::movements),
-    Check::safety("journals", journal::journals),
-    Check::safety("debts", journal::debts),
-    Check::safety("transfers", |evidence| evidence.payouts.overpaid()),
-    Check::safety("deliveries", |evidence| evidence.payouts.unsent()),
-    Check::safety("resales", trading::refunds::resales),
-    Check::safety("cancellations", trading::cancellations::cancellations),
-    Check::safety("prices", venue::prices),
-    Check::safety("box office", venue::box_office),
-    Check::safety("holds", venue::holds),
-    Check::safety("payouts", venue::payouts),
-    Check::safety("receipts", venue::receipts),
-    Check::safety("staff", venue::staff),
-    Check::safety("passes", room::passes),
-    Check::safety("frontier", room::frontier),
-    Check::safety("ranks", room::ranks),
-    Check::safety("lottery", room::lottery),
-    Check::liveness("room progress", room::progress),
-    Check::safety("read indexes", inside::read_indexes),
-    Check::safety("proposals", inside::proposals),
-    Check::safety("durability", inside::durability),
-    Check::safety("keys", inside::keys),
-    Check::safety("lines", inside::lines),
-    Check::safety("waiting lists", inside::waiting_lists),
-    Check::safety("server errors", errands::server_errors),
-    Check::safety("rules", errands::rules),
+    safety("invariants", invariants, CLUSTER, |it| !it.ends.is_empty()),
+    safety("replicas", replicas, CLUSTER, |it| it.ends.len() > 1),
+    safety("purchases", sales::purchases, MONEY, |it| it.has("pay")),
+    safety("sold once", sales::sold_once, MONEY, |it| it.has("order:completed")),
+    safety("charges", charges::charges, MONEY, |it| !it.charges.is_empty()),
+    safety("authorisations", inside::authorizations, MONEY, |it| it.has("order:reinstated")),
+    safety("at most once", sales::at_most_once, CLUSTER, |it| it.answered().any(|(_, answer)| answer.replayed)),
+    safety("leases", locks::leases, CLUSTER, |it| it.has("expiration:complete")),
+    safety("lock limits", policy::lock_limits, CLUSTER, |it| it.has_code("too_many_locks")),
+    safety("restrictions", policy::restrictions, SHOP, |it| it.has("place-best")),
+    safety("real time", answers::real_time, CLUSTER, |it| it.has("read-ticket")),
+    safety("answers", answers::answers, CLUSTER, |it| it.answered().next().is_some()),
+    safety("503 codes", answers::unavailable, CLUSTER, |it| it.answered().any(|(call, _)| call.undone > 0)),
+    safety("refusals", sales::refusals, MONEY, |it| it.has_code("ticket_sold")),
+    liveness(safety("nothing left open", nothing_left_open, CLUSTER, |it| {
+        it.events.at_rest && it.has("order:created")
+    })),
+    safety("releases", sales::releases, SHOP, |it| it.has("release-lock")),
+    safety("admissions", trading::codes::admissions, SHOP, |it| it.has("admit-ticket") || it.has("scan")),
+    safety("refund requests", after_sale::refund_requests, SHOP, |it| it.has("ask-refund")),
+    safety("offers", locks::offers, CLUSTER, |it| it.answered().any(|(_, answer)| answer.offered_until_ms.is_some())),
+    safety("events", events::events, CLUSTER, |it| !it.events.rows.is_empty()),
+    safety("stream", events::stream, CLUSTER, |it| !it.events.stream.is_empty()),
+    safety("listeners", events::listeners, CLUSTER, |it| !it.events.heard.is_empty()),
+    safety("mails", events::mails, SHOP, |it| !it.events.mails.is_empty()),
+    safety("mirror", events::mirror, SHOP, |it| !it.events.copy.is_empty()),
+    safety("bans", events::bans, SHOP, |it| it.has("user:banned")),
+    safety("ledger time", time::ledger_time, CLUSTER, |it| it.has("order:created")),
+    safety("pace", time::pace, CLUSTER, |it| it.clock_lag_max_ms.is_some() && it.has("place-order")),
+    safety("one order", linearizability::linearizable, CLUSTER, |it| it.has("change-price") && it.has("place-order")),
+    safety("restores", answers::restores, CLUSTER, |it| !it.lost.is_empty()),
+    safety("migration", listings::migration, SHOP, |it| !it.shows.listings.is_empty()),
+    safety("seats", listings::seats, SHOP, |it| it.has_code("seat_taken")),
+    safety("seen seats", listings::seen_seats, SHOP, |it| it.has_code("ticket_changed")),
+    safety("capacity", shows::capacity, SHOP, |it| it.has("set-capacity")),
+    safety("stock", shows::stock, SHOP, |it| it.has("read-show")),
+    safety("best available", shows::best_available, SHOP, |it| it.has("add-seats") && it.has("place-best")),
+    safety("buyer limit", shows::buyer_limit, SHOP, |it| it.has_code("buyer_limit")),
+    safety("guests", shows::guests, SHOP, |it| it.calls.iter().any(|call| call.request == Request::ClaimGuest)),
+    safety("codes", trading::codes::codes, MONEY, |it| it.has("transfer:accepted")),
+    safety("refunds", trading::refunds::refunds, MONEY, |it| it.has("refund:requested")),
+    safety("balances", trading::balances::balances, MONEY, |it| it.has("refund:updated")),
+    safety("movements", journal::movements, MONEY, has_journals_at_rest),
+    safety("journals", journal::journals, MONEY, |it| it.journals.values().any(|states| states.len() > 1)),
+    safety("debts", journal::debts, MONEY, |it| has_journals_at_rest(it) && it.has("refund:recorded")),
+    safety("transfers", |it| it.payouts.overpaid(), MONEY, |it| !it.payouts.transfers.is_empty()),
+    safety("deliveries", |it| it.payouts.unsent(), MONEY, |it| !it.payouts.deliveries.is_empty()),
+    safety("resales", trading::refunds::resales, MONEY, |it| it.has("resale:sold")),
+    safety("cancellations", trading::cancellations::cancellations, MONEY, |it| it.has("show:cancelled")),
+    safety("prices", venue::prices, SHOP, |it| it.has("place-parts")),
+    safety("box office", venue::box_office, SHOP, |it| it.has("issue")),
+    safety("holds", venue::holds, SHOP, |it| it.has("confirm-hold")),
+    safety("payouts", venue::payouts, SHOP, |it| it.has("issue") && it.has("refund-show-order")),
+    safety("receipts", venue::receipts, SHOP, |it| !it.venue.receipts.is_empty()),
+    safety("staff", venue::staff, SHOP, |it| it.has("remove-staff")),
+    safety("passes", room::passes, SHOP, |it| it.rooms.passes().next().is_some()),
+    safety("frontier", room::frontier, SHOP, |it| !it.rooms.statuses.is_empty()),
+    safety("ranks", room::ranks, SHOP, |it| !it.rooms.tokens.is_empty()),
+    safety("lottery", room::lottery, None, |it| it.rooms.tokens.len() >= room::LOTTERY_TOKENS_MIN),
+    liveness(safety("room progress", room::progress, SHOP, |it| !it.rooms.shows.is_empty())),
+    safety("read indexes", inside::read_indexes, CLUSTER, |it| !it.inside.reads.is_empty()),
+    safety("proposals", inside::proposals, CLUSTER, |it| !it.inside.proposals.is_empty()),
+    safety("durability", inside::durability, CLUSTER, |it| !it.inside.claims.is_empty()),
+    safety("keys", inside::keys, CLUSTER, |it| it.answered().any(|(_, answer)| answer.replayed)),
+    safety("lines", inside::lines, CLUSTER, |it| it.has("line:offered")),
+    safety("waiting lists", inside::waiting_lists, SHOP, |it| it.has("join-waiting-list")),
+    safety("server errors", errands::server_errors, SHOP, |it| !it.errands.is_empty()),
+    safety("rules", errands::rules, SHOP, |it| it.errands.iter().any(|exchange| exchange.is_forbidden)),
 ];
+
+fn has_journals_at_rest(evidence: &Evidence) -> bool {
+    evidence.events.at_rest && evidence.books.values().any(|end| end.journal.is_some())
+}
+
+/// Returns the checks that have something to judge.
+pub fn judged(evidence: &Evidence) -> impl Iterator<Item = &'static str> {
+    CHECKS.iter().filter(|check| (check.applies)(evidence)).map(|check| check.name)
+}
+
+/// Returns the checks that the seeds of a world must give something to judge.
+pub fn required_in(world: WorldKind) -> impl Iterator<Item = &'static str> {
+    let during = DURING_THE_RUN.into_iter().filter(move |_| world == WorldKind::Cluster);
+    during.chain(CHECKS.iter().filter(move |check| check.world == Some(world)).map(|check| check.name))
+}
 
 /// Returns the findings of all checks.
 pub fn judge(evidence: &Evidence) -> Vec<Finding> {
-    let findings = |&Check { name, class, judge }: &Check| {
+    let findings = |&Check { name, class, judge, .. }: &Check| {
         judge(evidence).into_iter().map(move |text| Finding { class, check: Some(name), text })
     };
     CHECKS.iter().flat_map(findings).collect()

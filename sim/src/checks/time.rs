@@ -38,7 +38,8 @@ pub fn latest_ms(elapsed_ns: u64) -> u64 {
     EPOCH_MS + passed_ms + AHEAD_MS_MAX + passed_ms * AHEAD_PERCENT_MAX / 100
 }
 
-/// Checks that nothing was created in the future. While most clocks are right, ledger time follows them.
+/// Checks that nothing was created in the future, and no lock in the past. While most clocks are right, ledger time
+/// follows them. A lock from the past ends early, as soon as ledger time catches up.
 pub fn pace(evidence: &Evidence) -> Vec<String> {
     if evidence.clocks_misled {
         return Vec::new();
@@ -49,6 +50,10 @@ pub fn pace(evidence: &Evidence) -> Vec<String> {
         if created_ms > latest_ms(returned_ns) {
             let ahead_ms = created_ms - EPOCH_MS - returned_ns / 1_000_000;
             wrong.push(format!("the response to {:?} has a time {ahead_ms} ms ahead", call.request));
+        }
+        let lag_ms = (EPOCH_MS + call.invoked_ns / 1_000_000).saturating_sub(created_ms);
+        if !call.request.wants().is_empty() && evidence.clock_lag_max_ms.is_some_and(|max_ms| lag_ms > max_ms) {
+            wrong.push(format!("the lock of {:?} began {lag_ms} ms before it was requested", call.request));
         }
     }
     wrong
@@ -90,10 +95,12 @@ mod tests {
     }
 
     #[test]
-    fn time_that_runs_ahead_is_seen_while_most_clocks_are_right() {
+    fn time_that_is_ahead_or_behind_is_seen_while_most_clocks_are_right() {
         let made_at = |ahead_ms| of(vec![made(5, EPOCH_MS + AT_MS + ahead_ms)]);
         assert_eq!(pace(&made_at(5_500)), Vec::<String>::new());
         assert_eq!(pace(&made_at(5_501)).len(), 1);
+        let behind = |lag_ms| Evidence { clock_lag_max_ms: Some(1_500), ..of(vec![made(5, EPOCH_MS - lag_ms)]) };
+        assert_eq!([1_500, 1_501].map(|lag_ms| pace(&behind(lag_ms)).len()), [0, 1]);
         let misled = Evidence { clocks_misled: true, ..made_at(3_600_000) };
         assert_eq!(pace(&misled), Vec::<String>::new());
     }

@@ -2,12 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_sim::finding::Class;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::world::Reached;
+use crate::finding::Class;
+use crate::schedule::from_seed::{Size, from_seed};
+use crate::world::Reached;
 
-use super::pool;
+use super::{pool, run};
 
 /// The situations, with the number of seeds that reached each.
 #[derive(Default)]

@@ -3,7 +3,7 @@
 //! | exit code | meaning |
 //! |---|---|
 //! | 0 | all runs passed |
-//! | 1 | the command failed |
+//! | 1 | the command failed, or a check of a swarm had nothing to judge |
 //! | 2 | the command was not understood |
 //! | 10 | a crash |
 //! | 11 | liveness: something did not happen in time |
@@ -13,7 +13,6 @@
 //! With several failures, the worst one counts.
 
 mod coverage;
-mod median;
 mod mutants;
 mod places;
 mod pool;
@@ -21,31 +20,38 @@ mod sensitivity;
 mod shrink;
 mod swarm;
 mod swarm_log;
+mod sweep;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::{LazyLock, OnceLock};
 
 use clap::{Args, Parser, Subcommand};
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::clients::export::{Format, export};
-use holdfast_sim::finding::Class;
-use holdfast_sim::panics;
-use holdfast_sim::report::Report;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::schedule::{NODES_MAX, Planted, Schedule};
-use holdfast_sim::setup::plant_divergence;
-use holdfast_sim::trace::first_difference;
-use holdfast_sim::view;
-use swarm_log::{CODE, SwarmLog, cpu_s};
 
-/// The release, and the hash of the simulated code.
-const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (code ", env!("SIMULATED_CODE"), ")");
+use crate::clients::export::{Format, export};
+use crate::finding::Class;
+use crate::panics;
+use crate::report::Report;
+use crate::run::run_with;
+use crate::schedule::from_seed::{Size, WorldKind, from_seed};
+use crate::schedule::{NODES_MAX, Planted, Schedule};
+use crate::setup::plant_divergence;
+use crate::trace::first_difference;
+use crate::view;
+use crate::workload::Workloads;
+use swarm_log::{CODE, SwarmLog};
+use sweep::Setting;
+
+/// The release, and the hash of this program.
+static VERSION: LazyLock<String> = LazyLock::new(|| format!("{} (code {})", env!("CARGO_PKG_VERSION"), *CODE));
+/// Makes the further workloads of each run of this program.
+static WORKLOADS: OnceLock<fn() -> Workloads> = OnceLock::new();
 
 /// Runs the simulated cluster.
 #[derive(Parser)]
-#[command(name = "sim", version = VERSION, max_term_width = 100)]
+#[command(name = "sim", version = VERSION.as_str(), max_term_width = 100)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -70,8 +76,18 @@ enum Command {
         #[command(flatten)]
         output: Output,
     },
+    /// Runs a schedule for each value of one setting, and writes the figures as CSV and as a chart.
+    Sweep(sweep::Sweep),
     /// Runs many seeds, several at a time, and groups failures by class.
     Swarm {
+        /// Run this schedule under each seed; default: the schedule that the seed expands to.
+        file: Option<PathBuf>,
+        /// Replace a value of each schedule.
+        #[arg(long, value_name = "PATH=VALUE")]
+        set: Vec<Setting>,
+        /// Print the figures of each run as a line of JSON, in place of the summary.
+        #[arg(long)]
+        json: bool,
         /// Number of seeds.
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..))]
         seeds: u64,
@@ -92,31 +108,8 @@ enum Command {
         #[command(flatten)]
         size: SizeArgs,
     },
-    /// Plants bugs on many seeds, and prints which check catches each, after how many seeds.
-    Mutants {
-        /// Only these bugs, by name; default: all.
-        #[arg(long = "only", alias = "bug", value_name = "BUG")]
-        bugs: Vec<String>,
-        /// Print the names of the bugs, and run nothing.
-        #[arg(long)]
-        list: bool,
-        /// Use plain seeds for every bug, also for one that has a scenario.
-        #[arg(long)]
-        no_scenarios: bool,
-        /// Try only N seeds of one series: those most like the bug's scenario, or else the first. Prints each bug's seed.
-        #[arg(long, value_name = "N", requires = "no_scenarios", conflicts_with = "series")]
-        likeliest: Option<usize>,
-        /// Number of independent series of seeds for each bug.
-        #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=1_000))]
-        series: u32,
-        /// Number of seeds after which a series counts the bug as missed.
-        #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
-        seeds_max: u64,
-        #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=256))]
-        jobs: u32,
-        #[command(flatten)]
-        size: SizeArgs,
-    },
+    /// Plants bugs on many seeds, and prints which check catches each, after how much CPU time.
+    Mutants(mutants::Search),
     /// Looks for planted bugs again without each family of faults, to show which families the checks need.
     Sensitivity {
         /// Only these bugs, by name; default: all.
@@ -195,9 +188,12 @@ enum ExportFormat {
 
 #[derive(Args, Clone, Copy)]
 struct SizeArgs {
-    /// Duration of the faults, in virtual seconds.
-    #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(3..=86_400))]
-    seconds: u64,
+    /// What the seeds run; default: each seed draws its own.
+    #[arg(long, value_enum)]
+    world: Option<WorldKind>,
+    /// Duration of the faults, in virtual seconds; default: that of the seed's world.
+    #[arg(long, value_parser = clap::value_parser!(u64).range(3..=86_400))]
+    seconds: Option<u64>,
     /// Number of nodes; default: each seed draws its own.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=i64::from(NODES_MAX)))]
     nodes: Option<u32>,
@@ -205,7 +201,7 @@ struct SizeArgs {
 
 impl SizeArgs {
     fn size(self) -> Size {
-        Size { nodes: self.nodes.unwrap_or(0), duration_ms: self.seconds * 1_000 }
+        Size { world: self.world, nodes: self.nodes.unwrap_or(0), duration_ms: self.seconds.unwrap_or(0) * 1_000 }
     }
 }
 
@@ -218,11 +214,15 @@ struct Changes {
     /// Plant this bug; `mutants --list` prints the names.
     #[arg(long, value_name = "BUG", value_parser = |name: &str| Planted::try_from(name.to_string()))]
     plant: Option<Planted>,
+    /// Replace a value, such as `cluster.heartbeat_ms=50` or `faults.0.for_ms=800`.
+    #[arg(long, value_name = "PATH=VALUE")]
+    set: Vec<Setting>,
 }
 
 impl Changes {
-    fn apply(&self, schedule: Schedule) -> Schedule {
-        Schedule { seed: self.seed.unwrap_or(schedule.seed), planted: self.plant.or(schedule.planted), ..schedule }
+    fn read(&self, file: &Path) -> Result<Schedule, String> {
+        let schedule = sweep::apply(&self.set, read(file)?)?;
+        Ok(Schedule { seed: self.seed.unwrap_or(schedule.seed), planted: self.plant.or(schedule.planted), ..schedule })
     }
 }
 
@@ -237,6 +237,9 @@ struct Output {
     /// Print what nodes and services log. RUST_LOG selects it, such as `warn,holdfast_services=debug`.
     #[arg(long)]
     logs: bool,
+    /// Print the verdict, the latencies and the time without a leader as JSON.
+    #[arg(long)]
+    json: bool,
     /// Run the schedule twice, and compare the runs.
     #[arg(long)]
     twice: bool,
@@ -245,53 +248,41 @@ struct Output {
     unlike: bool,
 }
 
-/// Runs the command line.
-pub fn main() -> ExitCode {
+/// Runs the command line. Each run gets `workloads` in addition to the one of its schedule.
+pub fn main(workloads: fn() -> Workloads) -> ExitCode {
+    WORKLOADS.get_or_init(|| workloads);
     let cli = Cli::parse();
     panics::capture();
     let done = match cli.command {
         Command::Run { seed, size, output } => once(&from_seed(seed, size.size()), &output),
-        Command::Replay { file, changes, output } => read(&file).and_then(|schedule| {
-            let schedule = changes.apply(schedule);
+        Command::Replay { file, changes, output } => changes.read(&file).and_then(|schedule| {
             let class = once(&schedule, &output)?;
-            compare_transcript(&schedule, &transcript_of(&file))?;
+            if !output.json {
+                compare_transcript(&schedule, &transcript_of(&file))?;
+            }
             Ok(class)
         }),
-        Command::Swarm { seeds, from, jobs, again_every, log, failures, size } => {
-            let size = size.size();
-            let opened = SwarmLog::open(&log, size).map_err(|error| format!("{}: {error}", log.display()));
-            let seeds = from..from.saturating_add(seeds);
-            opened.and_then(|log| swarm::swarm(&swarm::Plan { seeds, jobs, again_every, size, failures }, log))
-        }
-        Command::Mutants { list: true, .. } => {
-            Bug::ALL.iter().for_each(|bug| println!("{bug}"));
-            Ok(Class::Passed)
-        }
-        Command::Mutants { bugs, list: false, no_scenarios, likeliest, series, seeds_max, jobs, size } => {
-            let series = if likeliest.is_some() { 1 } else { series };
-            named(&bugs).and_then(|bugs| {
-                hunt(&mutants::MutantSearch {
-                    bugs,
-                    no_scenarios,
-                    likeliest,
-                    series,
-                    seeds_max,
-                    jobs,
-                    size: size.size(),
-                })
+        Command::Sweep(sweep) => sweep.run(),
+        Command::Swarm { file, set, json, seeds, from, jobs, again_every, log, failures, size } => {
+            file.as_deref().map(read).transpose().and_then(|schedule| {
+                let (size, seeds) = (size.size(), from..from.saturating_add(seeds));
+                let plan = swarm::Plan { schedule, set, json, seeds, jobs, again_every, size, failures };
+                let opened = plan.has_plain_seeds().then(|| SwarmLog::open(&log, size)).transpose();
+                swarm::swarm(&plan, opened.map_err(|error| format!("{}: {error}", log.display()))?)
             })
         }
+        Command::Mutants(search) => search.run(),
         Command::Sensitivity { bugs, seeds, jobs, size } => named(&bugs).map(|bugs| {
             sensitivity::compare(&sensitivity::Comparison { bugs, seeds, jobs, size: size.size() });
             Class::Passed
         }),
         Command::Coverage { seeds, jobs, size } => Ok(coverage::coverage(seeds, jobs, size.size())),
-        Command::Shrink { file, changes, out, runs_max, unlike } => read(&file).and_then(|schedule| {
+        Command::Shrink { file, changes, out, runs_max, unlike } => changes.read(&file).and_then(|schedule| {
             let out = out.unwrap_or_else(|| file.with_extension("shrunk.toml"));
             if unlike {
                 plant_divergence();
             }
-            shrink::shrink(&changes.apply(schedule), &out, runs_max)
+            shrink::shrink(&schedule, &out, runs_max)
         }),
         Command::View { file, out } => write_view(&file, out),
         Command::Export { file, format, out } => write_calls(&file, format, out),
@@ -310,11 +301,13 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// Looks for the planted bugs. Fails if one of them is not caught.
-fn hunt(hunt: &mutants::MutantSearch) -> Result<Class, String> {
-    let missed = mutants::hunt(hunt);
-    let names: Vec<&str> = missed.iter().map(|bug| bug.name()).collect();
-    if names.is_empty() { Ok(Class::Passed) } else { Err(format!("not caught: {}", names.join(", "))) }
+/// Runs a schedule with the workloads of this program.
+fn run(schedule: &Schedule, keeps_lines: bool) -> Report {
+    run_with(schedule, WORKLOADS.get().map(|make| make()).unwrap_or_default(), keeps_lines)
+}
+
+fn print_json(schedule: &Schedule, report: &Report) {
+    println!("{}", serde_json::to_string(&report.figures(schedule.seed)).expect("figures have a JSON form"));
 }
 
 /// Runs a schedule file, and writes a page that shows the run.
@@ -373,7 +366,10 @@ fn once(schedule: &Schedule, output: &Output) -> Result<Class, String> {
         madsim::runtime::init_logger();
     }
     let report = run(schedule, output.trace.is_some());
-    describe(schedule, &report);
+    match output.json {
+        true => print_json(schedule, &report),
+        false => describe(schedule, &report),
+    }
     if let Some(file) = &output.trace {
         write(file, &(report.trace.lines.join("\n") + "\n"))?;
     }
@@ -413,9 +409,9 @@ fn compare_transcript(schedule: &Schedule, file: &Path) -> Result<(), String> {
 }
 
 /// Prints the identity and the results of a run.
-pub fn describe(schedule: &Schedule, report: &Report) {
+fn describe(schedule: &Schedule, report: &Report) {
     println!("seed: {}", schedule.seed);
-    println!("commit: {} (code {CODE})", commit());
+    println!("commit: {} (code {})", commit(), *CODE);
     println!(
         "schedule: {:016x} ({} nodes, {} ms, {} faults)",
         schedule.hash(),
@@ -436,7 +432,7 @@ pub fn describe(schedule: &Schedule, report: &Report) {
     );
     let (tickets, undecided) = report.searched;
     println!("second checker: {tickets} tickets, {undecided} undecided");
-    println!("cpu: {:.1} s", cpu_s());
+    println!("cpu: {:.1} s", report.cpu_time.as_secs_f64());
     if let Some(worst) = report.findings.first() {
         println!("noticed by: {}", worst.source());
     }
@@ -445,7 +441,7 @@ pub fn describe(schedule: &Schedule, report: &Report) {
 }
 
 /// Runs the schedule twice more with all lines, and prints the first difference.
-pub fn explain_divergence(schedule: &Schedule) {
+fn explain_divergence(schedule: &Schedule) {
     let (one, other) = (run(schedule, true).trace, run(schedule, true).trace);
     match first_difference(&one, &other) {
         Some((at, one, other)) => {

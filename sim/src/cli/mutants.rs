@@ -1,126 +1,109 @@
-//! The kill table: every planted bug runs on seed after seed until a check notices it.
+//! The measure of power: every planted bug runs on seed after seed until a check notices it.
 //!
-//! Each bug is tested in several series of unrelated seeds. The table shows the number of seeds until the first failing
-//! run: the median over the series, with its interval. It also names the check that noticed.
+//! Each bug is tested in several series of unrelated seeds. A seed that fails without the bug too does not count.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use clap::{Args, value_parser};
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::schedule::planted::{scenario_of, with_bug};
-use holdfast_sim::schedule::resemblance::sort_by_resemblance;
-use holdfast_sim::schedule::{Planted, Schedule};
 
-use super::median::{Median, bounds};
-use super::pool;
-use super::swarm_log::{CODE, cpu_s};
+use super::{SizeArgs, named, pool, run};
+use crate::finding::Class;
+use crate::schedule::from_seed::from_seed;
+use crate::schedule::planted::with_bug;
+use crate::schedule::{Planted, Schedule};
 
 /// Distance between the first seeds of two series.
 const SERIES_APART: u64 = 1_000_000;
+/// The number of seeds in a series, unless a flag limits it.
+const SEEDS_MAX: u64 = 50;
 
 /// The bugs to look for, and the limits.
-pub struct MutantSearch {
-    pub bugs: Vec<Bug>,
-    /// Whether a bug that has a scenario runs on plain seeds too.
-    pub no_scenarios: bool,
-    /// How many of the seeds a bug runs on, if not on all: those that resemble its scenario most, or else the first.
-    pub likeliest: Option<usize>,
-    pub series: u32,
-    /// Seeds of one series before the bug counts as missed in it.
-    pub seeds_max: u64,
-    pub jobs: u32,
-    pub size: Size,
+#[derive(Args)]
+pub struct Search {
+    /// Only these bugs, by name; default: all.
+    #[arg(long = "only", alias = "bug", value_name = "BUG")]
+    bugs: Vec<String>,
+    /// Print the names of the bugs, and run nothing.
+    #[arg(long)]
+    list: bool,
+    /// Use plain seeds for every bug, also for one that has a scenario.
+    #[arg(long)]
+    no_scenarios: bool,
+    /// Try only the first N seeds of one series.
+    #[arg(long, value_name = "N", requires = "no_scenarios", conflicts_with = "series")]
+    likeliest: Option<u64>,
+    /// Number of independent series of seeds for each bug.
+    #[arg(long, default_value_t = 3, value_parser = value_parser!(u32).range(1..=1_000))]
+    series: u32,
+    /// Number of seeds after which a series counts the bug as missed; default: 50, unless --cpu-max is given.
+    #[arg(long, value_parser = value_parser!(u64).range(1..=SERIES_APART))]
+    seeds_max: Option<u64>,
+    /// CPU time after which a series counts the bug as missed.
+    #[arg(long, value_name = "SECONDS")]
+    cpu_max: Option<u64>,
+    #[arg(long, default_value_t = 2, value_parser = value_parser!(u32).range(1..=256))]
+    jobs: u32,
+    #[command(flatten)]
+    size: SizeArgs,
 }
 
 /// One series of one bug.
+#[derive(Default)]
 struct Series {
     runs: u64,
+    cpu_time: Duration,
     /// The seed of the last run and the check that noticed the bug, unless it was missed.
     caught: Option<(u64, &'static str)>,
 }
 
-/// Looks for all bugs, prints the table, and returns the bugs that were missed in every series.
-pub fn hunt(hunt: &MutantSearch) -> Vec<Bug> {
-    let work: Vec<(Bug, u32)> =
-        hunt.bugs.iter().flat_map(|bug| (0..hunt.series).map(move |series| (*bug, series))).collect();
-    let mut found: BTreeMap<Bug, Vec<Series>> = BTreeMap::new();
-    let (mut runs, cpu_before_s) = (0, cpu_s());
-    let look = |(bug, series): &(Bug, u32)| one_series(hunt, *bug, *series);
-    pool::each(hunt.jobs, work, look, |(bug, number), series| {
-        match series.caught {
-            Some((seed, by)) => eprintln!("{bug}: {by}, at seed {seed}"),
-            None => eprintln!("{bug}: missed by {} seeds from {}", series.runs, first_seed(number)),
+impl Search {
+    /// Looks for the bugs, and prints the table. Fails if a bug is missed in every series.
+    pub fn run(&self) -> Result<Class, String> {
+        if self.list {
+            Bug::ALL.iter().for_each(|bug| println!("{bug}"));
+            return Ok(Class::Passed);
         }
-        runs += series.runs;
-        found.entry(bug).or_default().push(series);
-    });
-    match hunt.likeliest {
-        Some(_) => print_seeds(&found),
-        None => print_medians(hunt, &found),
-    }
-    let a_minute = runs as f64 * 60.0 / (cpu_s() - cpu_before_s).max(1e-9);
-    println!("{runs} runs, {a_minute:.0} a minute and core, of code {CODE}.");
-    let missed = |(bug, found): (&Bug, &Vec<Series>)| found.iter().all(|it| it.caught.is_none()).then_some(*bug);
-    found.iter().filter_map(missed).collect()
-}
-
-fn first_seed(series: u32) -> u64 {
-    u64::from(series) * SERIES_APART
-}
-
-/// Returns the seeds of a series, in the order in which they are tried.
-fn seeds_of(hunt: &MutantSearch, bug: Bug, series: u32) -> Vec<u64> {
-    let seeds = (0..hunt.seeds_max).map(|at| first_seed(series) + at);
-    let Some(count) = hunt.likeliest else { return seeds.collect() };
-    let mut schedules: Vec<Schedule> = seeds.map(|seed| from_seed(seed, hunt.size)).collect();
-    if let Some(scenario) = scenario_of(bug) {
-        sort_by_resemblance(&mut schedules, &scenario);
-    }
-    schedules.iter().take(count).map(|schedule| schedule.seed).collect()
-}
-
-fn one_series(hunt: &MutantSearch, bug: Bug, series: u32) -> Series {
-    let mut runs = 0;
-    let caught = seeds_of(hunt, bug, series).into_iter().find_map(|seed| {
-        let schedule = match hunt.no_scenarios {
-            true => Schedule { planted: Some(Planted(bug)), ..from_seed(seed, hunt.size) },
-            false => with_bug(bug, seed, hunt.size),
-        };
-        runs += 1;
-        run(&schedule, false).findings.first().map(|finding| (seed, finding.source()))
-    });
-    Series { runs, caught }
-}
-
-fn print_seeds(found: &BTreeMap<Bug, Vec<Series>>) {
-    println!("| planted bug | seeds tried | seed | noticed by |");
-    println!("|---|---|---|---|");
-    for (bug, Series { runs, caught }) in found.iter().map(|(bug, series)| (bug, &series[0])) {
-        match caught {
-            Some((seed, by)) => println!("| {bug} | {runs} | {seed} | {by} |"),
-            None => println!("| {bug} | {runs} | **missed** | |"),
+        let (bugs, series) = (named(&self.bugs)?, if self.likeliest.is_some() { 1 } else { self.series });
+        let work = bugs.iter().flat_map(|bug| (0..series).map(move |at| (*bug, u64::from(at) * SERIES_APART)));
+        let mut found: BTreeMap<(Bug, u64), Series> = BTreeMap::new();
+        let look = |(bug, from): &(Bug, u64)| self.series(*bug, *from);
+        pool::each(self.jobs, work, look, |(bug, from), series| {
+            match series.caught {
+                Some((seed, by)) => eprintln!("{bug}: {by}, after {:.0?} at seed {seed}", series.cpu_time),
+                None => eprintln!("{bug}: missed by {} seeds from {from}", series.runs),
+            }
+            found.insert((bug, from), series);
+        });
+        println!("| planted bug | CPU seconds | seeds | last seed | noticed by |\n|---|---|---|---|---|");
+        for ((bug, from), Series { runs, cpu_time, caught }) in &found {
+            let by = caught.map_or("**missed**", |(_, by)| by);
+            println!("| {bug} | {:.1} | {runs} | {} | {by} |", cpu_time.as_secs_f64(), from + runs.saturating_sub(1));
         }
+        let is_missed = |bug: &&Bug| found.iter().all(|((own, _), series)| own != *bug || series.caught.is_none());
+        let missed: Vec<&str> = bugs.iter().filter(is_missed).map(|bug| bug.name()).collect();
+        if missed.is_empty() { Ok(Class::Passed) } else { Err(format!("not caught: {}", missed.join(", "))) }
     }
-    println!();
-}
 
-fn print_medians(hunt: &MutantSearch, found: &BTreeMap<Bug, Vec<Series>>) {
-    println!("| planted bug | caught | seeds: median (interval) | noticed by |");
-    println!("|---|---|---|---|");
-    for bug in &hunt.bugs {
-        let series = found.get(bug).map(Vec::as_slice).unwrap_or_default();
-        let seeds: Vec<Option<u64>> = series.iter().map(|it| it.caught.map(|_| it.runs)).collect();
-        let caught = format!("{} of {}", seeds.iter().flatten().count(), series.len());
-        let mut by: BTreeMap<&str, u32> = BTreeMap::new();
-        series.iter().filter_map(|it| it.caught).for_each(|(_, name)| *by.entry(name).or_default() += 1);
-        let by: Vec<String> = by.iter().map(|(name, times)| format!("{name} {times}")).collect();
-        println!("| {bug} | {caught} | {} | {} |", Median::of(seeds).in_words(hunt.seeds_max), by.join(", "));
+    fn series(&self, bug: Bug, from: u64) -> Series {
+        let seeds_max = self.seeds_max.unwrap_or(if self.cpu_max.is_some() { SERIES_APART } else { SEEDS_MAX });
+        let seeds_max = seeds_max.min(self.likeliest.unwrap_or(u64::MAX));
+        let (cpu_max, mut series) = (self.cpu_max.map_or(Duration::MAX, Duration::from_secs), Series::default());
+        while series.caught.is_none() && series.runs < seeds_max && series.cpu_time < cpu_max {
+            let seed = from + series.runs;
+            let schedule = match self.no_scenarios {
+                true => Schedule { planted: Some(Planted(bug)), ..from_seed(seed, self.size.size()) },
+                false => with_bug(bug, seed, self.size.size()),
+            };
+            let report = run(&schedule, false);
+            (series.runs, series.cpu_time) = (series.runs + 1, series.cpu_time + report.cpu_time);
+            let Some(finding) = report.findings.first() else { continue };
+            match run(&Schedule { planted: None, ..schedule }, false).findings.first() {
+                None => series.caught = Some((seed, finding.source())),
+                Some(own) => eprintln!("seed {seed} fails without a planted bug: {own}"),
+            }
+        }
+        series
     }
-    let (at, confidence) = bounds(hunt.series as usize);
-    let (which, percent) = (at + 1, confidence * 100.0);
-    println!(
-        "\nInterval: number {which} from either end of {} series, {percent:.0} % sure to hold the median.",
-        hunt.series
-    );
 }

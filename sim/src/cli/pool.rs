@@ -1,6 +1,43 @@
 //! Runs of the simulator, several at a time.
 
-use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use indicatif::{ProgressBar, ProgressStyle};
+use parking_lot::Mutex;
+
+use crate::finding::Finding;
+
+/// Interval of progress lines if the output is no terminal.
+const REPORT_EVERY: Duration = Duration::from_secs(60);
+
+/// Shows progress: a bar on a terminal, otherwise a line a minute.
+pub struct Progress {
+    bar: ProgressBar,
+    failed: u64,
+    reported: Instant,
+}
+
+impl Progress {
+    pub fn new(runs: u64) -> Progress {
+        let style =
+            ProgressStyle::with_template("{bar:30} {pos}/{len} runs, {msg}, {eta} left").expect("a valid template");
+        Progress { bar: ProgressBar::new(runs).with_style(style), failed: 0, reported: Instant::now() }
+    }
+
+    /// Counts a run, and prints its finding if it has one.
+    pub fn count(&mut self, name: &str, finding: Option<&Finding>) {
+        if let Some(finding) = finding {
+            self.failed += 1;
+            self.bar.suspend(|| eprintln!("{name}: {finding}"));
+        }
+        self.bar.set_message(format!("{} failed", self.failed));
+        self.bar.inc(1);
+        if self.bar.is_hidden() && self.reported.elapsed() >= REPORT_EVERY {
+            self.reported = Instant::now();
+            eprintln!("{}/{} runs, {} failed", self.bar.position(), self.bar.length().unwrap_or(0), self.failed);
+        }
+    }
+}
 
 /// Runs `work` for each item on `jobs` threads, and passes each result to `take`, one at a time, as they become ready.
 ///
@@ -13,13 +50,13 @@ pub fn each<T, R: Send>(
 ) {
     let items = Mutex::new(items.into_iter());
     let take = Mutex::new(take);
-    let next = || items.lock().expect("items come without a panic").next();
+    let next = || items.lock().next();
     std::thread::scope(|scope| {
         for _ in 0..jobs {
             scope.spawn(|| {
                 while let Some(item) = next() {
                     let result = work(&item);
-                    (take.lock().expect("nobody panics while counting"))(item, result);
+                    (take.lock())(item, result);
                 }
             });
         }

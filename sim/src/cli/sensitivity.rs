@@ -5,16 +5,14 @@
 
 use std::collections::BTreeMap;
 
+use crate::finding::Class;
+use crate::schedule::Schedule;
+use crate::schedule::families::FAMILIES;
+use crate::schedule::from_seed::Size;
+use crate::schedule::planted::with_bug;
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::finding::Class;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::Schedule;
-use holdfast_sim::schedule::families::FAMILIES;
-use holdfast_sim::schedule::from_seed::Size;
-use holdfast_sim::schedule::planted::with_bug;
 
-use super::pool;
-use super::swarm_log::{CODE, cpu_s};
+use super::{pool, run};
 
 /// The bugs and seeds to compare.
 pub struct Comparison {
@@ -46,7 +44,7 @@ pub fn compare(comparison: &Comparison) {
     let seeds = || 0..comparison.seeds;
     let work: Vec<(Bug, u64)> = comparison.bugs.iter().flat_map(|bug| seeds().map(move |seed| (*bug, seed))).collect();
     let mut counts: BTreeMap<Bug, Count> = BTreeMap::new();
-    let (mut runs, cpu_before_s) = (0, cpu_s());
+    let mut runs = 0;
     let look = |(bug, seed): &(Bug, u64)| one(comparison.size, *bug, *seed);
     pool::each(comparison.jobs, work, look, |(bug, seed), compared| {
         eprintln!("{bug}, seed {seed}: caught {}, not without {:?}", compared.caught, compared.needed);
@@ -65,8 +63,7 @@ pub fn compare(comparison: &Comparison) {
         let fewer = if fewer.is_empty() && *caught > 0 { "as many".into() } else { fewer.join(", ") };
         println!("| {bug} | {caught} | {fewer} |");
     }
-    let a_minute = runs as f64 * 60.0 / (cpu_s() - cpu_before_s).max(1e-9);
-    println!("\n{runs} runs, {a_minute:.0} a minute and core, of code {CODE}.");
+    println!("\n{runs} runs.");
 }
 
 fn one(size: Size, bug: Bug, seed: u64) -> Compared {
@@ -76,7 +73,7 @@ fn one(size: Size, bug: Bug, seed: u64) -> Compared {
     if compared.caught {
         for family in FAMILIES {
             let mut without = schedule.clone();
-            without.faults.retain(|fault| !family.kinds.contains(&fault.what.name()));
+            without.faults.retain(|fault| !family.kinds.contains(&fault.what.action().name()));
             if without != schedule {
                 compared.runs += 1;
                 compared.needed.extend((!caught(&without)).then_some(family.name));

@@ -9,12 +9,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use holdfast_sim::finding::Class;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::{Schedule, Workload};
-use holdfast_sim::view;
+use crate::finding::Class;
+use crate::schedule::{Load, Schedule};
+use crate::view;
 
-use super::{describe, explain_divergence, transcript_of, write};
+use super::{describe, explain_divergence, run, transcript_of, write};
 
 /// Number of seeds for a schedule with fewer faults.
 const SEEDS: u64 = 3;
@@ -106,7 +105,7 @@ impl Shrinker {
 
     /// Removes parts of the workload that the failure does not need.
     fn simpler_work(&mut self) {
-        let simpler: [fn(&mut Workload); 11] = [
+        let simpler: [fn(&mut Load); 11] = [
             |work| work.pressing = None,
             |work| work.box_office = None,
             |work| work.trading = None,

@@ -1,35 +1,40 @@
 //! Runs many seeds, several at a time, each on its own thread.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io::{self, IsTerminal, Write};
+use std::io;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use holdfast_sim::finding::{Class, Finding};
-use holdfast_sim::report::Report;
-use holdfast_sim::run::run;
-use holdfast_sim::schedule::Schedule;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
-use holdfast_sim::world::hard_states::{HARD_STATES, HardState};
+use crate::checks;
+use crate::finding::{Class, Finding};
+use crate::report::Report;
+use crate::schedule::Schedule;
+use crate::schedule::from_seed::{Size, WorldKind, from_seed};
+use crate::world::hard_states::{HARD_STATES, HardState};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
-use super::swarm_log::{CODE, SwarmLog, cpu_s, memory_mib};
-use super::{explain_divergence, pool, write};
+use super::swarm_log::{CODE, SwarmLog, memory_mib};
+use super::sweep::{Setting, apply};
+use super::{explain_divergence, pool, print_json, run, write};
 
 /// Number of seeds that the summary names for each kind of finding.
 const EXAMPLES_MAX: usize = 5;
-/// Interval of progress lines if the output is no terminal.
-const REPORT_EVERY: Duration = Duration::from_secs(60);
+/// The number of seeds of a world that must give each of its checks something to judge.
+const JUDGING_SEEDS: u64 = 200;
 /// The exit status that shells report for a process that Ctrl-C has ended.
 const INTERRUPTED: i32 = 130;
 
 /// The seeds to run, and how.
 pub struct Plan {
+    /// The schedule that runs under each seed, if the seeds do not expand to their own.
+    pub schedule: Option<Schedule>,
+    pub set: Vec<Setting>,
+    pub json: bool,
     pub seeds: Range<u64>,
     pub jobs: u32,
     /// One of this many seeds is run twice.
@@ -39,12 +44,21 @@ pub struct Plan {
     pub failures: Option<PathBuf>,
 }
 
+impl Plan {
+    pub fn has_plain_seeds(&self) -> bool {
+        self.schedule.is_none() && self.set.is_empty()
+    }
+}
+
 /// The results of all runs so far.
 #[derive(Default)]
 struct Tally {
     runs: u64,
     again: u64,
     virtual_time: Duration,
+    /// The number of seeds of each world, and their CPU time.
+    worlds: BTreeMap<WorldKind, (u64, Duration)>,
+    judged: BTreeSet<&'static str>,
     /// The number of purchases of each seed.
     purchases: Vec<usize>,
     /// The number of seeds that have reached each state.
@@ -56,40 +70,49 @@ struct Tally {
 
 /// Runs all seeds, prints the failures, and returns the worst class. The first Ctrl-C or SIGTERM stops it after the
 /// current seeds, the second one at once.
-pub fn swarm(plan: &Plan, mut log: SwarmLog) -> Result<Class, String> {
+pub fn swarm(plan: &Plan, mut log: Option<SwarmLog>) -> Result<Class, String> {
     let stop = stop_on_signals().map_err(|error| format!("signals: {error}"))?;
     if let Some(dir) = &plan.failures {
         fs::create_dir_all(dir).map_err(|error| format!("{}: {error}", dir.display()))?;
     }
-    let (began, cpu_before_s) = (Instant::now(), cpu_s());
-    let mut tally = Tally::default();
-    let mut progress = Progress { began, reported: began, is_shown: io::stderr().is_terminal() };
-    let mut troubles = Vec::new();
+    let (began, mut tally, mut trouble) = (Instant::now(), Tally::default(), None);
+    let mut progress = pool::Progress::new(plan.seeds.end - plan.seeds.start);
     let seeds = plan.seeds.clone().take_while(|_| !stop.load(Ordering::Relaxed));
-    pool::each(
-        plan.jobs,
-        seeds,
-        |seed| one(plan, *seed),
-        |seed, ran| {
-            let class = ran.class();
-            tally.count(seed, &ran);
-            let noted = log.add(seed, class).map_err(|error| format!("the log of swarms: {error}"));
-            let kept = match &plan.failures {
-                Some(dir) if class != Class::Passed => keep(dir, &ran.schedule, &ran.report),
-                _ => Ok(()),
-            };
-            troubles.extend(noted.and(kept).err());
-            progress.show(plan, &tally);
-        },
-    );
-    log.write().map_err(|error| format!("the log of swarms: {error}"))?;
-    if let Some(trouble) = troubles.first() {
-        return Err(format!("{trouble} (and {} more like it)", troubles.len() - 1));
+    let mut record = |seed, ran: Ran| {
+        progress.count(&format!("seed {seed}"), ran.report.findings.first());
+        tally.count(seed, plan.size.world_of(seed), &ran);
+        if plan.json {
+            print_json(&ran.schedule, &ran.report);
+        }
+        if let Some(dir) = plan.failures.as_ref().filter(|_| ran.class() != Class::Passed) {
+            keep(dir, &ran.schedule, &ran.report)?;
+        }
+        let noted = log.as_mut().map(|log| log.add(seed, ran.class(), ran.report.cpu_time));
+        noted.transpose().map(drop).map_err(|error| format!("the log of swarms: {error}"))
+    };
+    let take = |seed, ran: Result<Ran, String>| {
+        if let Err(error) = ran.and_then(|ran| record(seed, ran)) {
+            stop.store(true, Ordering::Relaxed);
+            trouble.get_or_insert(error);
+        }
+    };
+    pool::each(plan.jobs, seeds, |seed| one(plan, *seed), take);
+    drop(progress);
+    log.as_mut().map(SwarmLog::write).transpose().map_err(|error| format!("the log of swarms: {error}"))?;
+    trouble.map_or(Ok(()), Err)?;
+    // A given size or schedule may leave checks without work on purpose.
+    let is_open = plan.has_plain_seeds() && (plan.size.nodes, plan.size.duration_ms) == (0, 0);
+    let idle = if is_open { tally.idle_checks() } else { Vec::new() };
+    if !plan.json {
+        summary(&tally, began, plan.schedule.is_none(), &idle);
+        if let Some((seeds, failed)) = log.map(|log| log.sum()) {
+            println!("all swarms of code {}: {seeds} seeds of this size, {failed} failed", *CODE);
+        }
     }
-    summary(&tally, began, cpu_s() - cpu_before_s);
-    let (seeds, failed) = log.sum();
-    println!("all swarms of code {CODE}: {seeds} seeds of this size, {failed} failed");
-    Ok(tally.failures.keys().map(|(class, _)| *class).max().unwrap_or(Class::Passed))
+    match tally.failures.keys().map(|(class, _)| *class).max() {
+        None if !idle.is_empty() => Err(format!("these checks had nothing to judge: {}", idle.join(", "))),
+        worst => Ok(worst.unwrap_or(Class::Passed)),
+    }
 }
 
 /// Returns a flag that the first Ctrl-C or SIGTERM sets. The second one ends the process.
@@ -116,11 +139,12 @@ impl Ran {
     }
 }
 
-fn one(plan: &Plan, seed: u64) -> Ran {
-    let schedule = from_seed(seed, plan.size);
+fn one(plan: &Plan, seed: u64) -> Result<Ran, String> {
+    let schedule = plan.schedule.clone().map_or_else(|| from_seed(seed, plan.size), |own| Schedule { seed, ..own });
+    let schedule = apply(&plan.set, schedule)?;
     let report = run(&schedule, false);
     let repeats = seed.is_multiple_of(plan.again_every).then(|| run(&schedule, false).trace.hash == report.trace.hash);
-    Ran { schedule, report, repeats }
+    Ok(Ran { schedule, report, repeats })
 }
 
 /// Writes the schedule of a failing run, with its first finding as the story.
@@ -131,8 +155,11 @@ fn keep(dir: &Path, schedule: &Schedule, report: &Report) -> Result<(), String> 
 }
 
 impl Tally {
-    fn count(&mut self, seed: u64, ran: &Ran) {
+    fn count(&mut self, seed: u64, world: WorldKind, ran: &Ran) {
         let report = &ran.report;
+        let (seeds, cpu_time) = self.worlds.entry(world).or_default();
+        (*seeds, *cpu_time) = (*seeds + 1, *cpu_time + report.cpu_time);
+        self.judged.extend(&report.judged);
         self.runs += 1;
         self.again += u64::from(ran.repeats.is_some());
         self.virtual_time += report.virtual_time;
@@ -145,13 +172,14 @@ impl Tally {
             self.failures.entry((Class::Divergence, "two runs differ".into())).or_default().push(seed);
         }
         if let Some(finding) = report.findings.first() {
-            eprintln!("\nseed {seed}: {finding}");
             self.failures.entry((report.class, kind(finding))).or_default().push(seed);
         }
     }
 
-    fn failed(&self) -> usize {
-        self.failures.values().map(Vec::len).sum()
+    /// Returns the checks that had nothing to judge, of the worlds that had enough seeds.
+    fn idle_checks(&self) -> Vec<&'static str> {
+        let worlds = self.worlds.iter().filter(|(_, (seeds, _))| *seeds >= JUDGING_SEEDS);
+        worlds.flat_map(|(world, _)| checks::required_in(*world)).filter(|name| !self.judged.contains(name)).collect()
     }
 }
 
@@ -164,30 +192,8 @@ fn kind(finding: &Finding) -> String {
     words.join(" ")
 }
 
-/// Shows progress: a bar on a terminal, otherwise a line a minute.
-struct Progress {
-    began: Instant,
-    reported: Instant,
-    is_shown: bool,
-}
-
-impl Progress {
-    fn show(&mut self, plan: &Plan, tally: &Tally) {
-        let total = plan.seeds.end - plan.seeds.start;
-        let rate = tally.runs as f64 * 60.0 / self.began.elapsed().as_secs_f64();
-        let so_far = format!("{}/{total} seeds, {} failed, {rate:.0} a minute", tally.runs, tally.failed());
-        if self.is_shown {
-            let done = (tally.runs * 30 / total.max(1)) as usize;
-            let end = if tally.runs == total { "\n" } else { "" };
-            let _ = write!(io::stderr(), "\r[{}{}] {so_far} {end}", "#".repeat(done), " ".repeat(30 - done.min(30)));
-        } else if self.reported.elapsed() >= REPORT_EVERY {
-            self.reported = Instant::now();
-            eprintln!("{so_far}");
-        }
-    }
-}
-
-fn summary(tally: &Tally, began: Instant, cpu_s: f64) {
+fn summary(tally: &Tally, began: Instant, has_worlds: bool, idle: &[&str]) {
+    let cpu_s: f64 = tally.worlds.values().map(|(_, cpu_time)| cpu_time.as_secs_f64()).sum();
     let seconds = began.elapsed().as_secs_f64();
     let a_minute = |seconds: f64| tally.runs as f64 * 60.0 / seconds.max(1e-9);
     println!(
@@ -200,6 +206,9 @@ fn summary(tally: &Tally, began: Instant, cpu_s: f64) {
         tally.virtual_time.as_secs_f64(),
         tally.purchases.iter().sum::<usize>()
     );
+    for (world, (seeds, cpu_time)) in tally.worlds.iter().filter(|_| has_worlds) {
+        println!("{}: {seeds} seeds in {:.0} CPU seconds", world.name(), cpu_time.as_secs_f64());
+    }
     let mut purchases = tally.purchases.clone();
     purchases.sort_unstable();
     println!("purchases of the median seed: {}", purchases.get(purchases.len() / 2).unwrap_or(&0));
@@ -212,7 +221,7 @@ fn summary(tally: &Tally, began: Instant, cpu_s: f64) {
         let at = |percent: usize| recoveries[(recoveries.len() - 1) * percent / 100].as_secs_f64();
         println!("recovery: median {:.3} s, p99 {:.3} s, most {:.3} s", at(50), at(99), most.as_secs_f64());
     }
-    if tally.failures.is_empty() {
+    if tally.failures.is_empty() && idle.is_empty() {
         println!("verdict: passed");
     }
     for ((class, kind), seeds) in tally.failures.iter().rev() {
@@ -220,5 +229,20 @@ fn summary(tally: &Tally, began: Instant, cpu_s: f64) {
         seeds.sort_unstable();
         let examples: Vec<String> = seeds.iter().take(EXAMPLES_MAX).map(u64::to_string).collect();
         println!("{}: {} of {}: {kind}\n    seeds {}", class.name(), seeds.len(), tally.runs, examples.join(", "));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_check_is_idle_only_after_enough_seeds_of_its_world() {
+        let judged = checks::required_in(WorldKind::Money).filter(|name| *name != "debts").collect();
+        let mut tally = Tally { judged, ..Tally::default() };
+        tally.worlds.insert(WorldKind::Cluster, (JUDGING_SEEDS - 1, Duration::ZERO));
+        assert!(tally.idle_checks().is_empty());
+        tally.worlds.insert(WorldKind::Money, (JUDGING_SEEDS, Duration::ZERO));
+        assert_eq!(tally.idle_checks(), ["debts"]);
     }
 }

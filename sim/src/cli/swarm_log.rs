@@ -1,22 +1,26 @@
-//! The log of all swarms, so that several add up: a file of the repository, with one line for up to a thousand seeds.
+//! The log of all swarms, so that several add up: a file with one line for up to a thousand seeds.
 //!
-//! Each line names the [hash](holdfast_sim::code_hash) of the code that ran. Seeds of another size or another number of
-//! seconds are counted apart; 0 nodes means that each seed drew its own number. Lines of other code are dropped when
+//! Each line names the hash of the program that ran. Seeds of another world, size or duration are counted apart; `any`
+//! and 0 mean that each seed drew its own. Lines of other programs are dropped when
 //! the log is written. A seed counts once, however often it ran; one that has ever failed counts as failed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, OpenOptions};
 use std::io::{self, Read, Seek, Write};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::sync::LazyLock;
+use std::time::{Duration, SystemTime};
 
 use holdfast_events::wire::time::rfc3339;
-use holdfast_sim::finding::Class;
-use holdfast_sim::schedule::from_seed::Size;
+use xxhash_rust::xxh3::xxh3_64;
 
-/// The hash of the code that this program simulates, in hex.
-pub const CODE: &str = env!("SIMULATED_CODE");
-const HEAD: &str = "# date code nodes seconds seeds failed cpu_s\n";
+use crate::finding::Class;
+use crate::schedule::from_seed::Size;
+
+/// The hash of this program, in hex.
+pub static CODE: LazyLock<String> =
+    LazyLock::new(|| format!("{:016x}", xxh3_64(&std::env::current_exe().and_then(fs::read).unwrap_or_default())));
+const HEAD: &str = "# date code nodes seconds seeds failed cpu_s world\n";
 /// The number of seeds in one line. A killed swarm loses at most this many.
 const LINE_SEEDS_MAX: usize = 1_000;
 
@@ -28,8 +32,6 @@ pub struct SwarmLog {
     passed: BTreeMap<u64, bool>,
     /// Seeds that are not written yet.
     open: Stretch,
-    /// The process's CPU time when the last line was written.
-    cpu_s: f64,
 }
 
 /// Seeds of one key add up.
@@ -38,6 +40,7 @@ struct Key {
     code: String,
     nodes: u32,
     seconds: u64,
+    world: &'static str,
 }
 
 /// The content of one line.
@@ -45,6 +48,7 @@ struct Key {
 struct Stretch {
     seeds: BTreeSet<u64>,
     failed: BTreeMap<&'static str, BTreeSet<u64>>,
+    cpu_time: Duration,
 }
 
 impl SwarmLog {
@@ -52,12 +56,14 @@ impl SwarmLog {
     pub fn open(path: &Path, size: Size) -> io::Result<SwarmLog> {
         let mut known = String::new();
         OpenOptions::new().read(true).append(true).create(true).open(path)?.read_to_string(&mut known)?;
-        let key = Key { code: CODE.into(), nodes: size.nodes, seconds: size.duration_ms / 1_000 };
-        Ok(SwarmLog { path: path.into(), passed: read(&known, &key), key, open: Stretch::default(), cpu_s: cpu_s() })
+        let world = size.world.map_or("any", |world| world.name());
+        let key = Key { code: CODE.clone(), nodes: size.nodes, seconds: size.duration_ms / 1_000, world };
+        Ok(SwarmLog { path: path.into(), passed: read(&known, &key), key, open: Stretch::default() })
     }
 
     /// Counts a seed that has run.
-    pub fn add(&mut self, seed: u64, class: Class) -> io::Result<()> {
+    pub fn add(&mut self, seed: u64, class: Class, cpu_time: Duration) -> io::Result<()> {
+        self.open.cpu_time += cpu_time;
         note(&mut self.passed, seed, class == Class::Passed);
         self.open.seeds.insert(seed);
         if class != Class::Passed {
@@ -72,11 +78,8 @@ impl SwarmLog {
             return Ok(());
         }
         let now_ms = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |since| since.as_millis() as u64);
-        let used_s = cpu_s() - self.cpu_s;
-        let line = line(rfc3339(now_ms).as_str().split_at(10).0, &self.key, &self.open, used_s);
-        append(&self.path, &line, &self.key.code)?;
-        (self.open, self.cpu_s) = (Stretch::default(), self.cpu_s + used_s);
-        Ok(())
+        let line = line(rfc3339(now_ms).as_str().split_at(10).0, &self.key, &std::mem::take(&mut self.open));
+        append(&self.path, &line, &self.key.code)
     }
 
     /// Returns how many different seeds have run, and how many of them failed.
@@ -106,15 +109,6 @@ fn current(text: &str, code: &str) -> String {
     std::iter::once(HEAD.trim_end()).chain(lines).flat_map(|line| [line, "\n"]).collect()
 }
 
-/// Returns the CPU time of this process so far, in seconds, or 0 if the system does not report it.
-pub fn cpu_s() -> f64 {
-    let stat = fs::read_to_string("/proc/self/stat").unwrap_or_default();
-    // The name, in brackets, may contain blanks. Times are the 14th and 15th field, in hundredths of a second.
-    let fields = stat.rsplit_once(") ").map_or("", |(_, fields)| fields);
-    let ticks = fields.split(' ').skip(11).take(2).filter_map(|field| field.parse::<f64>().ok());
-    ticks.sum::<f64>() / 100.0
-}
-
 /// Returns the highest memory use of this process so far, in MiB, or 0 if the system does not report it.
 pub fn memory_mib() -> u64 {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
@@ -124,12 +118,12 @@ pub fn memory_mib() -> u64 {
     most.unwrap_or_default() / 1024
 }
 
-fn line(date: &str, key: &Key, stretch: &Stretch, cpu_s: f64) -> String {
+fn line(date: &str, key: &Key, stretch: &Stretch) -> String {
     let failed: Vec<String> =
         stretch.failed.iter().map(|(class, seeds)| format!("{class}:{}", ranges(seeds))).collect();
     let failed = if failed.is_empty() { "none".into() } else { failed.join(";") };
-    let Key { code, nodes, seconds } = key;
-    format!("{date} {code} {nodes} {seconds} {} {failed} {cpu_s:.0}\n", ranges(&stretch.seeds))
+    let (Key { code, nodes, seconds, world }, cpu_s) = (key, stretch.cpu_time.as_secs());
+    format!("{date} {code} {nodes} {seconds} {} {failed} {cpu_s} {world}\n", ranges(&stretch.seeds))
 }
 
 /// Writes seeds as `3,7-12,20`.
@@ -165,8 +159,8 @@ fn read(text: &str, key: &Key) -> BTreeMap<u64, bool> {
     let mut known = BTreeMap::new();
     for line in text.lines() {
         let columns: Vec<&str> = line.split(' ').collect();
-        let [_, code, nodes, seconds, ran, failed, _] = columns[..] else { continue };
-        if (code, nodes.parse(), seconds.parse()) != (key.code.as_str(), Ok(key.nodes), Ok(key.seconds)) {
+        let [_, code, nodes, seconds, ran, failed, _, world] = columns[..] else { continue };
+        if (code, nodes.parse(), seconds.parse(), world) != (&*key.code, Ok(key.nodes), Ok(key.seconds), key.world) {
             continue;
         }
         seeds(ran).into_iter().flatten().for_each(|seed| note(&mut known, seed, true));
@@ -181,7 +175,7 @@ mod tests {
     use super::*;
 
     fn key(code: &str, nodes: u32, seconds: u64) -> Key {
-        Key { code: code.into(), nodes, seconds }
+        Key { code: code.into(), nodes, seconds, world: "any" }
     }
 
     fn stretch(seeds: &[u64], failed: &[(&'static str, u64)]) -> Stretch {
@@ -196,13 +190,13 @@ mod tests {
     fn seeds_of_the_same_code_and_size_add_up_once_each() {
         let own = key("07", 3, 60);
         let lines = [
-            line("2026-11-23", &own, &stretch(&[1, 2, 3, 9], &[("safety", 2)]), 12.4),
-            line("2026-11-23", &own, &stretch(&[2, 3, 4], &[]), 1.0),
-            line("2026-11-23", &key("08", 3, 60), &stretch(&[70], &[]), 1.0),
-            line("2026-11-23", &key("07", 5, 60), &stretch(&[71], &[]), 1.0),
-            line("2026-11-23", &key("07", 3, 6), &stretch(&[72], &[]), 1.0),
+            line("2026-11-23", &own, &stretch(&[1, 2, 3, 9], &[("safety", 2)])),
+            line("2026-11-23", &own, &stretch(&[2, 3, 4], &[])),
+            line("2026-11-23", &key("08", 3, 60), &stretch(&[70], &[])),
+            line("2026-11-23", &key("07", 5, 60), &stretch(&[71], &[])),
+            line("2026-11-23", &key("07", 3, 6), &stretch(&[72], &[])),
         ];
-        assert_eq!(lines[0], "2026-11-23 07 3 60 1-3,9 safety:2 12\n");
+        assert_eq!(lines[0], "2026-11-23 07 3 60 1-3,9 safety:2 0 any\n");
         let text = HEAD.to_string() + &lines.concat() + "2026-11-23 07 3 60 80-9";
         let expected = [(1, true), (2, false), (3, true), (4, true), (9, true)];
         assert_eq!(read(&text, &own), BTreeMap::from(expected));
@@ -211,10 +205,10 @@ mod tests {
     #[test]
     fn a_swarm_continues_the_log_of_the_last_one() {
         let path = std::env::temp_dir().join(format!("swarms-{}.txt", std::process::id()));
-        let size = Size { nodes: 3, duration_ms: 60_000 };
+        let size = Size { world: None, nodes: 3, duration_ms: 60_000 };
         let mut log = SwarmLog::open(&path, size).expect("a new log");
         for (seed, class) in [(5, Class::Passed), (6, Class::Liveness), (5, Class::Passed)] {
-            log.add(seed, class).expect("room");
+            log.add(seed, class, Duration::ZERO).expect("room");
         }
         log.write().expect("room");
         let again = SwarmLog::open(&path, size).expect("the log");
@@ -227,7 +221,7 @@ mod tests {
     #[test]
     fn writing_drops_lines_of_other_code() {
         let path = std::env::temp_dir().join(format!("swarms-of-old-code-{}.txt", std::process::id()));
-        let line = |code: &str, seed| line("2026-11-23", &key(code, 3, 60), &stretch(&[seed], &[]), 1.0);
+        let line = |code: &str, seed| line("2026-11-23", &key(code, 3, 60), &stretch(&[seed], &[]));
         fs::write(&path, HEAD.to_string() + &line("07", 1) + &line("08", 2) + &line("07", 3)).expect("room");
         append(&path, &line("08", 4), "08").expect("room");
         append(&path, &line("08", 5), "08").expect("room");

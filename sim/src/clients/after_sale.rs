@@ -1,14 +1,12 @@
 //! The work of operators at the door. They admit the holders of tickets, and decide requests for refunds.
 
-use std::sync::atomic::Ordering;
-
 use rand::RngExt;
 use serde_json::Value;
 
 use super::client::Client;
 use super::request::Request;
-use super::workload::{Closing, id_of, pause};
-use crate::schedule::Workload;
+use super::workload::{id_of, pause};
+use crate::schedule::Load;
 
 /// The number of operators at the door.
 pub const DOORS: u32 = 2;
@@ -19,8 +17,8 @@ const ANSWERS_PERCENT: u32 = 30;
 const SHOWN_ORDERS: usize = 4;
 
 /// Admits tickets and decides requests for refunds until closing.
-pub async fn attend(mut operator: Client, work: Workload, closing: Closing) {
-    while !closing.load(Ordering::Relaxed) {
+pub async fn attend(mut operator: Client, work: Load) {
+    while !operator.is_closing() {
         pause(&mut operator, work.after_sale_ms).await;
         if operator.rng().random_range(0..100) < ANSWERS_PERCENT {
             answer_request(&mut operator).await;

@@ -1,13 +1,14 @@
 //! A client: sends a request to one node after the other until it has a response, under one idempotency key.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use holdfast_ledger::command::Submitted;
 use holdfast_ledger::outcome::{Refusal, Reply};
 use madsim::net::Endpoint;
+use parking_lot::{Mutex, MutexGuard};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use serde_json::Value;
@@ -30,7 +31,7 @@ use crate::world::rpc::{HttpCall, HttpResponse, Propose};
 /// Time limits of one attempt. A node may take longer to respond to a payment than any other request.
 const ATTEMPT_WAIT: Duration = Duration::from_millis(1_500);
 const PAYMENT_WAIT: Duration = Duration::from_millis(4_000);
-/// Percentage of calls without an idempotency key, of those that may have one. Such a call ends with a lost response.
+/// Percentage of calls without an idempotency key, unless the schedule has another. Such a call ends with a lost response.
 const KEYLESS_PERCENT: u32 = 20;
 /// Time limit of a call without a key. The client sends it once, and waits until no node can still carry it out.
 const KEYLESS_WAIT: Duration = Duration::from_secs(8);
@@ -43,6 +44,7 @@ const RETRY_MAX: Duration = Duration::from_secs(20);
 const SEATS_APART: u64 = 10_000;
 
 /// State that all clients of a run share.
+#[derive(Default)]
 pub struct Clients {
     pub seed: u64,
     pub members: Members,
@@ -58,25 +60,15 @@ pub struct Clients {
     pub rooms: Mutex<RoomEvidence>,
     /// The responses to errands.
     pub errands: Mutex<Vec<Exchange>>,
-    /// Whether the clients have to finish their work.
-    pub closing: Arc<AtomicBool>,
+    pub keyless_percent: Option<u32>,
+    /// Whether the clients have begun their work, and whether they have to finish it.
+    pub begun: AtomicBool,
+    pub closing: AtomicBool,
 }
 
 impl Clients {
-    pub fn on_sale(&self) -> MutexGuard<'_, Option<OnSale>> {
-        self.on_sale.lock().expect("nothing panics while it holds the show")
-    }
-
-    pub fn rooms(&self) -> MutexGuard<'_, RoomEvidence> {
-        self.rooms.lock().expect("nothing panics while it holds the rooms")
-    }
-
-    pub fn errands(&self) -> MutexGuard<'_, Vec<Exchange>> {
-        self.errands.lock().expect("nothing panics while it holds the errands")
-    }
-
-    fn market(&self) -> MutexGuard<'_, Market> {
-        self.market.lock().expect("nothing panics while it holds the market")
+    pub fn are_working(&self) -> bool {
+        self.begun.load(Ordering::Relaxed) && !self.closing.load(Ordering::Relaxed)
     }
 }
 
@@ -154,12 +146,12 @@ impl Client {
     }
 
     pub fn market(&self) -> MutexGuard<'_, Market> {
-        self.shared.market()
+        self.shared.market.lock()
     }
 
     /// Picks something from the market, with this client's random numbers.
     pub fn pick<T>(&mut self, pick: impl FnOnce(&mut SmallRng, &Market) -> T) -> T {
-        pick(&mut self.rng, &self.shared.market())
+        pick(&mut self.rng, &self.shared.market.lock())
     }
 
     pub fn is_closing(&self) -> bool {
@@ -183,7 +175,7 @@ impl Client {
 
     /// Retries until there is a response, and returns it with its body; `None` if the client gives up.
     pub async fn call(&mut self, request: Request) -> Option<(CallResult, Value)> {
-        self.send(request, KEYLESS_PERCENT).await
+        self.send(request, self.shared.keyless_percent.unwrap_or(KEYLESS_PERCENT)).await
     }
 
     /// The same, for a request about sold tickets.
@@ -216,11 +208,13 @@ impl Client {
         let keyless = wire.keyed && self.rng.random_range(0..100) < keyless_percent;
         let wait = if keyless { KEYLESS_WAIT } else { wait };
         let gate = if let Request::Trade(Trade::Scan { gate, .. }) = &request { Some(gate) } else { None };
+        let mut headers = if let Request::Other { headers, .. } = &request { headers.clone() } else { Vec::new() };
+        headers.extend(gate.map(|gate| ("gate-token".into(), gate.token.clone())));
         let call = HttpCall {
             method: wire.method.into(),
             path: wire.path,
             token: self.token.clone().filter(|_| gate.is_none()),
-            gate_token: gate.map(|gate| gate.token.clone()),
+            headers,
             idempotency_key: (wire.keyed && !keyless).then(|| format!("c{}-{}", self.number, self.calls)),
             body: if wire.body.is_null() { String::new() } else { wire.body.to_string() },
         };

@@ -31,7 +31,7 @@ pub struct Op {
     pub index: usize,
     #[serde(rename = "type")]
     pub kind: &'static str,
-    pub f: &'static str,
+    pub f: String,
     pub process: u32,
     /// Virtual nanoseconds since the run began.
     pub time: u64,
@@ -94,8 +94,9 @@ pub fn export(calls: &[Call], format: Format) -> String {
     text
 }
 
-fn name(request: &Request) -> (&'static str, Value) {
-    match request {
+/// Returns the name of a request, and its arguments.
+pub fn name(request: &Request) -> (String, Value) {
+    let (name, arguments) = match request {
         Request::SignUp { email } => ("sign-up", json!({"email": email})),
         Request::SignIn { email } => ("sign-in", json!({"email": email})),
         Request::CreateTicket { price_minor, seat } => ("create-ticket", json!({"price": price_minor, "seat": seat})),
@@ -137,6 +138,7 @@ fn name(request: &Request) -> (&'static str, Value) {
             ("join-waiting-list", json!({"show": show, "category": category, "quantity": quantity}))
         }
         Request::PrivateSale(request) => ("private-sale", json!({"request": request})),
+        Request::Other { method, path, body, .. } => ("other", json!({"method": method, "path": path, "body": body})),
         Request::BeginGuest => ("begin-guest", json!({})),
         Request::ClaimGuest => ("claim-guest", json!({})),
         Request::ListLocks => ("list-locks", json!({})),
@@ -149,15 +151,15 @@ fn name(request: &Request) -> (&'static str, Value) {
         Request::RefuseRefund { order } => ("refuse-refund", json!({"order": order})),
         Request::Ban { user } => ("ban", json!({"user": user})),
         Request::Unban { user } => ("unban", json!({"user": user})),
-        Request::Office(office) => {
-            let fields = json!(office).as_object().and_then(|tagged| tagged.values().next().cloned());
-            (office.name(), fields.unwrap_or_else(|| json!({})))
+        // Their names and fields are those of their JSON form.
+        Request::Office(_) | Request::Trade(_) => {
+            let tagged = json!(request);
+            let with_fields = tagged.as_object().and_then(|tagged| tagged.iter().next());
+            let name = tagged.as_str().or(with_fields.map(|(name, _)| name.as_str())).unwrap_or_default();
+            return (name.replace('_', "-"), with_fields.map_or(json!({}), |(_, fields)| fields.clone()));
         }
-        Request::Trade(trade) => {
-            let fields = json!(trade).as_object().and_then(|tagged| tagged.values().next().cloned());
-            (trade.name(), fields.unwrap_or_else(|| json!({})))
-        }
-    }
+    };
+    (name.into(), arguments)
 }
 
 /// Returns the value of a call with its response.

@@ -3,8 +3,7 @@
 //! A call is one intention of a client, with all its retries under one idempotency key. A call without a response may
 //! or may not have happened, and its end is open.
 
-use std::sync::{Mutex, MutexGuard};
-
+use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 
 use super::request::Request;
@@ -114,7 +113,7 @@ pub struct History(Mutex<Vec<Call>>);
 impl History {
     /// Returns the calls so far.
     pub fn calls(&self) -> MutexGuard<'_, Vec<Call>> {
-        self.0.lock().expect("nothing panics while it writes the history")
+        self.0.lock()
     }
 
     /// Starts a call, and returns its number for [`end`](History::end).

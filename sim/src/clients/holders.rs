@@ -9,7 +9,7 @@ use super::request::Request;
 use super::trade::{Code, Trade};
 use super::wire::minor;
 use super::workload::{CREATED, offer, pause, settle};
-use crate::schedule::Workload;
+use crate::schedule::Load;
 
 /// Percentage of transfers and listings that their holder takes back, while others may be accepting or buying them.
 const TAKEN_BACK_PERCENT: u32 = 20;
@@ -17,7 +17,7 @@ const TAKEN_BACK_PERCENT: u32 = 20;
 const FULL_PRICE_PERCENT: u32 = 60;
 
 /// Makes the trades that follow one order.
-pub(super) async fn trade(holder: &mut Client, work: &Workload) {
+pub(super) async fn trade(holder: &mut Client, work: &Load) {
     for _ in 0..work.trading.as_ref().map_or(0, |trading| trading.trades) {
         if holder.is_closing() {
             return;
@@ -55,7 +55,7 @@ fn text(row: &Value, name: &str) -> Option<String> {
     Some(row[name].as_str()?.to_string())
 }
 
-async fn transfer(holder: &mut Client, work: &Workload) -> Option<()> {
+async fn transfer(holder: &mut Client, work: &Load) -> Option<()> {
     let ticket = text(&any_held(holder).await?, "ticketId")?;
     let (response, body) = holder.trade(Trade::OfferTransfer { ticket: ticket.clone() }).await?;
     let (transfer, token) = response.id.zip(text(&body, "token"))?;
@@ -71,7 +71,7 @@ async fn accept(holder: &mut Client) -> Option<()> {
     held(holder).await.map(drop)
 }
 
-async fn resell(holder: &mut Client, work: &Workload) -> Option<()> {
+async fn resell(holder: &mut Client, work: &Load) -> Option<()> {
     let row = any_held(holder).await?;
     // A ticket without a highest price has to be rejected at any price.
     let (ticket, max_minor) = (text(&row, "ticketId")?, minor(&row["resalePriceMax"]).unwrap_or(500));
@@ -83,7 +83,7 @@ async fn resell(holder: &mut Client, work: &Workload) -> Option<()> {
     take_back(holder, work, Trade::WithdrawResale { ticket }).await
 }
 
-async fn take_back(holder: &mut Client, work: &Workload, request: Trade) -> Option<()> {
+async fn take_back(holder: &mut Client, work: &Load, request: Trade) -> Option<()> {
     if holder.rng().random_range(0..100) < TAKEN_BACK_PERCENT {
         pause(holder, 2 * work.think_ms).await;
         holder.trade(request).await?;
@@ -91,7 +91,7 @@ async fn take_back(holder: &mut Client, work: &Workload, request: Trade) -> Opti
     Some(())
 }
 
-async fn buy_listing(buyer: &mut Client, work: &Workload) -> Option<()> {
+async fn buy_listing(buyer: &mut Client, work: &Load) -> Option<()> {
     let Offer { ticket, listing, price_minor } = buyer.pick(|rng, market| recent(rng, &market.offers))?;
     buy(buyer, work, Request::PlaceOrder { ticket: listing.clone(), price_minor }).await?;
     if held(buyer).await?.iter().any(|row| row["ticketId"] == *listing) {
@@ -102,8 +102,8 @@ async fn buy_listing(buyer: &mut Client, work: &Workload) -> Option<()> {
 }
 
 /// Buys a seat of the show on sale and a loose ticket in one order, of which a cancellation refunds only a part.
-async fn buy_across_shows(buyer: &mut Client, work: &Workload) -> Option<()> {
-    let show = buyer.shared().on_sale().clone()?.show;
+async fn buy_across_shows(buyer: &mut Client, work: &Load) -> Option<()> {
+    let show = buyer.shared().on_sale.lock().clone()?.show;
     let mut lines = Vec::new();
     for list in [Request::Trade(Trade::ListFreeSeats { show }), Request::ListTickets] {
         let (_, rows) = buyer.call(list).await?;
@@ -112,7 +112,7 @@ async fn buy_across_shows(buyer: &mut Client, work: &Workload) -> Option<()> {
     buy(buyer, work, Request::PlaceTogether { lines }).await
 }
 
-async fn buy(buyer: &mut Client, work: &Workload, request: Request) -> Option<()> {
+async fn buy(buyer: &mut Client, work: &Load, request: Request) -> Option<()> {
     let (response, _) = buyer.call(request).await.filter(|(response, _)| response.status == CREATED)?;
     settle(buyer, work, response.id?).await;
     Some(())

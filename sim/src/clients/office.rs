@@ -191,25 +191,6 @@ impl Office {
         }
     }
 
-    /// Returns its name in exported histories.
-    pub(super) fn name(&self) -> &'static str {
-        match self {
-            Office::PutProfile => "put-profile",
-            Office::CreatePricedCategory { .. } => "create-priced-category",
-            Office::InviteStaff { .. } => "invite-staff",
-            Office::RemoveStaff { .. } => "remove-staff",
-            Office::AcceptInvitation { .. } => "accept-invitation",
-            Office::Issue { .. } => "issue",
-            Office::Hold { .. } => "hold",
-            Office::ConfirmHold { .. } => "confirm-hold",
-            Office::ReleaseHold { .. } => "release-hold",
-            Office::RefundShowOrder { .. } => "refund-show-order",
-            Office::RecordRepaid { .. } => "record-repaid",
-            Office::PlaceParts { .. } => "place-parts",
-            Office::ReadReceipts { .. } => "read-receipts",
-        }
-    }
-
     /// Returns the statuses that are possible. A clerk who is not on the staff gets 403, and the check `staff` judges
     /// their successes.
     pub fn statuses(&self) -> &'static [u16] {

@@ -23,8 +23,7 @@ pub async fn race(mut racer: Client, pause_ms: u64, email: String) {
                 return;
             }
             if lock_and_release(&mut racer, ticket, price_minor).await == Some(UNAUTHORIZED) {
-                let closing = racer.shared().closing.clone();
-                come_back(&mut racer, &email, &closing).await;
+                come_back(&mut racer, &email).await;
             }
         }
     }

@@ -156,6 +156,13 @@ pub enum Request {
     Unban {
         user: String,
     },
+    /// A request to any other route. No check knows its meaning, and any status below 500 is possible.
+    Other {
+        method: &'static str,
+        path: String,
+        headers: Vec<(String, String)>,
+        body: serde_json::Value,
+    },
     #[serde(untagged)]
     Trade(Trade),
     #[serde(untagged)]

@@ -51,7 +51,7 @@ fn string(value: &Value) -> Option<String> {
 /// Gives a show a waiting room. Returns `None` unless it certainly has one.
 pub(super) async fn open(organiser: &mut Client, show: &str) -> Option<()> {
     organiser.call(request(show, RoomRequest::PutRoom)).await.filter(|(response, _)| response.status == 200)?;
-    organiser.shared().rooms().shows.insert(show.into());
+    organiser.shared().rooms.lock().shows.insert(show.into());
     Some(())
 }
 
@@ -66,7 +66,7 @@ async fn read_status(client: &mut Client, show: &str) -> Option<Status> {
         opens_ms: body["opensAtMs"].as_u64()?,
         frontier: string(&body["frontier"])?,
     };
-    client.shared().rooms().statuses.push(status.clone());
+    client.shared().rooms.lock().statuses.push(status.clone());
     Some(status)
 }
 
@@ -81,7 +81,7 @@ async fn take_token(client: &mut Client, show: &str) -> Option<Token> {
         node: client.node(),
         call_ms: (invoked_ms, now_ms()),
     };
-    client.shared().rooms().tokens.push(token.clone());
+    client.shared().rooms.lock().tokens.push(token.clone());
     Some(token)
 }
 
@@ -98,13 +98,13 @@ async fn present(client: &mut Client, token: &Token) -> Entrance {
         None => Entrance::Unknown,
     };
     let entry = Entry { client: client.number(), token: token.clone(), entrance: entrance.clone() };
-    client.shared().rooms().entries.push(entry);
+    client.shared().rooms.lock().entries.push(entry);
     entrance
 }
 
 /// Waits in the room until the buyer has a pass, unless they have one. Returns `None` if they get none.
 pub(super) async fn enter(buyer: &mut Client, show: &str) -> Option<()> {
-    if buyer.shared().rooms().has_pass(buyer.number(), show) {
+    if buyer.shared().rooms.lock().has_pass(buyer.number(), show) {
         return Some(());
     }
     let token = take_token(buyer, show).await?;
@@ -117,7 +117,7 @@ pub(super) async fn enter(buyer: &mut Client, show: &str) -> Option<()> {
         }
         if buyer.is_closing() && elapsed() > *healed_at.get_or_insert_with(elapsed) + WAIT_AFTER_HEALING {
             if !is_crossing_lost_counts(buyer, show).await {
-                buyer.shared().rooms().abandoned.push((buyer.number(), show.into()));
+                buyer.shared().rooms.lock().abandoned.push((buyer.number(), show.into()));
             }
             return None;
         }
@@ -135,7 +135,7 @@ async fn is_crossing_lost_counts(buyer: &mut Client, show: &str) -> bool {
 }
 
 fn show_on_sale(client: &Client) -> Option<String> {
-    Some(client.shared().on_sale().as_ref()?.show.clone())
+    Some(client.shared().on_sale.lock().as_ref()?.show.clone())
 }
 
 /// Takes tokens at one node after the other until closing, and never comes back with them.
@@ -161,7 +161,7 @@ pub async fn gatecrash(mut client: Client) {
         let Some(show) = show_on_sale(&client) else { continue };
         let Some(status) = read_status(&mut client, &show).await else { continue };
         order_without_pass(&mut client, &show).await;
-        let used = client.shared().rooms().last_used_token(&show);
+        let used = client.shared().rooms.lock().last_used_token(&show);
         if let Some(token) = used {
             present(&mut client, &token).await;
         }

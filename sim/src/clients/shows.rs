@@ -12,7 +12,7 @@ use super::setup::ShowSetup;
 use super::trade::{Gate, Trade};
 use super::wire::SHOW_PRICE_MINOR;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
-use crate::schedule::{Shows, Trading, Workload};
+use crate::schedule::{Load, Shows, Trading};
 
 /// The mean pause of the organiser between two reads of the stock, in milliseconds.
 const WATCH_MS: u64 = 300;
@@ -36,7 +36,7 @@ pub async fn organise(mut organiser: Client, shows: Shows, trading: Option<Tradi
                 if trading.is_some() {
                     open_gate(&mut organiser, &on_sale.show).await;
                 }
-                *organiser.shared().on_sale() = Some(on_sale.clone());
+                *organiser.shared().on_sale.lock() = Some(on_sale.clone());
                 watch(&mut organiser, on_sale, shows.standing, trading.as_ref()).await;
             }
             // The cluster's version has no shows yet, or a response was lost.
@@ -127,19 +127,18 @@ async fn move_or_relist(organiser: &mut Client, show: &str, trading: &Trading) {
 }
 
 /// Buys tickets with the account `email` until closing.
-pub async fn buy_as_fan(mut fan: Client, work: Workload, email: String) {
+pub async fn buy_as_fan(mut fan: Client, work: Load, email: String) {
     let mut known_seats = Vec::new();
     while !fan.is_closing() {
         if order(&mut fan, &work, &mut known_seats).await == Some(UNAUTHORIZED) {
-            let closing = fan.shared().closing.clone();
-            come_back(&mut fan, &email, &closing).await;
+            come_back(&mut fan, &email).await;
         }
     }
 }
 
 /// Buys tickets as a guest until closing, or until the session ends. The guest never opens the emailed link, and still
 /// tries to become an account.
-pub async fn buy_as_guest(mut guest: Client, work: Workload, email: String) {
+pub async fn buy_as_guest(mut guest: Client, work: Load, email: String) {
     while guest.call(Request::BeginGuest).await.is_none_or(|(response, _)| response.status != CREATED) {
         pause(&mut guest, WATCH_MS).await;
         if guest.is_closing() {
@@ -161,11 +160,11 @@ pub async fn buy_as_guest(mut guest: Client, work: Workload, email: String) {
 
 /// Places one order, and pays, cancels or abandons it. Returns the status of the response. `known_seats` are the
 /// tickets with a seat that the buyer has had.
-async fn order(buyer: &mut Client, work: &Workload, known_seats: &mut Vec<String>) -> Option<u16> {
+async fn order(buyer: &mut Client, work: &Load, known_seats: &mut Vec<String>) -> Option<u16> {
     holders::trade(buyer, work).await;
     pause(buyer, work.think_ms).await;
-    let OnSale { show, seated, standing } = buyer.shared().on_sale().clone()?;
-    if buyer.shared().rooms().shows.contains(&show) {
+    let OnSale { show, seated, standing } = buyer.shared().on_sale.lock().clone()?;
+    if buyer.shared().rooms.lock().shows.contains(&show) {
         room::enter(buyer, &show).await?;
     }
     let category = match buyer.rng().random_range(0..6) {

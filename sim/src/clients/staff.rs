@@ -71,7 +71,7 @@ pub async fn cancel_shows(mut operator: Client, cancel_ms: u64, began: Duration)
             continue;
         }
         next += Duration::from_millis(cancel_ms);
-        let on_sale = operator.shared().on_sale().clone();
+        let on_sale = operator.shared().on_sale.lock().clone();
         if let Some(on_sale) = on_sale {
             operator.trade(Trade::CancelShow { show: on_sale.show }).await;
         }

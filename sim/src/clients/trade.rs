@@ -122,28 +122,6 @@ impl Trade {
         }
     }
 
-    /// Returns the name of the request in an exported history.
-    pub(super) fn name(&self) -> &'static str {
-        match self {
-            Trade::ListHeld => "list-held",
-            Trade::OfferTransfer { .. } => "offer-transfer",
-            Trade::AcceptTransfer { .. } => "accept-transfer",
-            Trade::CancelTransfer { .. } => "cancel-transfer",
-            Trade::ListResale { .. } => "list-resale",
-            Trade::WithdrawResale { .. } => "withdraw-resale",
-            Trade::AskTicketRefund { .. } => "ask-ticket-refund",
-            Trade::ListFreeSeats { .. } => "list-free-seats",
-            Trade::CreateGate { .. } => "create-gate",
-            Trade::MoveShow { .. } => "move-show",
-            Trade::Relist { .. } => "relist",
-            Trade::Scan { .. } => "scan",
-            Trade::Admit { .. } => "admit",
-            Trade::RefundTicket { .. } => "refund-ticket",
-            Trade::RefundAmount { .. } => "refund-amount",
-            Trade::CancelShow { .. } => "cancel-show",
-        }
-    }
-
     pub(super) fn wire(&self) -> Wire {
         let get = |path: String| Wire { method: "GET", path, body: Value::Null, keyed: false };
         let post = |path: String, body| Wire { method: "POST", path, body, keyed: true };

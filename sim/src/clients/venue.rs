@@ -16,7 +16,7 @@ use super::setup::ShowSetup;
 use super::shows::plan;
 use super::trade::Trade;
 use super::workload::{CREATED, UNAUTHORIZED, come_back, id_of, pause, settle};
-use crate::schedule::{BoxOffice, Workload};
+use crate::schedule::{BoxOffice, Load};
 use crate::world::clocks::elapsed;
 
 const EARLY: &str = "Early bird";
@@ -209,18 +209,17 @@ async fn end_hold(clerk: &mut Client) -> Option<()> {
 }
 
 /// Buys tickets with the account `email` until closing.
-pub async fn attend(mut patron: Client, work: Workload, email: String) {
+pub async fn attend(mut patron: Client, work: Load, email: String) {
     while !patron.is_closing() {
         pause(&mut patron, work.think_ms).await;
         if order(&mut patron, &work).await == Some(UNAUTHORIZED) {
-            let closing = patron.shared().closing.clone();
-            come_back(&mut patron, &email, &closing).await;
+            come_back(&mut patron, &email).await;
         }
     }
 }
 
 /// Places one order, pays, cancels or abandons it, and reads its receipts. Returns the status of the order's response.
-async fn order(patron: &mut Client, work: &Workload) -> Option<u16> {
+async fn order(patron: &mut Client, work: &Load) -> Option<u16> {
     let (show, categories) = patron.market().venue.on_sale.clone()?;
     let mut parts: Vec<Part> = categories.iter().map(|category| part(patron, category)).collect();
     if patron.rng().random_range(0..100) >= MIXED_PERCENT {

@@ -90,6 +90,7 @@ impl Request {
             Request::CreateTicket { price_minor, seat } => {
                 wire("POST", "/api/tickets".into(), ticket(*price_minor, *seat), true)
             }
+            Request::Other { method, path, body, .. } => wire(method, path.clone(), body.clone(), *method != "GET"),
             Request::ListTickets => wire("GET", "/api/tickets?limit=100".into(), Value::Null, false),
             Request::ReadTicket { ticket } => wire("GET", format!("/api/tickets/{ticket}"), Value::Null, false),
             Request::ChangePrice { ticket, price_minor } => {

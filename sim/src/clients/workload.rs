@@ -1,8 +1,7 @@
 //! The work of the clients. The seller changes prices. Buyers compete for one or several tickets, pay for them or join
 //! a line. An operator intervenes and bans buyers. A reader only reads.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use rand::RngExt;
@@ -14,7 +13,7 @@ use super::history::CallResult;
 use super::holders;
 use super::request::Request;
 use super::wire::minor;
-use crate::schedule::Workload;
+use crate::schedule::Load;
 
 /// Range of ticket prices, in minor units.
 const PRICES_MINOR: std::ops::Range<u64> = 500..20_000;
@@ -40,9 +39,6 @@ const CLOSING_POLL_MS: u64 = 1_000;
 /// Percentage of an operator's actions that are refunds.
 const REFUNDS_PERCENT: u32 = 30;
 
-/// A flag that stops the clients.
-pub type Closing = Arc<AtomicBool>;
-
 /// Signs the client up, or in if the account exists because an earlier response was lost. Returns whether that worked.
 pub async fn sign_up(client: &mut Client, email: &str) -> bool {
     loop {
@@ -58,7 +54,7 @@ pub async fn sign_up(client: &mut Client, email: &str) -> bool {
 }
 
 /// Puts the tickets on sale, `work.bulk` of them in one request, and returns their ids.
-pub async fn put_on_sale(seller: &mut Client, work: &Workload) -> Vec<String> {
+pub async fn put_on_sale(seller: &mut Client, work: &Load) -> Vec<String> {
     let prices_minor: Vec<u64> = (0..work.bulk).map(|_| seller.rng().random_range(PRICES_MINOR)).collect();
     let mut tickets = Vec::new();
     let first_seat = seller.next_seat();
@@ -77,8 +73,8 @@ pub async fn put_on_sale(seller: &mut Client, work: &Workload) -> Vec<String> {
 }
 
 /// Changes prices until closing, whatever the buyers do. Creates a new ticket where a price could not be changed.
-pub async fn sell(mut seller: Client, work: Workload, mut tickets: Vec<String>, closing: Closing) {
-    while !closing.load(Ordering::Relaxed) {
+pub async fn sell(mut seller: Client, work: Load, mut tickets: Vec<String>) {
+    while !seller.is_closing() {
         pause(&mut seller, work.price_change_ms).await;
         let price_minor = seller.rng().random_range(PRICES_MINOR);
         let at = seller.rng().random_range(0..tickets.len().max(1));
@@ -96,13 +92,13 @@ pub async fn sell(mut seller: Client, work: Workload, mut tickets: Vec<String>, 
 }
 
 /// Buys tickets until closing. `email` is the buyer's account.
-pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Closing) {
+pub async fn buy(mut buyer: Client, work: Load, email: String) {
     let mut on_sale: Vec<(String, u64)> = Vec::new();
     let (mut orders, mut restores_seen) = (Vec::new(), 0);
-    while !closing.load(Ordering::Relaxed) {
+    while !buyer.is_closing() {
         pause(&mut buyer, work.think_ms).await;
         let restores = buyer.shared().restores.load(Ordering::Relaxed);
-        if std::mem::replace(&mut restores_seen, restores) < restores {
+        if std::mem::replace(&mut restores_seen, restores) < restores && work.pays() {
             revisit(&mut buyer, &orders).await;
         }
         holders::trade(&mut buyer, &work).await;
@@ -123,7 +119,7 @@ pub async fn buy(mut buyer: Client, work: Workload, email: String, closing: Clos
                 orders.push(order.clone());
                 settle(&mut buyer, &work, order).await;
             }
-            (UNAUTHORIZED, ..) => come_back(&mut buyer, &email, &closing).await,
+            (UNAUTHORIZED, ..) => come_back(&mut buyer, &email).await,
             (_, _, Some("ticket_reserved")) if buyer.rng().random_range(0..100) < work.waiting_percent => {
                 stand_in_line(&mut buyer, &work, on_sale[at].0.clone()).await;
             }
@@ -145,7 +141,7 @@ async fn revisit(buyer: &mut Client, orders: &[String]) {
 }
 
 /// Returns an order for the ticket at `at`, or for several tickets from there.
-fn choice(buyer: &mut Client, work: &Workload, on_sale: &[(String, u64)], at: usize) -> Request {
+fn choice(buyer: &mut Client, work: &Load, on_sale: &[(String, u64)], at: usize) -> Request {
     let together = buyer.rng().random_range(0..100) < work.together_percent;
     let several = buyer.rng().random_range(2..=TOGETHER_MAX).min(on_sale.len());
     if together && several > 1 {
@@ -157,8 +153,8 @@ fn choice(buyer: &mut Client, work: &Workload, on_sale: &[(String, u64)], at: us
 }
 
 /// Signs a buyer in again after the end of their session. A banned buyer retries until the ban is lifted.
-pub(super) async fn come_back(buyer: &mut Client, email: &str, closing: &Closing) {
-    while !closing.load(Ordering::Relaxed) {
+pub async fn come_back(buyer: &mut Client, email: &str) {
+    while !buyer.is_closing() {
         let signed_in = buyer.call(Request::SignIn { email: email.into() }).await;
         if signed_in.is_some_and(|(answer, _)| answer.status == 200) {
             return;
@@ -169,7 +165,7 @@ pub(super) async fn come_back(buyer: &mut Client, email: &str, closing: &Closing
 
 /// Waits in the line for a ticket until the buyer gets an offer or loses patience. Then they leave the line or forget
 /// it.
-async fn stand_in_line(buyer: &mut Client, work: &Workload, ticket: String) {
+async fn stand_in_line(buyer: &mut Client, work: &Load, ticket: String) {
     let joined = buyer.call(Request::JoinLine { ticket: ticket.clone() }).await;
     if joined.is_none_or(|(answer, _)| answer.status != CREATED) {
         return;
@@ -188,7 +184,7 @@ async fn stand_in_line(buyer: &mut Client, work: &Workload, ticket: String) {
     }
 }
 
-async fn take_offer(buyer: &mut Client, work: &Workload, ticket: String) {
+async fn take_offer(buyer: &mut Client, work: &Load, ticket: String) {
     let read = buyer.call(Request::ReadTicket { ticket: ticket.clone() }).await;
     let Some(price_minor) = read.and_then(|(answer, _)| answer.price_minor) else { return };
     let placed = buyer.call(Request::PlaceOrder { ticket, price_minor }).await;
@@ -198,8 +194,8 @@ async fn take_offer(buyer: &mut Client, work: &Workload, ticket: String) {
 }
 
 /// Releases locks, bans buyers and refunds orders until closing.
-pub async fn operate(mut operator: Client, work: Workload, closing: Closing) {
-    while !closing.load(Ordering::Relaxed) {
+pub async fn operate(mut operator: Client, work: Load) {
+    while !operator.is_closing() {
         pause(&mut operator, work.operator_ms).await;
         let deed = operator.rng().random_range(0..100);
         let refunds = deed < REFUNDS_PERCENT;
@@ -221,16 +217,16 @@ pub async fn operate(mut operator: Client, work: Workload, closing: Closing) {
 }
 
 /// Bans a buyer who holds a lock, and lifts the ban after a while.
-async fn ban(operator: &mut Client, work: &Workload, user: &str) {
+async fn ban(operator: &mut Client, work: &Load, user: &str) {
     operator.call(Request::Ban { user: user.into() }).await;
     pause(operator, work.operator_ms).await;
     operator.call(Request::Unban { user: user.into() }).await;
 }
 
 /// Reads tickets at one node after the other, including isolated nodes.
-pub async fn look(mut reader: Client, work: Workload, nodes: u32, tickets: Vec<String>, closing: Closing) {
+pub async fn look(mut reader: Client, work: Load, nodes: u32, tickets: Vec<String>) {
     let mut node = 0;
-    while !closing.load(Ordering::Relaxed) {
+    while !reader.is_closing() {
         pause(&mut reader, work.reading_ms).await;
         node = node % nodes + 1;
         let ticket = tickets[reader.rng().random_range(0..tickets.len())].clone();
@@ -243,7 +239,7 @@ pub(super) fn id_of(row: &Value) -> Option<String> {
 }
 
 /// Pays, cancels or forgets an order. Some buyers ask for their money afterwards.
-pub(super) async fn settle(buyer: &mut Client, work: &Workload, order: String) {
+pub(super) async fn settle(buyer: &mut Client, work: &Load, order: String) {
     pause(buyer, work.think_ms).await;
     if buyer.rng().random_range(0..100) < EXTENDED_PERCENT {
         buyer.call(Request::ExtendLock { order: order.clone() }).await;
@@ -281,7 +277,7 @@ pub(super) fn offer(ticket: &Value) -> Option<(String, u64)> {
 }
 
 /// Waits for a random time with this mean.
-pub(super) async fn pause(client: &mut Client, mean_ms: u64) {
+pub async fn pause(client: &mut Client, mean_ms: u64) {
     let mut left_ms = client.rng().random_range(0..2 * mean_ms + 1);
     if mean_ms <= SEED_PAUSE_MS_MAX {
         return sleep(Duration::from_millis(left_ms)).await;

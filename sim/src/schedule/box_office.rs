@@ -67,9 +67,6 @@ impl BoxOffice {
             ("cancel_percent", self.cancel_percent.into(), 0..=100),
             ("holds_percent", self.holds_percent.into(), 0..=100),
         ];
-        let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
-        wrong
-            .map(|(name, _, range)| format!("workload.box_office.{name}: {} to {}", range.start(), range.end()))
-            .collect()
+        super::check::out_of_range("box_office", ranges)
     }
 }

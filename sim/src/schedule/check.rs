@@ -1,16 +1,27 @@
 //! Checks that a schedule can be run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use holdfast_ledger::version::Versions;
+use holdfast_raft::failpoint::Point;
 
 use super::{
     BoxOffice, CALLERS_MAX, COPIES, DURATION_MS_MAX, FAULTS_MAX, FOUNDING_VERSION_MIN, FaultKind, Invalid,
-    LOSING_NODES_MIN, NODES_MAX, Pressing, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
+    LOSING_NODES_MIN, NODES_MAX, Pressing, Program, STEPS, Schedule, ScheduledFault, Scope, Shows, Target, Trading,
 };
 
 /// The longest time of a message or a sync, in microseconds.
 const TIME_US_MAX: u64 = 60_000_000;
+
+/// Describes the values of a table that are out of their ranges.
+pub(super) fn out_of_range<'a>(
+    table: &str,
+    ranges: impl IntoIterator<Item = (&'a str, u64, RangeInclusive<u64>)>,
+) -> Vec<String> {
+    let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
+    wrong.map(|(name, _, range)| format!("workload.{table}.{name}: {} to {}", range.start(), range.end())).collect()
+}
 
 impl Schedule {
     /// Checks that the schedule can be run.
@@ -34,11 +45,14 @@ impl Schedule {
         expect(work.price_change_ms > 0, "workload.price_change_ms: above 0".into());
         let percents = work.cancelled_percent.saturating_add(work.abandoned_percent);
         expect(percents <= 100, "workload: cancelled_percent and abandoned_percent: together at most 100".into());
+        let has_payments = self.cluster.services.as_ref().is_none_or(|all| all.contains(&Program::Payments));
+        expect(has_payments || !work.pays(), "cluster.services: payments, unless no buyer pays".into());
         expect(work.bulk <= work.tickets, "workload.bulk: at most as many as tickets".into());
         expect(work.waiting_percent <= 100, "workload.waiting_percent: at most 100".into());
         expect(work.together_percent <= 100, "workload.together_percent: at most 100".into());
         expect(work.bans_percent <= 50, "workload.bans_percent: at most 50".into());
         expect(work.refund_requests_percent <= 100, "workload.refund_requests_percent: at most 100".into());
+        expect(work.keyless_percent <= Some(100), "workload.keyless_percent: at most 100".into());
         expect((1..=10).contains(&work.payment_attempts), "workload.payment_attempts: 1 to 10".into());
         expect(work.declined_percent <= 100, "workload.declined_percent: at most 100".into());
         expect((1_000..=3_600_000).contains(&work.lock_ttl_ms), "workload.lock_ttl_ms: 1000 to 3600000".into());
@@ -57,7 +71,12 @@ impl Schedule {
             let holds = exists(disk.node) && disk.sync_us.0 < disk.sync_us.1 && disk.sync_us.1 <= TIME_US_MAX;
             expect(holds, "cluster.disks: one of the nodes, and the first of sync_us below the second".into());
         }
-        expect((20..=1_000).contains(&self.cluster.heartbeat_ms()), "cluster.heartbeat_ms: 20 to 1000".into());
+        let (heartbeat_ms, election_ms) = (self.cluster.heartbeat_ms, self.cluster.election_timeout_ms);
+        expect(heartbeat_ms.is_none_or(|ms| (20..=1_000).contains(&ms)), "cluster.heartbeat_ms: 20 to 1000".into());
+        expect(
+            election_ms.is_none_or(|ms| (160..=8_000).contains(&ms) && heartbeat_ms.is_none()),
+            "cluster.election_timeout_ms: 160 to 8000, and no heartbeat_ms".into(),
+        );
         expect(self.cluster.snapshot_entries > 0, "cluster.snapshot_entries: above 0".into());
         expect(self.cluster.sweep_rows <= 1_000, "cluster.sweep_rows: at most 1000".into());
         let versions = FOUNDING_VERSION_MIN..=Versions::SHIPPED.max;
@@ -70,10 +89,11 @@ impl Schedule {
         wrong.extend(work.trading.iter().flat_map(Trading::problems));
         wrong.extend(work.box_office.iter().flat_map(BoxOffice::problems));
         wrong.extend(work.pressing.iter().flat_map(Pressing::problems));
+        let mut ids = BTreeSet::new();
         for fault in &self.faults {
             self.check_fault(fault, &mut wrong);
+            wrong.extend((!ids.insert(fault.id)).then(|| format!("fault {}: there are two with this id", fault.id)));
         }
-        self.check_overlaps(&mut wrong);
         if wrong.is_empty() { Ok(()) } else { Err(Invalid(wrong)) }
     }
 
@@ -110,15 +130,7 @@ impl Schedule {
             (_, Scope::Service(_, copy)) => {
                 (!(1..=COPIES).contains(&copy)).then(|| format!("there is no copy {copy}, only 1 to {COPIES}"))
             }
-            (
-                _,
-                Scope::Node(_)
-                | Scope::Member(_)
-                | Scope::Cluster
-                | Scope::Clients
-                | Scope::SimProvider
-                | Scope::Broker,
-            ) => None,
+            _ => None,
         }
     }
 
@@ -134,6 +146,7 @@ impl Schedule {
             | FaultKind::Delays { permille, .. }
             | FaultKind::ClientLoss { permille }
             | FaultKind::StoreFaults { permille }
+            | FaultKind::ServiceFaults { permille }
             | FaultKind::BrokerFaults { permille } => unless((1..=1_000).contains(&permille), "permille: 1 to 1000"),
             FaultKind::OneWay { from, to } => unless(from != to, "from and to: two nodes"),
             FaultKind::WrongPeer { at, reaches } => unless(at != reaches, "at and reaches: two nodes"),
@@ -143,13 +156,16 @@ impl Schedule {
             FaultKind::RestoreArchive {} | FaultKind::StoreAway {} | FaultKind::StoreLosesSegment { .. } => {
                 unless(self.cluster.archive_ms > 0, "cluster.archive_ms: above 0, so that there is a log archive")
             }
-            FaultKind::Aimed { ref what, .. } => match **what {
-                FaultKind::Crash { .. }
-                | FaultKind::CrashAll { .. }
-                | FaultKind::Pause { .. }
-                | FaultKind::Isolate { .. } => self.scope_problem(what),
-                _ => Some("what: crash, crash_all, pause or isolate".into()),
-            },
+            FaultKind::Cut { peer, .. } => self.scope_problem(&FaultKind::Isolate { node: peer }),
+            FaultKind::Aimed { ref point, ref what, .. } => {
+                let names: Vec<&str> = Point::ALL.iter().map(|point| point.name()).chain(STEPS).collect();
+                let unknown = || format!("point: there is no `{point}`, only {}", names.join(", "));
+                (!names.contains(&point.as_str()))
+                    .then(unknown)
+                    .or_else(|| unless(what.name() != "aimed", "what: no aimed fault"))
+                    .or_else(|| self.scope_problem(what))
+                    .or_else(|| self.value_problem(what))
+            }
             FaultKind::CrashAt { nth, .. } => unless(nth > 0, "nth: 1 or more"),
             FaultKind::SlowPeer { max_ms, .. } => unless(max_ms > 0, "max_ms: above 0"),
             FaultKind::Bandwidth { bytes_per_s } => unless(bytes_per_s > 0, "bytes_per_s: above 0"),
@@ -165,65 +181,7 @@ impl Schedule {
             FaultKind::Overload { callers } => {
                 unless((1..=CALLERS_MAX).contains(&callers), &format!("callers: 1 to {CALLERS_MAX}"))
             }
-            FaultKind::Crash { .. }
-            | FaultKind::CrashAll { .. }
-            | FaultKind::Pause { .. }
-            | FaultKind::Isolate { .. }
-            | FaultKind::Split { .. }
-            | FaultKind::FalseEvidence { .. }
-            | FaultKind::HalfOpen { .. }
-            | FaultKind::Damage { .. }
-            | FaultKind::Wipe { .. }
-            | FaultKind::Stale { .. }
-            | FaultKind::Leave { .. }
-            | FaultKind::Upgrade { .. }
-            | FaultKind::Downgrade { .. }
-            | FaultKind::Raise {}
-            | FaultKind::Depart { .. }
-            | FaultKind::Restore { .. }
-            | FaultKind::BadBlock { .. }
-            | FaultKind::RestoreAgain {}
-            | FaultKind::StartTwice { .. }
-            | FaultKind::CopyBehindPartition { .. }
-            | FaultKind::Undo { .. }
-            | FaultKind::ClockJump { .. }
-            | FaultKind::ClockDrift { .. }
-            | FaultKind::SlowDisk { .. }
-            | FaultKind::HungDisk { .. }
-            | FaultKind::FailedSync { .. }
-            | FaultKind::FullDisk { .. }
-            | FaultKind::LyingDisk { .. }
-            | FaultKind::Transfer { .. }
-            | FaultKind::BankOutage {}
-            | FaultKind::BrokerAway {}
-            | FaultKind::BrokerWiped {}
-            | FaultKind::BrokerRestored {}
-            | FaultKind::BrokerLosesEnd { .. }
-            | FaultKind::CrashService { .. } => None,
-        }
-    }
-
-    /// Checks that no two faults of one kind overlap on one target, nor two with one id.
-    fn check_overlaps(&self, wrong: &mut Vec<String>) {
-        let mut ids = BTreeSet::new();
-        for fault in self.faults.iter().filter(|fault| !ids.insert(fault.id)) {
-            wrong.push(format!("fault {}: there are two with this id", fault.id));
-        }
-        let mut by_time: Vec<&ScheduledFault> = self.faults.iter().collect();
-        by_time.sort_by_key(|fault| fault.at_ms);
-        // Of each kind and target, the fault so far that ends last.
-        let mut before: BTreeMap<_, &ScheduledFault> = BTreeMap::new();
-        for fault in by_time {
-            let (id, what) = (fault.id, &fault.what);
-            let key = what.describe();
-            let last = before.get(&key).copied();
-            if let Some(last) = last.filter(|last| fault.at_ms < last.ends_ms()) {
-                let (last, name) = (last.id, what.name());
-                wrong.push(format!("fault {id}: at_ms: overlaps fault {last}, which is a {name} of the same"));
-            }
-            if last.is_none_or(|last| last.ends_ms() < fault.ends_ms()) {
-                before.insert(key, fault);
-            }
+            _ => None,
         }
     }
 }

@@ -3,381 +3,251 @@
 use holdfast_raft::failpoint::Point;
 use rand::RngExt;
 use rand::rngs::SmallRng;
+use rand::seq::IndexedRandom;
 
 use super::{COPIES, Corruption, FaultKind, Part, Program, Target};
 use crate::random::magnitude;
 
-/// The times of a family, in milliseconds: the pause between two of its faults, and the duration of each.
+/// Faults of one sort. A seed has some families, and draws many faults from each.
 pub struct Family {
     pub name: &'static str,
-    /// The faults of the family.
     pub kinds: &'static [&'static str],
-    /// The percentage of seeds that have this family, of those with the most faults.
-    pub(super) percent: u32,
-    pub(super) pause_ms: (u64, u64),
-    pub(super) lasts_ms: (u64, u64),
-    pub(super) draw: fn(&mut SmallRng, u32) -> FaultKind,
+    /// The percentages of the seeds that have this family: of `cluster`, of `money`, and of `shop`.
+    pub(super) percent: [u32; 3],
+    /// The shortest duration of a fault, in milliseconds. 0 if it happens at once.
+    pub(super) least_ms: u64,
+    pub(super) draw: fn(&mut Dice) -> FaultKind,
 }
 
-/// All families. A seed has some of them.
+const fn family(
+    name: &'static str,
+    kinds: &'static [&'static str],
+    percent: [u32; 3],
+    least_ms: u64,
+    draw: fn(&mut Dice) -> FaultKind,
+) -> Family {
+    Family { name, kinds, percent, least_ms, draw }
+}
+
+/// All families.
 pub const FAMILIES: &[Family] = &[
-    Family {
-        name: "crash",
-        kinds: &["crash"],
-        percent: 80,
-        pause_ms: (2_000, 12_000),
-        lasts_ms: (50, 4_000),
-        draw: crash,
-    },
-    Family {
-        name: "crash_all",
-        kinds: &["crash_all"],
-        percent: 25,
-        pause_ms: (6_000, 40_000),
-        lasts_ms: (50, 1_500),
-        draw: crash_all,
-    },
-    Family {
-        name: "pause",
-        kinds: &["pause"],
-        percent: 40,
-        pause_ms: (3_000, 15_000),
-        lasts_ms: (100, 4_000),
-        draw: pause,
-    },
-    Family {
-        name: "partition",
-        kinds: &["isolate", "split", "one_way"],
-        percent: 80,
-        pause_ms: (2_000, 10_000),
-        lasts_ms: (200, 5_000),
-        draw: partition,
-    },
-    Family {
-        name: "false_evidence",
-        kinds: &["false_evidence"],
-        percent: 20,
-        pause_ms: (200, 8_000),
-        lasts_ms: (200, 2_500),
-        draw: false_evidence,
-    },
-    Family {
-        name: "messages",
-        kinds: &["disconnects", "loss", "loss_above", "duplicates", "delays"],
-        percent: 70,
-        pause_ms: (1_000, 10_000),
-        lasts_ms: (500, 5_000),
-        draw: messages,
-    },
-    Family {
-        name: "client_loss",
-        kinds: &["client_loss"],
-        percent: 70,
-        pause_ms: (1_000, 8_000),
-        lasts_ms: (500, 5_000),
-        draw: client_loss,
-    },
-    Family {
-        name: "clock",
-        kinds: &["clock_jump", "clock_drift"],
-        percent: 60,
-        pause_ms: (1_000, 8_000),
-        lasts_ms: (500, 6_000),
-        draw: clock,
-    },
-    Family {
-        name: "slow_disk",
-        kinds: &["slow_disk"],
-        percent: 40,
-        pause_ms: (2_000, 12_000),
-        lasts_ms: (500, 4_000),
-        draw: slow_disk,
-    },
-    Family {
-        name: "hung_disk",
-        kinds: &["hung_disk"],
-        percent: 15,
-        pause_ms: (1_000, 10_000),
-        lasts_ms: (1_500, 6_000),
-        draw: hung_disk,
-    },
-    Family {
-        name: "broken_disk",
-        kinds: &["failed_sync", "full_disk"],
-        percent: 25,
-        pause_ms: (4_000, 30_000),
-        lasts_ms: (500, 3_000),
-        draw: broken_disk,
-    },
-    Family {
-        name: "transfer",
-        kinds: &["transfer"],
-        percent: 50,
-        pause_ms: (1_000, 8_000),
-        lasts_ms: (10, 20),
-        draw: transfer,
-    },
-    Family {
-        name: "points",
-        kinds: &["crash_at"],
-        percent: 40,
-        pause_ms: (1_000, 8_000),
-        lasts_ms: (500, 4_000),
-        draw: crash_at,
-    },
-    Family {
-        name: "lines",
-        kinds: &["damaged", "half_open", "slow_peer", "bandwidth", "swizzle", "wrong_peer"],
-        percent: 40,
-        pause_ms: (1_000, 10_000),
-        lasts_ms: (500, 4_000),
-        draw: lines,
-    },
-    Family {
-        name: "losses",
-        kinds: &["damage", "bad_block", "wipe"],
-        percent: 30,
-        pause_ms: (3_000, 12_000),
-        lasts_ms: (100, 3_000),
-        draw: losses,
-    },
-    Family {
-        name: "members",
-        kinds: &["leave"],
-        percent: 20,
-        pause_ms: (3_000, 12_000),
-        lasts_ms: (500, 4_000),
-        draw: members,
-    },
-    Family {
-        name: "undo",
-        kinds: &["undo"],
-        percent: 15,
-        pause_ms: (3_000, 12_000),
-        lasts_ms: (300, 2_000),
-        draw: undo,
-    },
-    Family {
-        name: "overload",
-        kinds: &["overload"],
-        percent: 10,
-        pause_ms: (3_000, 12_000),
-        lasts_ms: (300, 1_500),
-        draw: overload,
-    },
-    Family {
-        name: "bank",
-        kinds: &["bank_outage", "slow_bank"],
-        percent: 80,
-        pause_ms: (1_000, 10_000),
-        lasts_ms: (200, 6_000),
-        draw: bank,
-    },
-    Family {
-        name: "broker",
-        kinds: &["broker_away", "broker_wiped", "broker_restored", "broker_loses_end"],
-        percent: 60,
-        pause_ms: (2_000, 12_000),
-        lasts_ms: (200, 6_000),
-        draw: broker,
-    },
-    Family {
-        name: "broker_faults",
-        kinds: &["broker_faults"],
-        percent: 60,
-        pause_ms: (1_000, 8_000),
-        lasts_ms: (500, 5_000),
-        draw: broker_faults,
-    },
-    Family {
-        name: "service",
-        kinds: &["crash_service"],
-        percent: 60,
-        pause_ms: (500, 6_000),
-        lasts_ms: (50, 3_000),
-        draw: service,
-    },
-    Family {
-        name: "upgrade",
-        kinds: &["upgrade", "downgrade"],
-        percent: 50,
-        pause_ms: (500, 4_000),
-        lasts_ms: (50, 1_500),
-        draw: upgrade,
-    },
-    Family {
-        name: "raise",
-        kinds: &["raise"],
-        percent: 50,
-        pause_ms: (2_000, 10_000),
-        lasts_ms: (2_000, 8_000),
-        draw: raise,
-    },
+    family("crash", &["crash"], [30, 30, 50], 30, |it| FaultKind::Crash { node: it.target(), power: it.coin() }),
+    family("crash_all", &["crash_all"], [45, 0, 12], 30, |it| FaultKind::CrashAll { power: it.coin() }),
+    family("points", &["crash_at"], [15, 25, 25], 300, crash_at),
+    family("pause", &["pause"], [65, 10, 25], 200, |it| FaultKind::Pause { node: it.target() }),
+    family("partition", &["isolate", "split", "cut", "one_way"], [40, 10, 50], 300, partition),
+    family("false_evidence", &["false_evidence"], [5, 0, 12], 200, false_evidence),
+    family("messages", &["disconnects", "loss", "loss_above", "duplicates", "delays"], [12, 0, 40], 300, messages),
+    family(
+        "lines",
+        &["damaged", "half_open", "slow_peer", "bandwidth", "swizzle", "wrong_peer"],
+        [8, 0, 25],
+        300,
+        lines,
+    ),
+    family("large_frames", &["large_frames_lost"], [3, 0, 0], 500, large_frames),
+    family("client_loss", &["client_loss"], [3, 20, 40], 300, |it| FaultKind::ClientLoss { permille: it.of(10..=400) }),
+    family("overload", &["overload"], [1, 0, 5], 100, |it| FaultKind::Overload { callers: it.of(5..=40) }),
+    family("clock_jump", &["clock_jump"], [15, 0, 25], 0, clock_jump),
+    family("clock_drift", &["clock_drift"], [3, 0, 20], 500, clock_drift),
+    family("slow_disk", &["slow_disk"], [20, 10, 25], 500, slow_disk),
+    family("hung_disk", &["hung_disk"], [8, 0, 10], 200, |it| FaultKind::HungDisk { node: it.target() }),
+    family("broken_disk", &["failed_sync", "full_disk"], [5, 0, 15], 200, broken_disk),
+    family("losses", &["damage", "bad_block", "wipe"], [10, 0, 20], 100, losses),
+    family("transfer", &["transfer"], [65, 0, 30], 0, transfer),
+    family("members", &["leave", "demote"], [10, 0, 20], 300, members),
+    family("copy", &["copy"], [10, 0, 5], 1_000, |it| FaultKind::Copy { node: it.member(), apart: it.coin() }),
+    family("move", &["move"], [12, 0, 10], 30, |it| FaultKind::Move { node: it.member() }),
+    family("upgrade", &["upgrade", "downgrade"], [3, 0, 20], 50, upgrade),
+    family("restore", &["restore", "restore_again", "restore_archive"], [10, 35, 20], 100, restore),
+    family("store", &["store_away", "store_faults", "store_loses_segment"], [8, 0, 15], 200, store),
+    family("broker", &["broker_away", "broker_wiped", "broker_restored", "broker_loses_end"], [8, 15, 35], 100, broker),
+    family("broker_faults", &["broker_faults"], [8, 25, 35], 300, broker_faults),
+    family("bank", &["bank_outage", "slow_bank"], [0, 45, 50], 100, bank),
+    family("service", &["crash_service"], [0, 70, 40], 30, crash_service),
+    family("service_faults", &["service_faults"], [0, 60, 20], 500, service_faults),
 ];
 
-fn target(rng: &mut SmallRng, nodes: u32) -> Target {
-    if rng.random() { Target::Leader } else { Target::Node(rng.random_range(1..=nodes)) }
+/// The random numbers of a seed's faults, and what they may strike.
+pub(super) struct Dice {
+    pub rng: SmallRng,
+    pub nodes: u32,
+    /// The machine that most faults strike, so that they meet each other.
+    pub focus: u32,
+    pub services: Vec<Program>,
+    pub has_copies: bool,
+    /// Whether the next fault begins at a step.
+    pub is_aimed: bool,
 }
 
-fn crash(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::Crash { node: target(rng, nodes), power: rng.random() }
-}
-
-fn crash_all(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::CrashAll { power: rng.random() }
-}
-
-fn pause(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::Pause { node: target(rng, nodes) }
-}
-
-fn partition(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    if nodes < 2 {
-        return FaultKind::Isolate { node: Target::Node(1) };
+impl Dice {
+    fn coin(&mut self) -> bool {
+        self.rng.random()
     }
-    match rng.random_range(0..5) {
-        0 => FaultKind::Isolate { node: target(rng, nodes) },
-        1 => FaultKind::Isolate { node: Target::Leader },
-        // Clients often still reach both sides, because only this reveals a leader that does not know that it was
-        // deposed.
-        2 | 3 => {
-            let first = rng.random_range(1..=nodes);
-            let others: Vec<u32> =
-                (1..=nodes).filter(|node| *node != first && rng.random()).take(nodes as usize - 2).collect();
-            FaultKind::Split { nodes: std::iter::once(first).chain(others).collect() }
+
+    fn of(&mut self, range: std::ops::RangeInclusive<u32>) -> u32 {
+        self.rng.random_range(range)
+    }
+
+    fn any<T: Copy>(&mut self, all: &[T]) -> T {
+        *all.choose(&mut self.rng).expect("there are some")
+    }
+
+    fn machine(&mut self) -> u32 {
+        if self.coin() { self.focus } else { self.of(1..=self.nodes) }
+    }
+
+    /// Draws a machine, and another one if there are two.
+    fn pair(&mut self) -> (u32, u32) {
+        let one = self.machine();
+        let other = (one + self.of(0..=self.nodes.saturating_sub(2))) % self.nodes + 1;
+        if self.coin() { (one, other) } else { (other, one) }
+    }
+
+    /// Draws a target that is no copy.
+    fn member(&mut self) -> Target {
+        match self.of(0..=5) {
+            0 | 1 if self.is_aimed => Target::There,
+            0 | 2 => Target::Leader,
+            3 => Target::Node(self.of(1..=self.nodes)),
+            _ => Target::Node(self.focus),
         }
-        _ => {
-            let from = rng.random_range(1..=nodes);
-            FaultKind::OneWay { from, to: (from + rng.random_range(0..nodes - 1)) % nodes + 1 }
-        }
+    }
+
+    fn target(&mut self) -> Target {
+        if self.has_copies && self.of(0..=7) == 0 { Target::Copy } else { self.member() }
     }
 }
 
-fn false_evidence(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::FalseEvidence { node: Target::Node(rng.random_range(1..=nodes)), refused: rng.random() }
+fn crash_at(dice: &mut Dice) -> FaultKind {
+    let (point, nth) = (dice.any(Point::ALL), magnitude(&mut dice.rng, 1..=15));
+    FaultKind::CrashAt { node: dice.target(), point, nth, power: dice.coin() }
 }
 
-fn messages(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    let permille = rng.random_range(1..100);
+fn partition(dice: &mut Dice) -> FaultKind {
+    let (from, to) = dice.pair();
+    match dice.of(0..=7) {
+        _ if from == to => FaultKind::Isolate { node: Target::Node(from) },
+        0..3 => FaultKind::Isolate { node: dice.target() },
+        // Clients still reach both sides, because only this reveals a leader that does not know that it was deposed.
+        3 | 4 => FaultKind::Split { nodes: if dice.nodes > 3 { vec![from, to] } else { vec![dice.machine()] } },
+        5 | 6 => FaultKind::Cut { node: dice.target(), peer: Target::Node(to) },
+        _ => FaultKind::OneWay { from, to },
+    }
+}
+
+fn false_evidence(dice: &mut Dice) -> FaultKind {
+    FaultKind::FalseEvidence { node: Target::Node(dice.machine()), refused: dice.coin() }
+}
+
+fn messages(dice: &mut Dice) -> FaultKind {
+    let (permille, rng) = (dice.of(1..=100), &mut dice.rng);
     match rng.random_range(0..5) {
-        4 => FaultKind::LossAbove { bytes: magnitude(rng, 100..=4_000), permille: magnitude(rng, 50..=1_000) },
         0 => FaultKind::Disconnects { permille: permille / 2 + 1 },
         1 => FaultKind::Loss { permille },
         2 => FaultKind::Duplicates { permille: permille * 3 },
-        _ => FaultKind::Delays { permille: permille * 3, max_ms: rng.random_range(5..800) },
+        3 => FaultKind::Delays { permille: permille * 3, max_ms: rng.random_range(5..800) },
+        _ => FaultKind::LossAbove { bytes: magnitude(rng, 100..=4_000), permille: magnitude(rng, 50..=1_000) },
     }
 }
 
-fn client_loss(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::ClientLoss { permille: rng.random_range(10..400) }
-}
-
-fn clock(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let node = target(rng, nodes);
-    if rng.random() {
-        let by_ms = rng.random_range(100..3_600_000) * if rng.random() { 1 } else { -1 };
-        FaultKind::ClockJump { node, by_ms }
-    } else {
-        FaultKind::ClockDrift { node, ppm: rng.random_range(-200_000..200_000) }
+fn lines(dice: &mut Dice) -> FaultKind {
+    let (node, (at, reaches)) = (dice.target(), dice.pair());
+    match dice.of(0..=5) {
+        0 => FaultKind::Damaged { permille: dice.of(1..=50) },
+        1 => FaultKind::HalfOpen { node },
+        2 => FaultKind::SlowPeer { node, max_ms: dice.of(1..=100).into() },
+        3 => FaultKind::Bandwidth { bytes_per_s: dice.of(20_000..=2_000_000).into() },
+        4 if at != reaches => FaultKind::WrongPeer { at, reaches },
+        _ => FaultKind::Swizzle { every_ms: dice.of(20..=300).into() },
     }
 }
 
-fn slow_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::SlowDisk { node: target(rng, nodes), max_ms: rng.random_range(5..1_000) }
+fn large_frames(dice: &mut Dice) -> FaultKind {
+    FaultKind::LargeFramesLost { node: dice.member(), bytes_max: dice.of(1_000..=4_000).into() }
 }
 
-fn hung_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::HungDisk { node: target(rng, nodes) }
+fn clock_jump(dice: &mut Dice) -> FaultKind {
+    let by_ms = i64::from(magnitude::<u32>(&mut dice.rng, 100..=3_600_000)) * dice.any(&[-1, 1]);
+    let node = if dice.of(0..=4) == 0 { dice.target() } else { Target::Node(dice.focus) };
+    FaultKind::ClockJump { node, by_ms }
 }
 
-fn broken_disk(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let node = target(rng, nodes);
-    if rng.random() { FaultKind::FailedSync { node } } else { FaultKind::FullDisk { node } }
+fn clock_drift(dice: &mut Dice) -> FaultKind {
+    FaultKind::ClockDrift { node: dice.target(), ppm: dice.rng.random_range(-200_000..200_000) }
 }
 
-/// Draws the build that a machine gets. It is mostly the newer one, so that the cluster first has two builds, and
-/// finally one.
-fn upgrade(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let node = Target::Node(rng.random_range(1..=nodes));
-    match rng.random_range(0..6) {
-        0 => FaultKind::Downgrade { node },
-        _ => FaultKind::Upgrade { node },
+fn slow_disk(dice: &mut Dice) -> FaultKind {
+    FaultKind::SlowDisk { node: dice.target(), max_ms: magnitude(&mut dice.rng, 10..=1_000) }
+}
+
+fn broken_disk(dice: &mut Dice) -> FaultKind {
+    let node = dice.target();
+    if dice.coin() { FaultKind::FailedSync { node } } else { FaultKind::FullDisk { node } }
+}
+
+fn losses(dice: &mut Dice) -> FaultKind {
+    let node = dice.member();
+    match dice.of(0..=4) {
+        0 => FaultKind::Wipe { node, keeps_identity: dice.coin() },
+        1 => FaultKind::BadBlock { node },
+        _ => FaultKind::Damage { node, part: dice.any(&Part::ALL), harm: dice.any(&Corruption::ALL) },
     }
 }
 
-fn raise(_rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::Raise {}
+fn transfer(dice: &mut Dice) -> FaultKind {
+    FaultKind::Transfer {
+        node: if dice.has_copies && dice.coin() { Target::Copy } else { Target::Node(dice.machine()) },
+    }
 }
 
-fn transfer(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::Transfer { node: Target::Node(rng.random_range(1..=nodes)) }
+fn members(dice: &mut Dice) -> FaultKind {
+    let node = dice.member();
+    if dice.coin() { FaultKind::Leave { node, returns: dice.coin() } } else { FaultKind::Demote { node } }
 }
 
-fn broker(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    match rng.random_range(0..5) {
+fn upgrade(dice: &mut Dice) -> FaultKind {
+    let node = Target::Node(dice.machine());
+    if dice.of(0..=2) == 0 { FaultKind::Downgrade { node } } else { FaultKind::Upgrade { node } }
+}
+
+fn restore(dice: &mut Dice) -> FaultKind {
+    match dice.of(0..=6) {
+        0 => FaultKind::RestoreAgain {},
+        1..4 => FaultKind::RestoreArchive {},
+        _ => FaultKind::Restore { new_key: dice.coin() },
+    }
+}
+
+fn store(dice: &mut Dice) -> FaultKind {
+    match dice.of(0..=2) {
+        0 => FaultKind::StoreAway {},
+        1 => FaultKind::StoreFaults { permille: dice.of(20..=300) },
+        _ => FaultKind::StoreLosesSegment { corrupt: dice.coin() },
+    }
+}
+
+fn broker(dice: &mut Dice) -> FaultKind {
+    match dice.of(0..=4) {
         0 | 1 => FaultKind::BrokerAway {},
         2 => FaultKind::BrokerWiped {},
         3 => FaultKind::BrokerRestored {},
-        _ => FaultKind::BrokerLosesEnd { messages: rng.random_range(1..100) },
+        _ => FaultKind::BrokerLosesEnd { messages: dice.of(1..=100).into() },
     }
 }
 
-fn broker_faults(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::BrokerFaults { permille: rng.random_range(1..150) }
+fn broker_faults(dice: &mut Dice) -> FaultKind {
+    FaultKind::BrokerFaults { permille: dice.of(1..=150) }
 }
 
-fn service(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    let service = Program::ALL[rng.random_range(0..Program::ALL.len())];
-    FaultKind::CrashService { service, copy: rng.random_range(1..=COPIES) }
+fn bank(dice: &mut Dice) -> FaultKind {
+    if dice.coin() { FaultKind::SlowBank { by_ms: dice.of(1_000..=8_000).into() } } else { FaultKind::BankOutage {} }
 }
 
-fn crash_at(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let point = Point::ALL[rng.random_range(0..Point::ALL.len())];
-    FaultKind::CrashAt { node: target(rng, nodes), point, nth: rng.random_range(1..20), power: rng.random() }
+fn crash_service(dice: &mut Dice) -> FaultKind {
+    FaultKind::CrashService { service: dice.any(&dice.services.clone()), copy: dice.of(1..=COPIES) }
 }
 
-fn lines(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let node = target(rng, nodes);
-    match rng.random_range(0..6) {
-        0 => FaultKind::Damaged { permille: rng.random_range(1..50) },
-        1 => FaultKind::HalfOpen { node },
-        2 => FaultKind::SlowPeer { node, max_ms: rng.random_range(1..100) },
-        3 => FaultKind::Bandwidth { bytes_per_s: rng.random_range(20_000..2_000_000) },
-        4 if nodes > 1 => {
-            let at = rng.random_range(1..=nodes);
-            FaultKind::WrongPeer { at, reaches: (at + rng.random_range(0..nodes - 1)) % nodes + 1 }
-        }
-        _ => FaultKind::Swizzle { every_ms: rng.random_range(20..300) },
-    }
-}
-
-fn losses(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    let node = target(rng, nodes);
-    match rng.random_range(0..5) {
-        0 => FaultKind::Wipe { node, keeps_identity: rng.random() },
-        1 => FaultKind::BadBlock { node },
-        _ => {
-            let part = Part::ALL[rng.random_range(0..Part::ALL.len())];
-            FaultKind::Damage { node, part, harm: Corruption::ALL[rng.random_range(0..Corruption::ALL.len())] }
-        }
-    }
-}
-
-fn members(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::Leave { node: target(rng, nodes), returns: rng.random() }
-}
-
-fn undo(rng: &mut SmallRng, nodes: u32) -> FaultKind {
-    FaultKind::Undo { node: target(rng, nodes) }
-}
-
-fn overload(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    FaultKind::Overload { callers: rng.random_range(5..40) }
-}
-
-fn bank(rng: &mut SmallRng, _nodes: u32) -> FaultKind {
-    match rng.random_range(0..2) {
-        0 => FaultKind::SlowBank { by_ms: rng.random_range(1_000..8_000) },
-        _ => FaultKind::BankOutage {},
-    }
+fn service_faults(dice: &mut Dice) -> FaultKind {
+    FaultKind::ServiceFaults { permille: dice.of(20..=400) }
 }

@@ -8,6 +8,21 @@ use serde::{Deserialize, Serialize};
 /// The number of copies of each program.
 pub const COPIES: u32 = 2;
 
+/// The steps at which an aimed fault can begin, besides the failpoints of a node.
+pub const STEPS: [&str; 11] = [
+    "proposal",
+    "read",
+    "append",
+    "vote_granted",
+    "victory",
+    "commit",
+    "machine_fails",
+    "copy_starts",
+    "service_call",
+    "bank_request",
+    "bank_effect",
+];
+
 /// A fault with its beginning and its duration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -39,14 +54,22 @@ pub enum FaultKind {
     /// The process is killed when it reaches the point for the `nth` time from now, if it does. It is started again
     /// when the time is up. With `power`, unsynced bytes are lost too.
     CrashAt { node: Target, point: Point, nth: u32, power: bool },
-    /// The fault `what` begins as soon as any node reaches the point, if one does, and ends when the time is up.
-    Aimed { point: Point, what: Box<FaultKind> },
+    /// The fault `what` begins at the next failpoint or [step](STEPS) with this name, if there is one. It ends when the
+    /// time is up, or after `lasts_ms` if that is earlier.
+    Aimed {
+        point: String,
+        what: Box<FaultKind>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lasts_ms: Option<u64>,
+    },
     /// The process is halted, but its timers and its peers continue.
     Pause { node: Target },
     /// Nothing reaches the node or leaves it.
     Isolate { node: Target },
     /// Nothing gets from these nodes to the others, or back.
     Split { nodes: Vec<u32> },
+    /// Nothing gets from the node to its peer, or back.
+    Cut { node: Target, peer: Target },
     /// Nothing gets from one node to the other; the other way is open.
     OneWay { from: u32, to: u32 },
     /// A follower loses its link to the leader, which is healthy. With `refused` their connections are reset, and
@@ -90,6 +113,13 @@ pub enum FaultKind {
     /// An operator takes the node out of the cluster, and in again as a new one when the time is up. One that `returns`
     /// is first started on its old data directory.
     Leave { node: Target, returns: bool },
+    /// An operator demotes the node. When the time is up, they undo an unfinished change, or promote the node again.
+    Demote { node: Target },
+    /// A copy of the node's data directory runs on a spare machine, where other faults can strike it as `copy`. When the
+    /// time is up, an operator stops it, and replaces the node. With `apart`, the two cannot reach each other.
+    Copy { node: Target, apart: bool },
+    /// The process is stopped, and starts under another peer address when the time is up.
+    Move { node: Target },
     /// An operator ends the process, and starts the newer build on its data directory when the time is up.
     Upgrade { node: Target },
     /// The same with the older build. If the cluster's version does not allow it, the node stops, and an operator
@@ -121,8 +151,7 @@ pub enum FaultKind {
     StoreFaults { permille: u32 },
     /// The last segment but one of the log archive is removed. With `corrupt`, a bit of it is flipped instead.
     StoreLosesSegment { corrupt: bool },
-    /// An operator starts a copy of the node's data directory on another machine, and stops it when the time is up. The
-    /// copy may vote a second time, so seeds combine this with no other fault of the cluster.
+    /// Like `Copy`, but the node stays. Unless another fault interferes, the copy must be rejected.
     StartTwice { node: Target },
     /// The leader loses its link to a follower, and a copy of that follower replaces it. Then the leader and the copy lose
     /// their links to the others, which still reach the original. An operator replaces both when the time is up.
@@ -177,6 +206,9 @@ pub enum FaultKind {
     BrokerLosesEnd { messages: u64 },
     /// Of 1,000 publishes, deliveries and acknowledgements, this many are lost, late, doubled or out of order.
     BrokerFaults { permille: u32 },
+    /// Of 1,000 calls from the services to the nodes, this many are lost, lose their response, are repeated, or are
+    /// carried out late, also after their caller's death.
+    ServiceFaults { permille: u32 },
     /// One copy of a service is killed, and started again when the time is up.
     CrashService { service: Program, copy: u32 },
 }
@@ -191,6 +223,8 @@ pub enum Target {
     Follower,
     /// The node that has reached the point of an aimed fault.
     There,
+    /// The spare machine, while it runs a copy.
+    Copy,
 }
 
 impl fmt::Display for Target {
@@ -200,6 +234,7 @@ impl fmt::Display for Target {
             Target::Leader => f.write_str("leader"),
             Target::Follower => f.write_str("follower"),
             Target::There => f.write_str("there"),
+            Target::Copy => f.write_str("copy"),
         }
     }
 }
@@ -218,6 +253,7 @@ impl TryFrom<String> for Target {
             "leader" => Ok(Target::Leader),
             "follower" => Ok(Target::Follower),
             "there" => Ok(Target::There),
+            "copy" => Ok(Target::Copy),
             _ => {
                 let number = text.strip_prefix('n').and_then(|digits| digits.parse().ok());
                 number
@@ -256,6 +292,7 @@ impl FaultKind {
             FaultKind::Pause { node } => ("pause", Scope::Node(*node)),
             FaultKind::Isolate { node } => ("isolate", Scope::Node(*node)),
             FaultKind::Split { nodes } => ("split", Scope::Machines(nodes.clone())),
+            FaultKind::Cut { node, .. } => ("cut", Scope::Node(*node)),
             FaultKind::OneWay { from, to } => ("one_way", Scope::Machines(vec![*from, *to])),
             FaultKind::FalseEvidence { node, .. } => ("false_evidence", Scope::Node(*node)),
             FaultKind::Disconnects { .. } => ("disconnects", Scope::Cluster),
@@ -274,6 +311,9 @@ impl FaultKind {
             FaultKind::Wipe { node, .. } => ("wipe", Scope::Member(*node)),
             FaultKind::Stale { node } => ("stale", Scope::Member(*node)),
             FaultKind::Leave { node, .. } => ("leave", Scope::Member(*node)),
+            FaultKind::Demote { node } => ("demote", Scope::Member(*node)),
+            FaultKind::Copy { node, .. } => ("copy", Scope::Member(*node)),
+            FaultKind::Move { node } => ("move", Scope::Node(*node)),
             FaultKind::Upgrade { node } => ("upgrade", Scope::Node(*node)),
             FaultKind::Downgrade { node } => ("downgrade", Scope::Node(*node)),
             FaultKind::Raise {} => ("raise", Scope::Cluster),
@@ -308,12 +348,18 @@ impl FaultKind {
             FaultKind::BrokerRestored {} => ("broker_restored", Scope::Broker),
             FaultKind::BrokerLosesEnd { .. } => ("broker_loses_end", Scope::Broker),
             FaultKind::BrokerFaults { .. } => ("broker_faults", Scope::Broker),
+            FaultKind::ServiceFaults { .. } => ("service_faults", Scope::Service(Program::Payments, 1)),
             FaultKind::CrashService { service, copy } => ("crash_service", Scope::Service(*service, *copy)),
         }
     }
 
     pub fn name(&self) -> &'static str {
         self.describe().0
+    }
+
+    /// Returns what happens, without the step that it may wait for.
+    pub fn action(&self) -> &FaultKind {
+        if let FaultKind::Aimed { what, .. } = self { what } else { self }
     }
 
     pub fn scope(&self) -> Scope {

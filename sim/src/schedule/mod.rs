@@ -15,7 +15,7 @@ mod knobs;
 mod plain;
 pub mod planted;
 mod pressing;
-pub mod resemblance;
+mod set;
 mod shows;
 mod trading;
 
@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use box_office::BoxOffice;
-pub use fault::{COPIES, Corruption, FaultKind, Part, Program, ScheduledFault, Scope, Target};
+pub use fault::{COPIES, Corruption, FaultKind, Part, Program, STEPS, ScheduledFault, Scope, Target};
 pub use knobs::{Configuration, Knobs};
 pub use pressing::Pressing;
 pub use shows::{Room, Shows};
@@ -39,7 +39,7 @@ pub const VERSION: u32 = 1;
 /// The number of nodes in one cluster.
 pub const NODES_MAX: u32 = 7;
 /// The number of faults in one schedule: more than a seed draws for the longest run.
-pub const FAULTS_MAX: usize = 300_000;
+pub const FAULTS_MAX: usize = 500_000;
 /// The number of callers in one overload.
 pub const CALLERS_MAX: u32 = 1_000;
 /// The smallest cluster that survives the loss of a node.
@@ -50,6 +50,11 @@ pub const DURATION_MS_MAX: u64 = 24 * 3_600_000;
 pub const FOUNDING_VERSION_MIN: Version = Feature::Shows.since() - 1;
 /// The interval of heartbeats, in milliseconds, unless the schedule has another.
 pub const HEARTBEAT_MS: u64 = 100;
+
+/// The election timeout, in heartbeats.
+pub const ELECTION_HEARTBEATS: u64 = 8;
+/// The difference up to which two clocks agree, in milliseconds.
+pub const CLOCK_TOLERANCE_MS: u64 = 1_000;
 
 /// The error that the exchange of clocks may add, in milliseconds.
 const CLOCK_EXCHANGE_ERROR_MS: u64 = 500;
@@ -73,7 +78,10 @@ pub struct Schedule {
     pub founders: u32,
     /// How long clients work and faults happen, in milliseconds. Then everything is healed and judged.
     pub duration_ms: u64,
-    pub workload: Workload,
+    /// Whether faults may combine so that the cluster never recovers. Only safety is judged then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub safety_only: bool,
+    pub workload: Load,
     pub cluster: Cluster,
     #[serde(default)]
     pub faults: Vec<ScheduledFault>,
@@ -102,7 +110,7 @@ impl TryFrom<String> for Planted {
 /// The work of the clients.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Workload {
+pub struct Load {
     pub buyers: u32,
     /// The number of tickets on sale at the start.
     pub tickets: u32,
@@ -146,6 +154,9 @@ pub struct Workload {
     /// The percentage of buyers who ask for their money after they have paid.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub refund_requests_percent: u32,
+    /// The percentage of calls without an idempotency key, of those that may have one. By default 20.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keyless_percent: Option<u32>,
     /// The sale of shows, in addition to that of plain tickets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shows: Option<Shows>,
@@ -160,7 +171,12 @@ pub struct Workload {
     pub pressing: Option<Pressing>,
 }
 
-impl Workload {
+impl Load {
+    /// Returns whether buyers pay for some of their locks.
+    pub fn pays(&self) -> bool {
+        self.cancelled_percent.saturating_add(self.abandoned_percent) < 100
+    }
+
     /// Returns the longest time of a lock. Its buyer can extend it once.
     pub fn lock_max(&self) -> Duration {
         Duration::from_millis(2 * self.lock_ttl_ms)
@@ -209,6 +225,12 @@ pub struct Cluster {
     /// The interval of heartbeats, in milliseconds; by default [`HEARTBEAT_MS`]. The election timeout grows with it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub heartbeat_ms: Option<u64>,
+    /// The election timeout, in milliseconds, in place of `heartbeat_ms`. As with a node's flag, the heartbeat follows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub election_timeout_ms: Option<u64>,
+    /// The services that run; by default all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub services: Option<Vec<Program>>,
     #[serde(default, skip_serializing_if = "Knobs::is_empty")]
     pub knobs: Knobs,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -251,7 +273,7 @@ impl Cluster {
     }
 
     pub fn heartbeat_ms(&self) -> u64 {
-        self.heartbeat_ms.unwrap_or(HEARTBEAT_MS)
+        self.heartbeat_ms.or(self.election_timeout_ms.map(|ms| ms / ELECTION_HEARTBEATS)).unwrap_or(HEARTBEAT_MS)
     }
 
     pub fn founding_version(&self) -> Version {
@@ -299,9 +321,20 @@ impl Schedule {
     /// Returns the most by which the cluster's time may differ from true time, unless a fault changes a clock. The nodes
     /// measure each other's clocks within a message's delay.
     pub fn clock_error_ms(&self) -> Option<u64> {
-        let changes_a_clock =
-            |fault: &ScheduledFault| matches!(fault.what, FaultKind::ClockJump { .. } | FaultKind::ClockDrift { .. });
-        (!self.faults.iter().any(changes_a_clock)).then_some(self.cluster.clock_offset_ms + CLOCK_EXCHANGE_ERROR_MS)
+        let changes_a_clock = self.has_fault("clock_jump") || self.has_fault("clock_drift");
+        (!changes_a_clock).then_some(self.cluster.clock_offset_ms + CLOCK_EXCHANGE_ERROR_MS)
+    }
+
+    /// Returns the most by which the cluster's time may be behind true time while most clocks are right. `None` if a
+    /// clock drifts, because a leader follows its own clock between two agreements.
+    pub fn clock_lag_max_ms(&self) -> Option<u64> {
+        let lag_ms = self.cluster.clock_offset_ms + CLOCK_TOLERANCE_MS + CLOCK_EXCHANGE_ERROR_MS;
+        (!self.has_fault("clock_drift")).then_some(lag_ms)
+    }
+
+    /// Returns whether a fault of this kind may begin, at its time or at a step.
+    pub fn has_fault(&self, name: &str) -> bool {
+        self.faults.iter().any(|fault| fault.what.action().name() == name)
     }
 
     /// Returns whether the machine exists from the start.
@@ -428,7 +461,7 @@ what = { split = { nodes = [1, 2] } }
             ("{ depart = { node = 4 } }", "fault 2: there is no node 4"),
             ("{ loss_above = { bytes = 500, permille = 0 } }", "fault 2: permille: 1 to 1000"),
             ("{ pause = { node = \"there\" } }", "fault 2: node: `there` only in an aimed fault"),
-            ("{ aimed = { point = \"after_sync\", what = { raise = {} } } }", "fault 2: what: crash, crash_all"),
+            ("{ aimed = { point = \"lunch\", what = { raise = {} } } }", "fault 2: point: there is no `lunch`"),
             ("{ aimed = { point = \"after_sync\", what = { pause = { node = \"n4\" } } } }", "there is no node 4"),
             ("{ raise = { node = \"n1\" } }", "unexpected keys in table: node"),
         ] {
@@ -463,19 +496,7 @@ what = { split = { nodes = [1, 2] } }
     }
 
     #[test]
-    fn overlapping_and_late_faults_are_rejected() {
-        let crash = |id: u32, at_ms: u32| {
-            let what = "{ crash = { node = \"leader\", power = false } }";
-            format!("\n[[faults]]\nid = {id}\nat_ms = {at_ms}\nfor_ms = 500\nwhat = {what}\n")
-        };
-        let twice = FILE.to_string() + &crash(3, 4_000);
-        assert!(refusal(&twice).contains("fault 3: at_ms: overlaps fault 1"));
-        let around = twice.replace("for_ms = 2000", "for_ms = 9000") + &crash(4, 5_000);
-        assert!(refusal(&around).contains("fault 4: at_ms: overlaps fault 1"), "not only its neighbour counts");
-        let restored = FILE.replace("crash = { node = \"leader\", power = true }", "restore = {}");
-        let twice =
-            restored.replace("split = { nodes = [1, 2] }", "restore = {}").replace("at_ms = 8000", "at_ms = 4000");
-        assert!(refusal(&twice).contains("fault 2: at_ms: overlaps fault 1, which is a restore of the same"));
+    fn late_faults_and_repeated_ids_are_rejected() {
         assert!(refusal(&FILE.replace("at_ms = 8000", "at_ms = 19500")).contains("fault 2: at_ms + for_ms"));
         assert!(refusal(&FILE.replace("id = 2", "id = 1")).contains("two with this id"));
     }

@@ -80,6 +80,9 @@ traps! {
     DropLateVotes in "leader-dies-while-syncs-are-slow" by "liveness",
     KeepLeading in "leader-loses-large-frames" by "liveness",
     FixedAppends in "follower-catches-up-on-a-slow-link" by "liveness",
+    AdoptCopysVote in "copy-leads-while-its-original-sleeps" by "read indexes",
+    CountWithoutOwnDisk in "copy-takes-over-under-a-slow-leader" by "observer",
+    GrantToEveryProcess in "twins-campaign-at-once" by "observer",
     StampWithoutAgreement in "wrong-clock-after-an-outage" by "leases",
 }
 

@@ -63,9 +63,6 @@ impl Pressing {
             ("repeat_percent", self.repeat_percent.into(), 0..=100),
             ("stray_percent", self.stray_percent.into(), 0..=100),
         ];
-        let wrong = ranges.into_iter().filter(|(_, value, range)| !range.contains(value));
-        wrong
-            .map(|(name, _, range)| format!("workload.pressing.{name}: {} to {}", range.start(), range.end()))
-            .collect()
+        super::check::out_of_range("pressing", ranges)
     }
 }

@@ -81,7 +81,6 @@ impl Shows {
             ("listings", self.listings.into(), 0..=1_000),
             ("edit_ms", self.edit_ms, 1..=3_600_000),
         ];
-        let wrong = ranges.into_iter().chain(room).filter(|(_, value, range)| !range.contains(value));
-        wrong.map(|(name, _, range)| format!("workload.shows.{name}: {} to {}", range.start(), range.end())).collect()
+        super::check::out_of_range("shows", ranges.into_iter().chain(room))
     }
 }

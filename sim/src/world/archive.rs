@@ -3,7 +3,6 @@
 //! It is filled during the run, because the ledger drops events some time after the broker has received them.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 
 use futures_util::FutureExt;
 use holdfast_ledger::State;
@@ -12,6 +11,7 @@ use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::{Consistency, Node, Status};
 use holdfast_raft::state::StateStore;
+use parking_lot::Mutex;
 
 use super::event_rows::row;
 use super::probe::Prober;
@@ -44,13 +44,9 @@ struct Archived {
 }
 
 impl Archive {
-    fn archived(&self) -> MutexGuard<'_, Archived> {
-        self.0.lock().expect("nothing panics while it holds the archive")
-    }
-
     /// Adds the events that `node` has applied since the last call.
     pub fn update(&self, node: &Node, status: &Status) {
-        let mut archived = self.archived();
+        let mut archived = self.0.lock();
         if status.applied_index <= archived.index {
             return;
         }
@@ -81,35 +77,40 @@ impl Archive {
 
     /// Returns the current events, those that restores have undone, and the cluster id of each lineage.
     pub fn all(&self) -> (Vec<Row>, Vec<Row>, BTreeMap<u16, String>) {
-        let archived = self.archived();
+        let archived = self.0.lock();
         (archived.rows.clone(), archived.lost.clone(), archived.clusters.clone())
     }
 
     /// Returns the last entry and the last event that any machine has applied.
     pub fn end(&self) -> (u64, u64) {
-        let archived = self.archived();
+        let archived = self.0.lock();
         (archived.index, archived.rows.last().map_or(0, |row| row.seq))
     }
 
+    /// Returns the index of the entry that emitted the last event.
+    pub fn last_event_index(&self) -> u64 {
+        self.0.lock().rows.last().map_or(0, |row| row.index)
+    }
+
     pub fn journals(&self) -> Journals {
-        self.archived().journals.clone()
+        self.0.lock().journals.clone()
     }
 
     pub fn payouts(&self) -> PayoutEvidence {
-        self.archived().payouts.clone()
+        self.0.lock().payouts.clone()
     }
 
     pub fn probes(&self) -> Vec<Probe> {
-        self.archived().prober.probes.clone()
+        self.0.lock().prober.probes.clone()
     }
 
     pub fn migrated_index(&self) -> Option<u64> {
-        self.archived().migrated_index
+        self.0.lock().migrated_index
     }
 
     /// Continues from this entry and event. Later events are lost.
     pub fn go_back(&self, index: u64, event_seq: u64) {
-        let mut archived = self.archived();
+        let mut archived = self.0.lock();
         let (left, lost) = std::mem::take(&mut archived.rows).into_iter().partition(|row| row.seq <= event_seq);
         archived.rows = left;
         archived.lost.extend::<Vec<Row>>(lost);

@@ -4,11 +4,12 @@
 //! uploads at the same time as its successor.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_raft::archive::{ArchiveStore, Position, SegmentName};
+use parking_lot::{Mutex, MutexGuard};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
@@ -68,7 +69,7 @@ impl SimStore {
     }
 
     fn held(&self) -> MutexGuard<'_, StoreState> {
-        let mut held = self.held.lock().expect("nothing panics while it holds the store");
+        let mut held = self.held.lock();
         let StoreState { late, segments, .. } = &mut *held;
         segments.extend(late.extract_if(.., |(at, ..)| *at <= elapsed()).map(|(_, key, content)| (key, content)));
         held
@@ -107,6 +108,16 @@ impl SimStore {
         let held = self.held();
         let found = held.backups.iter().find(|(_, backup)| backup.lineage == lineage);
         found.map(|(cluster, backup)| (*cluster, backup.clone()))
+    }
+
+    /// Returns the last entry that the segments of a lineage have, and that a replay from its backup reaches.
+    pub fn archive_end(&self, lineage: u16) -> Option<u64> {
+        let (cluster, backup) = self.backup_of(lineage)?;
+        let held = self.held();
+        let names = || held.segments.keys().filter(|key| key.0 == cluster).map(|key| key.1);
+        let reach =
+            names().fold(backup.index, |end, name| if name.first <= end + 1 { end.max(name.last) } else { end });
+        Some(reach.min(names().next_back()?.last))
     }
 
     /// Carries a request out, unless it is lost.

@@ -7,11 +7,12 @@
 //! The broker itself takes no time. A late publish is one of its faults.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_events::broker::{BrokerError, SharedBroker, Stored, ledger_stream};
 use holdfast_events::memory::{Faults, Image, Memory};
+use parking_lot::Mutex;
 
 use crate::random::number;
 use crate::trace::Trace;
@@ -45,10 +46,6 @@ impl SimBroker {
         SimBroker { broker: Memory::new(number(seed, "broker"), MESSAGES_MAX), trace, held: Mutex::default() }
     }
 
-    fn held(&self) -> MutexGuard<'_, BrokerState> {
-        self.held.lock().expect("nothing panics while it holds the broker")
-    }
-
     /// Returns the broker for publishers and consumers.
     pub fn broker(&self) -> SharedBroker {
         Arc::new(self.broker.clone())
@@ -56,7 +53,7 @@ impl SimBroker {
 
     /// Makes the broker unreachable, or reachable again when the last such fault ends.
     pub fn away(&self, begins: bool) {
-        let mut held = self.held();
+        let mut held = self.held.lock();
         held.away = if begins { held.away + 1 } else { held.away - 1 };
         match (begins, held.away) {
             (true, 1) => self.broker.stop(),
@@ -73,12 +70,12 @@ impl SimBroker {
 
     /// Takes a copy, which `fault` restores later.
     pub fn copy(&self, fault: u32) {
-        self.held().images.insert(fault, self.broker.image());
+        self.held.lock().images.insert(fault, self.broker.image());
     }
 
     /// Restores the copy from the start of `fault`.
     pub fn set_back(&self, fault: u32) {
-        let image = self.held().images.remove(&fault);
+        let image = self.held.lock().images.remove(&fault);
         if let Some(image) = image {
             self.note_ends();
             self.broker.restore(image);
@@ -99,7 +96,7 @@ impl SimBroker {
     }
 
     fn note_ends(&self) {
-        let mut held = self.held();
+        let mut held = self.held.lock();
         for lineage in 0..LINEAGES_MAX {
             let ended = held.ended.entry(lineage).or_default();
             *ended = self.broker.last(&ledger_stream(lineage)).max(*ended);
@@ -108,7 +105,7 @@ impl SimBroker {
 
     /// Returns the number up to which events of this lineage may have been lost by the stream.
     pub fn ended(&self, lineage: u16) -> u64 {
-        self.held().ended.get(&lineage).copied().unwrap_or_default()
+        self.held.lock().ended.get(&lineage).copied().unwrap_or_default()
     }
 
     /// Sets how many of 1,000 publishes, deliveries and acknowledgements have each kind of fault. 0 for none.

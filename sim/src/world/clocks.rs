@@ -3,11 +3,12 @@
 //! Only the node's reading of the time is affected. Its timers run on true (virtual) time, like a kernel's when the
 //! clock is set. Drift affects the monotonic clock too, and a jump does not.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_raft::clock::Clock;
 use madsim::time::TimeHandle;
+use parking_lot::Mutex;
 
 /// True time at the start of a run, in milliseconds since the Unix epoch.
 pub const EPOCH_MS: u64 = 1_767_225_600_000;
@@ -61,7 +62,7 @@ fn true_us() -> i64 {
 
 impl SimClock {
     fn with<T>(&self, act: impl FnOnce(&mut Reading) -> T) -> T {
-        act(&mut self.0.lock().expect("nothing panics while it reads a clock"))
+        act(&mut self.0.lock())
     }
 
     /// Moves the wall clock by `by_ms`, at once.

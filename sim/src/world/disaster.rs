@@ -14,7 +14,7 @@ use super::backup::Backup;
 use super::clocks::elapsed;
 use super::environment::Machine;
 use super::members::http_addr;
-use super::operator::{NOTICED_AFTER, RESPONSE_TIMEOUT, RETRY_INTERVAL};
+use super::operator::{NOTICED_AFTER, OPERATORS_HOLD, RESPONSE_TIMEOUT, RETRY_INTERVAL};
 use super::rpc::{BackUp, Propose};
 use super::{World, service_number, services};
 use crate::schedule::{COPIES, Program};
@@ -29,7 +29,7 @@ impl World {
             match endpoint.call_timeout(http_addr(number), BackUp, RESPONSE_TIMEOUT).await {
                 Ok(Ok(backup)) => {
                     self.env.trace.note(format_args!("operator has a backup of n{number} up to {}", backup.index));
-                    self.records().backups.insert(fault, Arc::new(backup));
+                    self.records.lock().backups.insert(fault, Arc::new(backup));
                     return;
                 }
                 Ok(Err(why)) => self.env.trace.note(format_args!("operator gets no backup of n{number}: {why}")),
@@ -41,10 +41,46 @@ impl World {
 
     /// Deletes all machines' data, and restores `backup`. With `new_key`, the payments service gets a new key.
     pub(super) fn restore_all(self: &Arc<World>, fault: u32, backup: Option<Arc<Backup>>, new_key: bool) {
-        let Some(backup) = backup else {
+        let Some(backup) = backup.filter(|_| !self.records.lock().is_restoring) else {
             return self.env.trace.note(format_args!("fault {fault} has no backup to restore"));
         };
-        let numbers = self.lose_everything(fault, backup);
+        self.destroy_cluster(fault);
+        self.restore_from(fault, backup, new_key);
+    }
+
+    /// Stops all machines until their restore, and ends the operator's work on them.
+    pub(super) fn destroy_cluster(&self, fault: u32) {
+        self.archive_events(&self.statuses());
+        self.stop_copy();
+        for number in self.env.members.all() {
+            self.crash(number, fault, false);
+            self.recover(number, OPERATORS_HOLD);
+        }
+        *self.consensus.lock() = Default::default();
+        let mut records = self.records.lock();
+        records.maintenance.drain(..).for_each(|task| task.abort());
+        (records.is_restoring, records.is_changing, records.is_whole) = (true, false, false);
+        records.backups.clear();
+        records.copies.clear();
+        records.replaced.clear();
+        records.moves.clear();
+    }
+
+    /// Lets the first machine of a destroyed cluster create a new one from the backup. The others will join it.
+    pub(super) fn restore_from(self: &Arc<World>, fault: u32, backup: Arc<Backup>, new_key: bool) {
+        let numbers = self.env.members.all();
+        numbers.iter().for_each(|number| self.wipe(*number));
+        {
+            let mut records = self.records.lock();
+            records.is_restoring = false;
+            records.purged.insert(numbers[0]);
+            records.restored = Some(backup.clone());
+        }
+        self.env.ended_lineages.begin(backup.index, backup.event_seq);
+        self.env.archive.go_back(backup.index, backup.event_seq);
+        // A machine that still has an earlier backup to restore drops it.
+        self.env.machines.values().for_each(Machine::restored);
+        self.env.machines[&numbers[0]].is_to_restore(backup);
         self.env.trace.note(format_args!("operator restores a backup on n{}", numbers[0]));
         self.clients.restores.fetch_add(1, Ordering::Relaxed);
         if new_key {
@@ -56,27 +92,6 @@ impl World {
             numbers.iter().for_each(|number| world.bring_back(*number, fault));
             world.register_payments_key().await;
         });
-    }
-
-    /// Deletes the data of all machines. The first will create a new cluster from the backup, and the others will join
-    /// it. Returns the machines, which are down.
-    fn lose_everything(&self, fault: u32, backup: Arc<Backup>) -> Vec<u32> {
-        self.archive_events(&self.statuses());
-        let numbers = self.env.members.all();
-        numbers.iter().for_each(|number| self.crash(*number, fault, false));
-        numbers.iter().for_each(|number| self.wipe(*number));
-        {
-            let mut records = self.records();
-            records.copies.clear();
-            records.purged.insert(numbers[0]);
-            records.restored = Some(backup.clone());
-        }
-        self.env.ended_lineages.begin(backup.index, backup.event_seq);
-        self.env.archive.go_back(backup.index, backup.event_seq);
-        // A machine that still has an earlier backup to restore drops it.
-        self.env.machines.values().for_each(Machine::restored);
-        self.env.machines[&numbers[0]].is_to_restore(backup);
-        numbers
     }
 
     /// Restarts the payments service with a key that the ledger does not know yet.

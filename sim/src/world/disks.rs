@@ -18,7 +18,7 @@ const HUNG_UNNOTICED_MAX: Duration = Duration::from_millis(STALL_MS + 3_000);
 impl World {
     /// Makes every write to the machine's log last until `ends`. If no other fault interferes, the node must notice.
     pub(super) async fn hang_disk(self: Arc<World>, number: u32, ends: Duration) {
-        let status = || self.env.live().get(&number).map(|node| node.status());
+        let status = || self.env.live.lock().get(&number).map(|node| node.status());
         let first_index = status().map(|status| status.last_log_index);
         let quiet = self.begin_quiet();
         let mut hung_since = None;
@@ -34,7 +34,7 @@ impl World {
                     status.leader == Some(status.node_id) && !has_successor && self.env.members.count() > 2;
                 if is_due && self.is_still_quiet(quiet) && (status.ready || keeps_leading) {
                     let claim = if keeps_leading { "leads" } else { "is ready" };
-                    self.env.observed().violate(format!("n{number} {claim} although its disk hangs"));
+                    self.env.observed.lock().violate(format!("n{number} {claim} although its disk hangs"));
                 }
             }
             sleep(POLL_INTERVAL).await;
@@ -48,7 +48,7 @@ impl World {
         disk.fail_syncs(false);
         disk.limit(None);
         let (is_repaired, is_down) = {
-            let mut holds = self.active_faults();
+            let mut holds = self.active_faults.lock();
             (release(&mut holds.broken, number, fault), holds.down.contains_key(&number))
         };
         if is_repaired && !is_down {
@@ -59,20 +59,20 @@ impl World {
 
     /// Corrupts parts of a machine's data directory while it is down.
     pub(super) fn damage(&self, number: u32, fault: u32, parts: &[Part], harm: Corruption) {
-        let mut harmed = self.records().harmed.get(&number).cloned().unwrap_or_default();
+        let mut harmed = self.records.lock().harmed.get(&number).cloned().unwrap_or_default();
         harmed.extend(parts);
-        if damage::is_loss(&harmed) && !self.is_safe_to_lose() {
-            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
+        if number == self.spare() || damage::is_loss(&harmed) && !self.take_loss(fault) {
+            return;
         }
         self.crash(number, fault, false);
         let disk = self.env.machines[&number].disk();
         let mut rng = stream(self.env.seed, &format!("damage {fault}"));
-        let covered = self.records().covered.get(&number).cloned().unwrap_or_default();
+        let covered = self.records.lock().covered.get(&number).cloned().unwrap_or_default();
         for part in parts {
             match damage::inflict(&disk, *part, harm, &covered, &mut rng) {
                 Some(what) => {
                     self.env.trace.note(format_args!("n{number}: {what}"));
-                    self.records().harmed.entry(number).or_default().insert(*part);
+                    self.records.lock().harmed.entry(number).or_default().insert(*part);
                 }
                 None => self.env.trace.note(format_args!("n{number} has nothing to damage")),
             }
@@ -81,12 +81,12 @@ impl World {
 
     /// Deletes the machine's data: everything, or everything but its identity.
     pub(super) fn lose_disk(&self, number: u32, fault: u32, keeps_identity: bool) {
-        if !self.is_safe_to_lose() {
-            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
+        if !self.take_loss(fault) {
+            return;
         }
         self.crash(number, fault, false);
         let disk = self.env.machines[&number].disk();
-        let mut records = self.records();
+        let mut records = self.records.lock();
         if keeps_identity {
             disk.wipe(&[damage::IDENTITY]);
             records.harmed.entry(number).or_default().insert(Part::Log);
@@ -102,10 +102,10 @@ impl World {
     pub(super) fn recover_without_disk(self: &Arc<World>, number: u32, fault: u32, keeps_identity: bool) {
         let old = self.node_id(number);
         self.recover(number, fault);
-        let was_lost = self.records().copies.remove(&fault).is_some();
+        let was_lost = self.records.lock().copies.remove(&fault).is_some();
         if let (true, false, Some(old)) = (was_lost, keeps_identity, old) {
             let world = self.clone();
-            self.operate(async move {
+            self.maintain(async move {
                 world.expel(old).await;
                 world.end_replacing(number);
             });
@@ -114,11 +114,11 @@ impl World {
 
     /// Puts an old copy of the machine's data directory in place, and restarts it.
     pub(super) fn put_back(self: &Arc<World>, number: u32, fault: u32) {
-        let Some(copy) = self.records().copies.remove(&fault) else { return };
+        let Some(copy) = self.records.lock().copies.remove(&fault) else { return };
         self.kill(number, false);
         self.env.machines[&number].disk().restore(&copy);
-        self.records().stale.insert(number);
+        self.records.lock().stale.insert(number);
         self.start_unless_down(number);
-        self.operate(self.clone().watch_old(number));
+        self.maintain(self.clone().watch_old(number));
     }
 }

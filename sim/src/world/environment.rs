@@ -4,8 +4,9 @@
 //! It survives every crash.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU32, Ordering};
 use std::time::Duration;
 
 use holdfast_ledger::version::{Version, Versions};
@@ -15,6 +16,7 @@ use holdfast_raft::settings::Settings;
 use holdfast_raft::storage::StorageSettings;
 use holdfast_raft::transport::sim::SimNetwork;
 use holdfast_relay::publisher::StatusWatch;
+use parking_lot::Mutex;
 
 use super::archive::Archive;
 use super::backup::Backup;
@@ -25,16 +27,19 @@ use super::clocks::SimClock;
 use super::distance::DistantNetwork;
 use super::hard_states::HardStates;
 use super::listeners::{HeardEvents, RecordedEmail, TicketCopy};
-use super::members::{Members, http_addr, ip, peer_addr};
+use super::members::{Members, http_addr, ip};
 use super::network::NetworkFaults;
 use super::observer::{Observed, Stop};
+use super::triggers::Triggers;
 use crate::checks::lineages::EndedLineages;
 use crate::random::number as stream_number;
-use crate::schedule::LinkDelay;
+use crate::schedule::{LinkDelay, Program};
 use crate::trace::Trace;
 
 /// The time after which a node reports a write that has not returned, in milliseconds.
 pub const STALL_MS: u64 = 2_000;
+/// The peer port of a machine whose node has never moved.
+const PEER_PORT: u16 = 7000;
 
 /// The parts of a machine that survive its crash.
 pub struct Machine {
@@ -42,6 +47,8 @@ pub struct Machine {
     pub clock: SimClock,
     /// Whether the machine runs the newer of the two builds, from its next start on.
     pub is_upgraded: AtomicBool,
+    /// The port of its peer address. A move raises it.
+    pub peer_port: AtomicU16,
     /// The highest version that the older build knows.
     older_version: Version,
     /// The backup from which the machine has to create a new cluster.
@@ -53,21 +60,28 @@ impl Machine {
     pub fn new(seed: u64, number: u32, older_version: Version) -> Machine {
         let disk = SimDisk::new(stream_number(seed, &format!("disk {number}")));
         let (clock, is_upgraded) = (SimClock::default(), AtomicBool::new(false));
-        Machine { disk: Mutex::new(disk), clock, is_upgraded, older_version, backup: Mutex::default() }
+        Machine {
+            disk: Mutex::new(disk),
+            clock,
+            is_upgraded,
+            peer_port: PEER_PORT.into(),
+            older_version,
+            backup: Mutex::default(),
+        }
     }
 
     /// Makes the machine, from its next start on, the only node of a new cluster from this backup.
     pub fn is_to_restore(&self, kept: Arc<Backup>) {
-        *self.backup.lock().expect("nothing panics while it holds a backup") = Some(kept);
+        *self.backup.lock() = Some(kept);
     }
 
     pub fn to_restore(&self) -> Option<Arc<Backup>> {
-        self.backup.lock().expect("nothing panics while it holds a backup").clone()
+        self.backup.lock().clone()
     }
 
     /// Records that the machine has restored its backup.
     pub fn restored(&self) {
-        self.backup.lock().expect("nothing panics while it holds a backup").take();
+        self.backup.lock().take();
     }
 
     /// Returns the versions that the machine's build knows.
@@ -78,12 +92,12 @@ impl Machine {
 
     /// Returns the disk, for the machine's present life.
     pub fn disk(&self) -> SimDisk {
-        self.disk.lock().expect("nothing panics while it holds a disk").clone()
+        self.disk.lock().clone()
     }
 
     /// Ends the machine's life. With `power`, its unsynced data is lost too.
     pub fn die(&self, power: bool) {
-        let mut disk = self.disk.lock().expect("nothing panics while it holds a disk");
+        let mut disk = self.disk.lock();
         *disk = if power { disk.power_lost() } else { disk.process_killed() };
     }
 }
@@ -99,6 +113,10 @@ pub struct Environment {
     pub bank: Arc<SimProvider>,
     /// Whether the provider has mishaps in this run, and sends webhooks about them.
     pub has_mishaps: bool,
+    pub services: Vec<Program>,
+    /// The number of the services' calls that have a fault, of 1,000.
+    pub service_fault_permille: AtomicU32,
+    pub triggers: Arc<Triggers>,
     pub broker: Arc<SimBroker>,
     pub store: Arc<SimStore>,
     /// The interval of the log archive; `None`: the machines have none.
@@ -112,7 +130,7 @@ pub struct Environment {
     pub witness: super::witness::Witness,
     /// Lineages that restores have ended.
     pub ended_lineages: EndedLineages,
-    /// By number, from 1.
+    /// By number, from 1. The last one is the spare machine, which runs only copies.
     pub machines: BTreeMap<u32, Machine>,
     /// Whether the run has used up its CPU time.
     pub given_up: AtomicBool,
@@ -129,26 +147,15 @@ pub struct Environment {
 }
 
 impl Environment {
-    pub fn hard_states(&self) -> MutexGuard<'_, HardStates> {
-        self.hard_states.lock().expect("nothing panics while it counts")
-    }
-
-    pub fn live(&self) -> MutexGuard<'_, BTreeMap<u32, Node>> {
-        self.live.lock().expect("nothing panics while it counts the live")
-    }
-
-    pub fn relays(&self) -> MutexGuard<'_, BTreeMap<u32, StatusWatch>> {
-        self.relays.lock().expect("nothing panics while it looks at the relays")
-    }
-
-    pub fn observed(&self) -> MutexGuard<'_, Observed> {
-        self.observed.lock().expect("nothing panics while it observes")
+    /// Returns the address of a machine for its peers.
+    pub fn peer_addr(&self, number: u32) -> String {
+        SocketAddr::new(ip(number), self.machines[&number].peer_port.load(Ordering::Relaxed)).to_string()
     }
 
     pub(super) fn stopped(&self, number: u32, reason: String) {
         self.trace.note(format_args!("n{number} stops: {reason}"));
-        self.live().remove(&number);
-        self.observed().stops.push(Stop { number, reason });
+        self.live.lock().remove(&number);
+        self.observed.lock().stops.push(Stop { number, reason });
     }
 }
 
@@ -162,7 +169,7 @@ pub fn options(env: &Environment, number: u32) -> Options {
         disk: Arc::new(machine.disk()),
         transport: Arc::new(DistantNetwork { network, number, links: env.links.clone() }),
         clock: Arc::new(machine.clock.clone()),
-        peer_listen: peer_addr(number).to_string(),
+        peer_listen: env.peer_addr(number),
         peer_addr: None,
         http_addr: http_addr(number).to_string(),
         settings: env.settings.clone(),

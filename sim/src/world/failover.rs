@@ -30,13 +30,13 @@ const RECONNECT_MAX: Duration = Duration::from_millis(800);
 impl World {
     /// Breaks the link between a follower and the leader, which must keep leading until `ends`.
     pub(super) fn give_false_evidence(self: &Arc<World>, number: u32, fault: u32, rejected: bool, ends: Duration) {
-        self.active_faults().false_evidence += 1;
+        self.active_faults.lock().false_evidence += 1;
         let Some(leader) = self.leader().filter(|leader| *leader != number) else {
             return self.env.trace.note(format_args!("fault {fault} has no target"));
         };
         self.env.network.sever(fault, (ip(number), ip(leader)), rejected);
         let is_alone = {
-            let mut faults = self.active_faults();
+            let mut faults = self.active_faults.lock();
             let earlier_ends = faults.false_evidence_ends.replace(ends);
             faults.begun == faults.false_evidence && earlier_ends.is_none_or(|at| at + RECONNECT_MAX <= elapsed())
         };
@@ -45,7 +45,11 @@ impl World {
         self.operate(async move {
             while elapsed() < ends && world.is_still_quiet(quiet) {
                 if world.highest_term() > term {
-                    return world.env.observed().violate(format!("n{number} alone has deposed the healthy n{leader}"));
+                    return world
+                        .env
+                        .observed
+                        .lock()
+                        .violate(format!("n{number} alone has deposed the healthy n{leader}"));
                 }
                 sleep(POLL_INTERVAL).await;
             }
@@ -65,6 +69,7 @@ impl World {
         if !applies || quiet != Some(1) {
             return;
         }
+        self.env.observed.lock().judge("failover", None);
         let (world, follower) = (self.clone(), http_addr(self.env.members.next(number)));
         self.operate(async move {
             let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
@@ -78,7 +83,7 @@ impl World {
             }
             if world.is_still_quiet(quiet) {
                 let text = format!("no write was acknowledged within {limit:?} after the leader n{number} had failed");
-                world.env.observed().violations.insert(Finding::new(Class::Liveness, text));
+                world.env.observed.lock().violations.insert(Finding::new(Class::Liveness, text));
             }
         });
     }

@@ -14,6 +14,7 @@ use rand::seq::SliceRandom;
 use tokio::time::sleep;
 
 use super::clocks::elapsed;
+use super::liveness::ballast;
 use super::members::{http_addr, ip};
 use super::points::{Armed, Reached};
 use super::rpc::Propose;
@@ -60,8 +61,14 @@ impl World {
         group.iter().flat_map(|one| others.iter().flat_map(move |other| [(*one, *other), (*other, *one)])).collect()
     }
 
+    /// Returns both directions of the link between two machines.
+    fn link(&self, number: u32, peer: Target) -> Vec<(u32, u32)> {
+        let peer = self.resolve(peer).filter(|peer| *peer != number);
+        peer.into_iter().flat_map(|peer| [(number, peer), (peer, number)]).collect()
+    }
+
     fn crash_service(&self, number: u32, fault: u32) {
-        if take(&mut self.active_faults().down, number, fault) {
+        if take(&mut self.active_faults.lock().down, number, fault) {
             self.env.trace.note(format_args!("service {number} dies"));
             Handle::current().kill(self.handles[&number].id());
         }
@@ -71,18 +78,24 @@ impl World {
     pub async fn carry_out(self: Arc<World>, mut fault: ScheduledFault, began: Duration) {
         sleep((began + Duration::from_millis(fault.at_ms)).saturating_sub(elapsed())).await;
         let mut there = None;
-        if let FaultKind::Aimed { point, what } = fault.what {
-            let ends = elapsed() + Duration::from_millis(fault.for_ms);
-            let Some(number) = self.wait_for_point(point, Duration::from_millis(fault.for_ms)).await else { return };
-            self.env.trace.note(format_args!("fault {} finds n{number} at {}", fault.id, point.name()));
-            there = Some(number).filter(|_| what.target() == Some(Target::There));
-            (fault.what, fault.for_ms) = (*what, ends.saturating_sub(elapsed()).as_millis() as u64);
+        if let FaultKind::Aimed { point, what, lasts_ms } = fault.what {
+            let window = Duration::from_millis(fault.for_ms);
+            let ends = elapsed() + window;
+            let Some(number) = self.env.triggers.wait(&point, window).await else { return };
+            self.env.trace.note(format_args!("fault {} finds n{number} at {point}", fault.id));
+            let left_ms = ends.saturating_sub(elapsed()).as_millis() as u64;
+            (there, fault.what, fault.for_ms) = (Some(number), *what, left_ms.min(lasts_ms.unwrap_or(u64::MAX)));
         }
-        let target = there.or_else(|| self.resolve(fault.what.target()?));
+        let resolve = |target| if target == Target::There { there } else { self.resolve(target) };
+        let target = fault.what.target().and_then(resolve);
+        if let FaultKind::Cut { peer, .. } = &mut fault.what {
+            *peer = Target::Node(resolve(*peer).filter(|number| *number > 0).or(target).unwrap_or(1));
+        }
         self.env.trace.note(format_args!("fault {} begins at {target:?}: {:?}", fault.id, fault.what));
         self.count(&fault, target);
-        let is_missed =
-            fault.what.target().is_some() && !target.is_some_and(|number| self.env.members.contains(number));
+        let is_struck =
+            |number| self.env.members.contains(number) && !(number == self.spare() && fault.what.loses_a_node());
+        let is_missed = fault.what.target().is_some() && !target.is_some_and(is_struck);
         if is_missed {
             self.env.trace.note(format_args!("fault {} has no target", fault.id));
         } else {
@@ -98,13 +111,13 @@ impl World {
     /// Begins to watch that no other fault interferes with the one that has just begun. Returns `None` if one does.
     pub(super) fn begin_quiet(&self) -> Option<u32> {
         let is_healthy = self.has_expected_members();
-        let faults = self.active_faults();
+        let faults = self.active_faults.lock();
         (is_healthy && faults.running.len() == 1).then_some(faults.begun)
     }
 
     /// Returns whether no other fault has interfered since [`begin_quiet`](World::begin_quiet).
     pub(super) fn is_still_quiet(&self, quiet: Option<u32>) -> bool {
-        quiet == Some(self.active_faults().begun)
+        quiet == Some(self.active_faults.lock().begun)
     }
 
     /// Counts the situation that a fault meets.
@@ -114,7 +127,7 @@ impl World {
             Scope::Node(_) | Scope::Member(_) => match target {
                 None => "nobody",
                 Some(number) if Some(number) == leader => "leader",
-                Some(number) if self.env.live().contains_key(&number) => "follower",
+                Some(number) if self.env.live.lock().contains_key(&number) => "follower",
                 Some(_) => "down",
             },
             Scope::Machines(_) | Scope::Cluster => "cluster",
@@ -124,7 +137,19 @@ impl World {
             Scope::Service(..) => "service",
         };
         let reached = Reached { fault: fault.what.name(), point: "", role, phase: self.phase(&self.statuses()) };
-        self.reached.lock().expect("nothing panics while it counts").insert(reached);
+        self.reached.lock().insert(reached);
+    }
+
+    /// Returns a machine that works now, and that a fault makes unreachable.
+    fn fails(&self, what: &FaultKind, target: Option<u32>) -> Option<u32> {
+        let number = match what {
+            FaultKind::Crash { .. } | FaultKind::Pause { .. } | FaultKind::Isolate { .. } => target,
+            FaultKind::Split { nodes } => nodes.first().copied(),
+            FaultKind::CrashAll { .. } => self.env.members.all().first().copied(),
+            _ => None,
+        }?;
+        let is_paused = self.active_faults.lock().paused.contains_key(&number);
+        (!is_paused && self.env.live.lock().contains_key(&number)).then_some(number)
     }
 
     /// Begins a fault. `target` is the machine that it strikes, if it strikes one.
@@ -132,22 +157,26 @@ impl World {
         let (id, ends) = (fault.id, elapsed() + Duration::from_millis(fault.for_ms));
         let node = || target.expect("a fault without its target does not begin");
         let machine = || &self.env.machines[&node()];
-        self.active_faults().count_begin(id, &fault.what, target);
+        self.active_faults.lock().count_begin(id, &fault.what, target);
         match fault.what {
             FaultKind::Crash { .. } => self.expect_failover(node(), Evidence::Refused, ends),
             FaultKind::Pause { .. } | FaultKind::Isolate { .. } => self.expect_failover(node(), Evidence::Silent, ends),
             _ => {}
         }
+        if let Some(number) = self.fails(&fault.what, target) {
+            self.env.triggers.reach("machine_fails", number);
+        }
         match fault.what {
             FaultKind::Crash { power, .. } => self.crash(node(), id, power),
             FaultKind::CrashAll { power } => self.env.machines.keys().for_each(|number| self.crash(*number, id, power)),
             FaultKind::CrashAt { point, nth, power, .. } => {
-                self.armed().push(Armed { fault: id, number: node(), point, left: nth, power });
+                self.armed.lock().push(Armed { fault: id, number: node(), point, left: nth, power });
             }
             FaultKind::Aimed { .. } => unreachable!("its inner fault takes its place"),
             FaultKind::Pause { .. } => self.pause(node(), id),
             FaultKind::Isolate { .. } => self.cut(id, &self.links(&[node()], true)),
             FaultKind::Split { ref nodes } => self.cut(id, &self.links(nodes, false)),
+            FaultKind::Cut { peer, .. } => self.cut(id, &self.link(node(), peer)),
             FaultKind::OneWay { from, to } => self.cut(id, &[(from, to)]),
             FaultKind::FalseEvidence { refused, .. } => self.give_false_evidence(node(), id, refused, ends),
             FaultKind::Disconnects { .. }
@@ -170,48 +199,52 @@ impl World {
             }
             FaultKind::HungDisk { .. } => self.operate(self.clone().hang_disk(node(), ends)),
             FaultKind::FailedSync { .. } => {
-                take(&mut self.active_faults().broken, node(), id);
+                take(&mut self.active_faults.lock().broken, node(), id);
                 machine().disk().fail_syncs(true);
             }
             FaultKind::FullDisk { .. } => {
-                take(&mut self.active_faults().broken, node(), id);
+                take(&mut self.active_faults.lock().broken, node(), id);
                 machine().disk().limit(Some(0));
             }
             FaultKind::LyingDisk { .. } => machine().disk().ignore_syncs(true),
             FaultKind::Damage { part, harm, .. } => self.damage(node(), id, &[part], harm),
             FaultKind::BadBlock { .. } => self.damage(node(), id, &[Part::State, Part::Snapshot], Corruption::Flip),
             FaultKind::Wipe { keeps_identity, .. } => self.lose_disk(node(), id, keeps_identity),
-            FaultKind::Stale { .. } => _ = self.records().copies.insert(id, machine().disk().copy()),
-            FaultKind::StartTwice { .. } => self.operate(self.clone().start_twice(node(), id, ends)),
+            FaultKind::Stale { .. } => _ = self.records.lock().copies.insert(id, machine().disk().copy()),
+            FaultKind::Copy { apart, .. } => {
+                if self.start_copy(node(), id) && apart {
+                    self.cut(id, &self.link(node(), Target::Copy));
+                }
+            }
+            FaultKind::Move { .. } => self.move_node(node(), id),
+            FaultKind::StartTwice { .. } => self.maintain(self.clone().start_twice(node(), id, ends)),
             FaultKind::CopyBehindPartition { uncommitted, .. } => {
-                self.operate(self.clone().copy_behind_partition(node(), id, ends, uncommitted))
+                self.maintain(self.clone().copy_behind_partition(node(), id, uncommitted))
             }
             FaultKind::SlowFailover { sync_ms } => self.operate(self.clone().fail_over_slowly(id, sync_ms, ends)),
             FaultKind::LargeFramesLost { bytes_max, .. } => {
                 self.env.network.begin(id, fault.what.clone(), target.map(ip));
-                self.operate(self.clone().exceed_links(node(), bytes_max, ends));
+                let (world, number) = (self.clone(), node());
+                self.operate(async move { _ = world.write(number, ballast(bytes_max * 2), ends).await });
             }
             FaultKind::SlowCatchUp { .. } => {
                 self.operate(self.clone().catch_up_slowly(node(), id, fault.what.clone(), ends))
             }
-            FaultKind::Leave { returns, .. } if self.is_safe_to_lose() => {
-                self.operate(self.clone().take_out(node(), id, returns, ends));
-            }
-            FaultKind::Depart { node } if self.env.members.contains(node) => self.operate(self.clone().depart(node)),
-            FaultKind::Leave { .. } | FaultKind::Depart { .. } => {
-                self.env.trace.note(format_args!("fault {id} has no target"));
-            }
-            FaultKind::Undo { .. } => self.operate(self.clone().demote_and_undo(node(), id, ends)),
+            FaultKind::Leave { returns, .. } => self.maintain(self.clone().take_out(node(), id, returns, ends)),
+            FaultKind::Depart { node } if self.env.members.contains(node) => self.maintain(self.clone().depart(node)),
+            FaultKind::Depart { .. } => self.env.trace.note(format_args!("fault {id} has no target")),
+            FaultKind::Demote { .. } => self.maintain(self.clone().demote(node(), id, ends, false)),
+            FaultKind::Undo { .. } => self.maintain(self.clone().demote(node(), id, ends, true)),
             FaultKind::Arrive { node } => self.arrive(node),
             FaultKind::Upgrade { .. } => self.rebuild(node(), id, true),
             FaultKind::Downgrade { .. } => self.rebuild(node(), id, false),
             FaultKind::Raise {} => self.operate(self.clone().raise_version(ends)),
-            FaultKind::Restore { .. } => self.operate(self.clone().back_up(id, ends)),
+            FaultKind::Restore { .. } => self.maintain(self.clone().back_up(id, ends)),
             FaultKind::RestoreAgain {} => {
-                let backup = self.records().restored.clone();
+                let backup = self.records.lock().restored.clone();
                 self.restore_all(id, backup, false);
             }
-            FaultKind::RestoreArchive {} => self.expect_archived(fault),
+            FaultKind::RestoreArchive {} => {}
             FaultKind::StoreAway {} => self.env.store.set_away(true),
             FaultKind::StoreFaults { permille } => self.env.store.misbehave(permille),
             FaultKind::StoreLosesSegment { corrupt } => self.env.store.lose_segment(corrupt),
@@ -227,6 +260,7 @@ impl World {
             FaultKind::BrokerRestored {} => self.env.broker.copy(id),
             FaultKind::BrokerLosesEnd { messages } => self.env.broker.lose_end(messages),
             FaultKind::BrokerFaults { permille } => self.env.broker.misbehave(permille),
+            FaultKind::ServiceFaults { permille } => self.env.service_fault_permille.store(permille, Ordering::Relaxed),
             FaultKind::CrashService { service, copy } => self.crash_service(service_number(service, copy), id),
         }
     }
@@ -235,18 +269,27 @@ impl World {
         let id = fault.id;
         let node = || target.expect("a fault without its target does not end");
         let machine = || &self.env.machines[&node()];
-        self.active_faults().running.remove(&id);
+        self.active_faults.lock().running.remove(&id);
         match fault.what {
             FaultKind::Crash { .. }
             | FaultKind::Upgrade { .. }
             | FaultKind::Downgrade { .. }
+            | FaultKind::Move { .. }
             | FaultKind::Damage { .. }
             | FaultKind::BadBlock { .. } => self.recover(node(), id),
             FaultKind::CrashAll { .. } => self.env.machines.keys().for_each(|number| self.recover(*number, id)),
             FaultKind::CrashAt { .. } => self.disarm(node(), id),
+            FaultKind::Undo { .. } => self.env.machines.keys().for_each(|number| self.disarm(*number, id)),
+            FaultKind::Copy { .. } | FaultKind::CopyBehindPartition { .. } => {
+                self.records.lock().separations.clear();
+                self.env.network.end(id);
+                self.join(id, &self.link(node(), Target::Copy));
+                self.end_copy(id);
+            }
             FaultKind::Pause { .. } => self.wake(node(), id),
             FaultKind::Isolate { .. } => self.join(id, &self.links(&[node()], true)),
             FaultKind::Split { ref nodes } => self.join(id, &self.links(nodes, false)),
+            FaultKind::Cut { peer, .. } => self.join(id, &self.link(node(), peer)),
             FaultKind::OneWay { from, to } => self.join(id, &[(from, to)]),
             FaultKind::Swizzle { .. } => self.join(id, &self.node_links()),
             FaultKind::Disconnects { .. }
@@ -269,7 +312,7 @@ impl World {
             FaultKind::Wipe { keeps_identity, .. } => self.recover_without_disk(node(), id, keeps_identity),
             FaultKind::Stale { .. } => self.put_back(node(), id),
             FaultKind::Restore { new_key } => {
-                let backup = self.records().backups.remove(&id);
+                let backup = self.records.lock().backups.remove(&id);
                 self.restore_all(id, backup, new_key);
             }
             FaultKind::RestoreArchive {} => self.restore_archive(id),
@@ -280,6 +323,7 @@ impl World {
             FaultKind::BrokerAway {} | FaultKind::BrokerWiped {} => self.env.broker.away(false),
             FaultKind::BrokerRestored {} => self.env.broker.set_back(id),
             FaultKind::BrokerFaults { .. } => self.env.broker.misbehave(0),
+            FaultKind::ServiceFaults { .. } => self.env.service_fault_permille.store(0, Ordering::Relaxed),
             FaultKind::CrashService { service, copy } => self.recover(service_number(service, copy), id),
             // These happen at once, or their task ends by itself.
             FaultKind::ClockJump { .. }
@@ -287,10 +331,9 @@ impl World {
             | FaultKind::Leave { .. }
             | FaultKind::Depart { .. }
             | FaultKind::StartTwice { .. }
-            | FaultKind::CopyBehindPartition { .. }
             | FaultKind::SlowFailover { .. }
             | FaultKind::SlowCatchUp { .. }
-            | FaultKind::Undo { .. }
+            | FaultKind::Demote { .. }
             | FaultKind::Aimed { .. }
             | FaultKind::Arrive { .. }
             | FaultKind::Raise {}

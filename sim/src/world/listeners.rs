@@ -2,13 +2,14 @@
 //! They survive the programs.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_services::notifications::Email;
 use holdfast_services::notifications::transport::{DeliveryError, EmailTransport};
+use parking_lot::Mutex;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
@@ -34,21 +35,17 @@ struct Copying {
 }
 
 impl TicketCopy {
-    fn copying(&self) -> MutexGuard<'_, Copying> {
-        self.0.lock().expect("nothing panics while it holds the copy")
-    }
-
     pub fn tickets(&self) -> BTreeMap<String, CopiedTicket> {
-        self.copying().tickets.clone()
+        self.0.lock().tickets.clone()
     }
 
     /// Returns the lineage of the copy.
     pub fn lineage(&self) -> u16 {
-        self.copying().lineage
+        self.0.lock().lineage
     }
 
     pub(super) fn take_in(&self, lineage: u16, id: String, copied: CopiedTicket) {
-        let mut copying = self.copying();
+        let mut copying = self.0.lock();
         if lineage > copying.lineage {
             *copying = Copying { lineage, tickets: BTreeMap::new() };
         }
@@ -75,13 +72,9 @@ impl RecordedEmail {
         RecordedEmail { trace, inside: Mutex::new(Inside { rng: stream(seed, "post"), mails: Vec::new() }) }
     }
 
-    fn inside(&self) -> MutexGuard<'_, Inside> {
-        self.inside.lock().expect("nothing panics while it posts")
-    }
-
     /// Returns all emails, in the order in which they were accepted.
     pub fn mails(&self) -> Vec<SentEmail> {
-        self.inside().mails.clone()
+        self.inside.lock().mails.clone()
     }
 }
 
@@ -94,7 +87,7 @@ impl EmailTransport for RecordedEmail {
     fn deliver<'a>(&'a self, email: &'a Email) -> BoxFuture<'a, Result<(), DeliveryError>> {
         async move {
             let (delay_ms, draw) = {
-                let rng = &mut self.inside().rng;
+                let rng = &mut self.inside.lock().rng;
                 (rng.random_range(0..POST_MS_MAX), rng.random_range(0..100))
             };
             sleep(Duration::from_millis(delay_ms)).await;
@@ -103,7 +96,7 @@ impl EmailTransport for RecordedEmail {
             }
             self.trace.note(format_args!("mail {} to {}", email.name(), email.reader()));
             let (name, reader, text) = (email.name().into(), email.reader().into(), without_guest_link(email.text()));
-            self.inside().mails.push(SentEmail { name, reader, text });
+            self.inside.lock().mails.push(SentEmail { name, reader, text });
             if draw < LATER_PERCENT + LOST_RESPONSES_PERCENT {
                 return Err(DeliveryError::Later("the connection broke after the mail".into()));
             }
@@ -119,7 +112,7 @@ pub struct HeardEvents(Mutex<BTreeMap<String, Vec<HeardEvent>>>);
 
 impl HeardEvents {
     pub fn note(&self, heard: HeardEvent) {
-        let mut book = self.0.lock().expect("nothing panics while it writes the book");
+        let mut book = self.0.lock();
         let known = book.entry(heard.id.clone()).or_default();
         if !known.contains(&heard) {
             known.push(heard);
@@ -127,6 +120,6 @@ impl HeardEvents {
     }
 
     pub fn events(&self) -> Vec<HeardEvent> {
-        self.0.lock().expect("nothing panics while it reads the book").values().flatten().cloned().collect()
+        self.0.lock().values().flatten().cloned().collect()
     }
 }

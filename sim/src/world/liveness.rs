@@ -5,17 +5,22 @@
 //! cluster, because a leader that still has a quorum may stay although another majority is better connected.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_raft::node::Status;
 use holdfast_raft::types::NodeId;
+use madsim::net::Endpoint;
+use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use super::World;
 use super::clocks::elapsed;
 use super::environment::STALL_MS;
+use super::members::http_addr;
+use super::operator::RESPONSE_TIMEOUT;
+use super::rpc::Propose;
 use crate::finding::{Class, Finding};
 use crate::schedule::FaultKind;
 
@@ -51,7 +56,21 @@ fn has_clique(machines: &[u32], size: usize, cut: &BTreeSet<(u32, u32)>) -> bool
     has_clique(&linked, size - 1, cut) || has_clique(others, size, cut)
 }
 
+/// Returns a command of about this size, which the ledger rejects. It is in the log all the same.
+pub(super) fn ballast(bytes: u64) -> Submitted {
+    let command =
+        Command::SignUp { email: String::new(), password_hash: String::new(), agent: "x".repeat(bytes as usize) };
+    Submitted { actor: Actor::Anonymous, idempotency: None, command }
+}
+
 impl World {
+    /// Proposes a command once, and returns the index of its entry if it is acknowledged before `ends`.
+    pub(super) async fn write(&self, number: u32, submitted: Submitted, ends: Duration) -> Option<u64> {
+        let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+        let timeout = RESPONSE_TIMEOUT.min(ends.saturating_sub(elapsed()));
+        Some(endpoint.call_timeout(http_addr(number), Propose(submitted), timeout).await.ok()?.ok()?.index)
+    }
+
     /// Checks that writes go on, until `ends`.
     pub fn expect_writes(self: &Arc<World>, ends: Duration) {
         let world = self.clone();
@@ -69,17 +88,18 @@ impl World {
                     settled = situation.machines.iter().map(|(_, id, _)| *id).collect();
                 }
                 if let Some(bound) = world.outage_max(&situation, &settled).filter(|bound| since + *bound < elapsed()) {
-                    let times = acknowledged.lock().expect("nothing panics while it counts");
+                    let times = acknowledged.lock();
                     let writing = times.values().filter(|at| **at + bound >= elapsed()).count();
                     if writing <= settled.len() / 2 {
                         let (ms, all) = (bound.as_millis(), settled.len());
                         let text = format!("{writing} of {all} voters wrote within {ms} ms, with a healthy majority");
                         world.env.trace.note(format_args!("{text}"));
-                        world.env.observed().violations.insert(Finding::new(Class::Liveness, text));
+                        world.env.observed.lock().violations.insert(Finding::new(Class::Liveness, text));
                         return;
                     }
                     if situation.faults.1 > 0 && !std::mem::replace(&mut is_noted, true) {
                         world.env.trace.note(format_args!("writes go on under faults"));
+                        world.env.observed.lock().judge("writes", None);
                     }
                 }
                 for number in situation.machines.iter().map(|(number, _, _)| *number) {
@@ -87,7 +107,7 @@ impl World {
                     world.operate(async move {
                         let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
                         if prober.write(number, tick, ends).await.is_some() {
-                            acknowledged.lock().expect("nothing panics while it counts").insert(number, elapsed());
+                            acknowledged.lock().insert(number, elapsed());
                         }
                     });
                 }
@@ -99,7 +119,7 @@ impl World {
     fn situation(&self) -> Situation {
         let machines = self.statuses().into_iter().map(|(number, status)| (number, status.node_id, voters(&status)));
         let lacks_time = self.leader().is_some_and(|leader| self.lacks_time(leader));
-        let faults = self.active_faults();
+        let faults = self.active_faults.lock();
         Situation { faults: (faults.begun, faults.running.len()), machines: machines.collect(), lacks_time }
     }
 
@@ -108,11 +128,13 @@ impl World {
         if situation.lacks_time {
             return None;
         }
-        let faults = self.active_faults();
+        let faults = self.active_faults.lock();
         let election = Duration::from_millis(self.env.settings.election_max_ms);
         let (mut sync, mut unnoticed) = (self.cluster.sync_max(), Duration::ZERO);
         let mut cut: BTreeSet<(u32, u32)> = faults.cut.keys().copied().collect();
         let mut unfit: BTreeSet<u32> = faults.paused.keys().chain(faults.broken.keys()).copied().collect();
+        // A node that has moved counts only once all voters, or a majority without it, have agreed.
+        unfit.extend(&self.records.lock().moves);
         for (what, target) in faults.running.values() {
             match *what {
                 FaultKind::Disconnects { .. }
@@ -125,6 +147,8 @@ impl World {
                 | FaultKind::Swizzle { .. }
                 | FaultKind::Overload { .. }
                 | FaultKind::Undo { .. }
+                | FaultKind::Demote { .. }
+                | FaultKind::Copy { .. }
                 | FaultKind::CopyBehindPartition { .. } => return None,
                 FaultKind::SlowDisk { max_ms, .. } | FaultKind::SlowFailover { sync_ms: max_ms } => {
                     sync = sync.max(Duration::from_millis(max_ms));

@@ -20,7 +20,7 @@ use madsim::net::Endpoint;
 use tokio::time::sleep;
 
 use super::environment::{Environment, key_seed, options};
-use super::members::{http_addr, peer_addr};
+use super::members::http_addr;
 use super::rpc::{self, Admit};
 use super::{archiving, restore};
 
@@ -56,7 +56,7 @@ pub async fn run(env: Arc<Environment>, number: u32) {
         tokio::spawn(archiving::run(env.clone(), number, node.clone(), interval));
     }
     let fatal = node.fatal();
-    env.live().insert(number, node);
+    env.live.lock().insert(number, node);
     let fault = fatal.await;
     env.stopped(number, fault.to_string());
 }
@@ -78,14 +78,16 @@ async fn start(env: &Arc<Environment>, number: u32) -> Result<Node, String> {
 async fn admission(env: &Environment, number: u32, instance: u128) -> MemberId {
     let request = || JoinRequest {
         instance,
-        peer_addr: peer_addr(number).to_string(),
+        peer_addr: env.peer_addr(number),
         http_addr: http_addr(number).to_string(),
         intent: Intent::Voter,
         versions: env.machines[&number].versions(),
     };
     let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a machine has a free port");
     loop {
-        for member in env.members.all().into_iter().filter(|member| *member != number) {
+        // The operator who sets the machine up names members that run.
+        let members: Vec<u32> = env.live.lock().keys().copied().collect();
+        for member in members {
             let asked = endpoint.call_timeout(http_addr(member), Admit(request()), ADMISSION_WAIT).await;
             match asked {
                 Ok(Ok(place)) => return place,
@@ -96,8 +98,8 @@ async fn admission(env: &Environment, number: u32, instance: u128) -> MemberId {
                 }
                 _ => {}
             }
-            sleep(RETRY_INTERVAL).await;
         }
+        sleep(RETRY_INTERVAL).await;
     }
 }
 
@@ -130,7 +132,7 @@ async fn relay(env: Arc<Environment>, number: u32, node: Node) {
         ..publisher::Settings::default()
     };
     let relay = Relay::new(NodeOutbox::new(node), env.broker.broker(), settings);
-    env.relays().insert(number, relay.watch());
+    env.relays.lock().insert(number, relay.watch());
     relay.run().await;
 }
 
@@ -158,10 +160,10 @@ async fn observe(env: Arc<Environment>, number: u32, node: Node) {
         // Raft's own entries advance the applied index, and not the state.
         let status = node.status();
         index = status.applied_index.max(index + 1);
-        if env.live().contains_key(&number) {
+        if env.live.lock().contains_key(&number) {
             env.archive.update(&node, &status);
         }
         env.trace.note(format_args!("n{number} has applied {} {hash:032x}", place.1));
-        env.observed().state(number, place, hash, time_ms);
+        env.observed.lock().state(number, place, hash, time_ms);
     }
 }

@@ -2,20 +2,15 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
-const PEER_PORT: u16 = 7000;
+use parking_lot::Mutex;
 
 const HTTP_PORT: u16 = 3000;
 
 /// Returns the address of machine `number`.
 pub fn ip(number: u32) -> IpAddr {
     Ipv4Addr::new(10, 0, 0, u8::try_from(number).expect("few machines")).into()
-}
-
-/// Returns the address of machine `number` for its peers.
-pub fn peer_addr(number: u32) -> SocketAddr {
-    SocketAddr::new(ip(number), PEER_PORT)
 }
 
 /// Returns an address of machine `number` with a free port, which no peer knows.
@@ -37,33 +32,29 @@ impl Members {
         Members(Arc::new(Mutex::new(numbers.into_iter().collect())))
     }
 
-    fn numbers(&self) -> MutexGuard<'_, BTreeSet<u32>> {
-        self.0.lock().expect("nothing panics while it counts the members")
-    }
-
     pub fn all(&self) -> Vec<u32> {
-        self.numbers().iter().copied().collect()
+        self.0.lock().iter().copied().collect()
     }
 
     pub fn count(&self) -> usize {
-        self.numbers().len()
+        self.0.lock().len()
     }
 
     pub fn contains(&self, number: u32) -> bool {
-        self.numbers().contains(&number)
+        self.0.lock().contains(&number)
     }
 
     pub fn arrive(&self, number: u32) {
-        self.numbers().insert(number);
+        self.0.lock().insert(number);
     }
 
     pub fn depart(&self, number: u32) {
-        self.numbers().remove(&number);
+        self.0.lock().remove(&number);
     }
 
     /// Returns the next machine to ask after `than`.
     pub fn next(&self, than: u32) -> u32 {
-        let numbers = self.numbers();
+        let numbers = self.0.lock();
         let next = numbers.range(than + 1..).next().or_else(|| numbers.first());
         *next.expect("a cluster has a machine")
     }

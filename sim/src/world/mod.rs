@@ -12,8 +12,10 @@ pub mod backup_store;
 pub mod bank;
 pub mod broker;
 pub mod clocks;
+mod consensus;
+mod copies;
 mod damage;
-mod degraded;
+mod demotion;
 mod disaster;
 mod disks;
 mod distance;
@@ -36,16 +38,16 @@ mod records;
 mod replay;
 mod restore;
 pub mod rpc;
+mod scripts;
 mod service_client;
 pub mod services;
-mod started_twice;
 mod steps;
-mod undo;
+pub mod triggers;
 mod watch;
 pub mod witness;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_raft::disk::Latency;
@@ -54,9 +56,10 @@ use holdfast_raft::node::{Node, Status};
 use holdfast_raft::types::NodeId;
 use madsim::net::NetSim;
 use madsim::runtime::{Handle, NodeHandle};
-use tokio::sync::oneshot;
+use parking_lot::Mutex;
 use tokio::time::sleep;
 
+use consensus::Consensus;
 use environment::Environment;
 use health::leader_of;
 use members::ip;
@@ -65,7 +68,7 @@ pub use points::Reached;
 use records::MachineRecords;
 
 use crate::clients::client::Clients;
-use crate::schedule::{COPIES, Cluster, FaultKind, Program, Target};
+use crate::schedule::{COPIES, Cluster, FaultKind, Program, Schedule, Target};
 
 /// The interval between two polls of the machines.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -77,6 +80,11 @@ const SERVICES_FROM: u32 = 10_000;
 /// The operator's machine.
 const OPERATOR: u32 = 9_999;
 const OPERATOR_IP: std::net::Ipv4Addr = std::net::Ipv4Addr::new(10, 0, 9, 9);
+
+/// Returns the operator's machine. It never fails, so it also carries requests that outlive their callers.
+fn outside() -> NodeHandle {
+    Handle::current().get_node("operator").expect("every world has an operator")
+}
 
 /// The cluster.
 pub struct World {
@@ -90,8 +98,8 @@ pub struct World {
     passed: Mutex<BTreeSet<(Point, bool)>>,
     looked: Mutex<LastPoll>,
     armed: Mutex<Vec<Armed>>,
-    /// The aimed faults that wait for a point, each for the number of the machine that reaches it.
-    aimed: Mutex<Vec<(Point, oneshot::Sender<u32>)>>,
+    safety_only: bool,
+    consensus: Mutex<Consensus>,
     records: Mutex<MachineRecords>,
     /// Nodes that died at one of their own points, where they cannot be dropped.
     dead_nodes: Mutex<Vec<Node>>,
@@ -151,8 +159,8 @@ fn release<K: Ord>(holds: &mut BTreeMap<K, BTreeSet<u32>>, what: K, fault: u32) 
 
 impl World {
     /// Powers the machines on.
-    pub fn build(env: Arc<Environment>, clients: Arc<Clients>, cluster: Cluster) -> World {
-        let mut handles = BTreeMap::new();
+    pub fn build(env: Arc<Environment>, clients: Arc<Clients>, schedule: &Schedule) -> World {
+        let (mut handles, cluster) = (BTreeMap::new(), schedule.cluster.clone());
         for (number, machine) in &env.machines {
             machine.disk().set_latency(latency(cluster.sync_us_of(*number)));
             let (env, number) = (env.clone(), *number);
@@ -173,26 +181,11 @@ impl World {
             passed: Mutex::default(),
             looked: Mutex::default(),
             armed: Mutex::default(),
-            aimed: Mutex::default(),
+            safety_only: schedule.safety_only,
+            consensus: Mutex::default(),
             records: Mutex::default(),
             dead_nodes: Mutex::default(),
         }
-    }
-
-    fn looked(&self) -> MutexGuard<'_, LastPoll> {
-        self.looked.lock().expect("nothing panics while it looks")
-    }
-
-    fn armed(&self) -> MutexGuard<'_, Vec<Armed>> {
-        self.armed.lock().expect("nothing panics while it arms points")
-    }
-
-    fn dead_nodes(&self) -> MutexGuard<'_, Vec<Node>> {
-        self.dead_nodes.lock().expect("nothing panics while it buries")
-    }
-
-    fn active_faults(&self) -> MutexGuard<'_, ActiveFaults> {
-        self.active_faults.lock().expect("nothing panics while it holds the faults")
     }
 
     fn resolve(&self, target: Target) -> Option<u32> {
@@ -200,18 +193,19 @@ impl World {
             Target::Node(number) => Some(number),
             Target::Leader => self.leader(),
             Target::There => None,
+            Target::Copy => Some(self.spare()),
             Target::Follower => {
                 let leader = self.leader();
-                self.env.live().keys().copied().find(|number| Some(*number) != leader)
+                self.env.live.lock().keys().copied().find(|number| Some(*number) != leader)
             }
         }
     }
 
     fn kill(&self, number: u32, power: bool) {
-        self.env.hard_states().note_death(number, power, clocks::elapsed());
-        self.env.live().remove(&number);
+        self.env.hard_states.lock().note_death(number, power, clocks::elapsed());
+        self.env.live.lock().remove(&number);
         // A stop that the machine caused itself a moment ago belongs to the life that ends here.
-        self.env.observed().stops.retain(|stop| stop.number != number);
+        self.env.observed.lock().stops.retain(|stop| stop.number != number);
         Handle::current().kill(self.handles[&number].id());
         self.env.machines[&number].die(power);
     }
@@ -226,32 +220,33 @@ impl World {
     }
 
     fn crash(&self, number: u32, fault: u32, power: bool) {
-        if take(&mut self.active_faults().down, number, fault) {
+        if take(&mut self.active_faults.lock().down, number, fault) {
             self.kill(number, power);
         }
     }
 
     fn recover(&self, number: u32, fault: u32) {
-        if release(&mut self.active_faults().down, number, fault) {
+        if release(&mut self.active_faults.lock().down, number, fault) {
             self.start(number);
         }
     }
 
     fn pause(&self, number: u32, fault: u32) {
-        if take(&mut self.active_faults().paused, number, fault) {
+        if take(&mut self.active_faults.lock().paused, number, fault) {
             Handle::current().pause(self.handles[&number].id());
         }
     }
 
     fn wake(&self, number: u32, fault: u32) {
-        if release(&mut self.active_faults().paused, number, fault) {
+        if release(&mut self.active_faults.lock().paused, number, fault) {
             Handle::current().resume(self.handles[&number].id());
         }
     }
 
     fn cut(&self, fault: u32, links: &[(u32, u32)]) {
+        self.note_partition();
         for (from, to) in links {
-            if take(&mut self.active_faults().cut, (*from, *to), fault) {
+            if take(&mut self.active_faults.lock().cut, (*from, *to), fault) {
                 NetSim::current().clog_link(self.network_id(*from), self.network_id(*to));
             }
         }
@@ -259,7 +254,7 @@ impl World {
 
     fn join(&self, fault: u32, links: &[(u32, u32)]) {
         for (from, to) in links {
-            if release(&mut self.active_faults().cut, (*from, *to), fault) {
+            if release(&mut self.active_faults.lock().cut, (*from, *to), fault) {
                 NetSim::current().unclog_link(self.network_id(*from), self.network_id(*to));
             }
         }
@@ -303,32 +298,22 @@ impl World {
         }
     }
 
-    fn records(&self) -> MutexGuard<'_, MachineRecords> {
-        self.records.lock().expect("nothing panics while it holds the records")
-    }
-
-    /// Returns the operator's machine.
-    pub fn operator(&self) -> &NodeHandle {
-        &self.handles[&OPERATOR]
-    }
-
     fn start_unless_down(&self, number: u32) {
-        if !self.active_faults().down.contains_key(&number) {
+        if !self.active_faults.lock().down.contains_key(&number) {
             self.start(number);
         }
     }
 
     /// Returns the node id of a machine, or its last one.
     pub fn node_id(&self, number: u32) -> Option<NodeId> {
-        self.records().ids.get(&number).copied()
+        self.records.lock().ids.get(&number).copied()
     }
 
     /// Ends everything after the run, so that its memory is free. Waiting tasks would keep themselves alive.
     pub async fn end_all(&self) {
         self.handles.values().for_each(|handle| Handle::current().kill(handle.id()));
-        self.records().spares.iter().for_each(|spare| Handle::current().kill(spare));
-        self.env.live().clear();
-        self.dead_nodes().clear();
+        self.env.live.lock().clear();
+        self.dead_nodes.lock().clear();
         failpoint::watch(None);
         sleep(POLL_INTERVAL).await;
     }

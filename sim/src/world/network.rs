@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_raft::transport::sim::{Fate, FrameFaults};
+use parking_lot::Mutex;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use xxhash_rust::xxh3::xxh3_64;
@@ -52,13 +53,9 @@ impl NetworkFaults {
         NetworkFaults { seed, trace, active: Mutex::default() }
     }
 
-    fn active(&self) -> MutexGuard<'_, Active> {
-        self.active.lock().expect("nothing panics while it decides about a frame")
-    }
-
     /// Begins fault `id` for frames, or only for those of `machine`.
     pub fn begin(&self, id: u32, what: FaultKind, machine: Option<IpAddr>) {
-        let mut active = self.active();
+        let mut active = self.active.lock();
         if let (FaultKind::HalfOpen { .. }, Some(machine)) = (&what, machine) {
             let of_machine = |ends: &(SocketAddr, SocketAddr)| ends.0.ip() == machine || ends.1.ip() == machine;
             active.connections.iter_mut().filter(|(ends, _)| of_machine(ends)).for_each(|(_, dead)| *dead = true);
@@ -68,23 +65,23 @@ impl NetworkFaults {
 
     /// Redirects connections for `at` to `reaches`.
     pub fn detour(&self, id: u32, at: IpAddr, reaches: IpAddr) {
-        self.active().detours.insert(id, (at, reaches));
+        self.active.lock().detours.insert(id, (at, reaches));
     }
 
     /// Drops all frames between two machines. With `resets`, each ends its connection.
     pub fn sever(&self, id: u32, machines: (IpAddr, IpAddr), resets: bool) {
         let fate = if resets { Fate::Disconnect } else { Fate::Copies(Vec::new()) };
-        self.active().severed.insert((id, machines), fate);
+        self.active.lock().severed.insert((id, machines), fate);
     }
 
     /// Returns the pairs of these machines between which all frames are dropped.
     pub fn severed(&self, machines: Vec<u32>) -> Vec<(u32, u32)> {
         let number = |address| machines.iter().copied().find(|number| ip(*number) == address);
-        self.active().severed.keys().filter_map(|(_, (one, other))| number(*one).zip(number(*other))).collect()
+        self.active.lock().severed.keys().filter_map(|(_, (one, other))| number(*one).zip(number(*other))).collect()
     }
 
     pub fn end(&self, id: u32) {
-        let mut active = self.active();
+        let mut active = self.active.lock();
         active.faults.remove(&id);
         active.detours.remove(&id);
         active.severed.retain(|(fault, _), _| *fault != id);
@@ -142,7 +139,7 @@ fn flipped(frame: &Bytes, amount: u64) -> Bytes {
 
 impl FrameFaults for NetworkFaults {
     fn fate(&self, from: SocketAddr, to: SocketAddr, frame: &Bytes) -> Fate {
-        let mut active = self.active();
+        let mut active = self.active.lock();
         let Active { faults, streams, connections, severed, .. } = &mut *active;
         let is_too_long = faults.values().any(|(what, machine)| {
             matches!(what, FaultKind::LargeFramesLost { bytes_max, .. } if frame.len() as u64 > *bytes_max)
@@ -178,11 +175,11 @@ impl FrameFaults for NetworkFaults {
     }
 
     fn connected(&self, from: SocketAddr, to: SocketAddr) {
-        self.active().connections.insert(connection(from, to), false);
+        self.active.lock().connections.insert(connection(from, to), false);
     }
 
     fn route(&self, from: IpAddr, to: SocketAddr) -> SocketAddr {
-        let active = self.active();
+        let active = self.active.lock();
         let detour = active.detours.values().find(|(at, reaches)| *at == to.ip() && *reaches != from);
         detour.map_or(to, |(_, reaches)| SocketAddr::new(*reaches, to.port()))
     }

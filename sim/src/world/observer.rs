@@ -1,6 +1,7 @@
 //! The observer compares the states of all machines during the run.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use holdfast_raft::types::NodeId;
 
@@ -18,14 +19,20 @@ pub struct Stop {
 pub struct Observed {
     /// By lineage, and by log index in it.
     states: BTreeMap<(u16, u64), Observation>,
-    /// By cluster and term.
-    leaders: BTreeMap<(u128, u64), u64>,
     /// The data directory of each node id.
     directories: BTreeMap<NodeId, u128>,
+    /// The checks during the run that have had something to judge.
+    pub judged: BTreeSet<&'static str>,
+    /// The number of elections that were won.
+    pub victories: usize,
+    /// The duration of each time without a working leader, while the clients worked.
+    pub outages: Vec<Duration>,
     pub violations: BTreeSet<Finding>,
     pub stops: Vec<Stop>,
     /// Whether a majority of clocks may have agreed on a wrong time.
     pub clocks_misled: bool,
+    /// Whether half of the voters' clocks have ever been off by more than their error at the start.
+    pub clocks_off: bool,
     /// Whether the clocks were set to ledger time. From then on they agree with it, right or wrong.
     pub clocks_set: bool,
 }
@@ -48,6 +55,12 @@ impl Observed {
         self.violations.insert(Finding::new(Class::Safety, text));
     }
 
+    /// Records that a check had something to judge, and the violation if it found one.
+    pub fn judge(&mut self, check: &'static str, violation: Option<String>) {
+        self.judged.insert(check);
+        violation.into_iter().for_each(|text| self.violate(text));
+    }
+
     /// Records the state of machine `number` at a place in the log, which is a lineage and an index. All machines must
     /// have the same one there, and time must not go back.
     pub fn state(&mut self, number: u32, place: (u16, u64), hash: u128, time_ms: u64) {
@@ -61,14 +74,6 @@ impl Observed {
         let after = self.states.range((lineage, index + 1)..=(lineage, u64::MAX)).next();
         if time_ms < before || time_ms > after.map_or(u64::MAX, |(_, seen)| seen.time_ms) {
             self.violate(format!("ledger time goes back around index {index}"));
-        }
-    }
-
-    /// Records that `node_id` claims to lead its cluster in `term`. No other node may.
-    pub fn leader(&mut self, cluster_id: u128, term: u64, node_id: u64) {
-        let leader = *self.leaders.entry((cluster_id, term)).or_insert(node_id);
-        if leader != node_id {
-            self.violate(format!("term {term} has two leaders, nodes {leader} and {node_id}"));
         }
     }
 
@@ -89,11 +94,6 @@ impl Observed {
         wrong.sort_unstable();
         let agree = wrong.windows(2).any(|pair| pair[1] - pair[0] <= AGREEING_MS);
         self.clocks_misled |= agree || voters < 3 && !wrong.is_empty();
-    }
-
-    /// Returns the number of leaders so far.
-    pub fn leaders(&self) -> usize {
-        self.leaders.len()
     }
 }
 
@@ -144,17 +144,5 @@ mod tests {
         let mut observed = Observed { clocks_set: true, ..Observed::default() };
         observed.clocks(&[900_000, 900_000, 900_000], 3);
         assert!(!observed.clocks_misled, "they follow a ledger time that may be wrong itself");
-    }
-
-    #[test]
-    fn two_leaders_of_a_term_are_seen() {
-        let mut observed = Observed::default();
-        observed.leader(7, 1, 11);
-        observed.leader(7, 2, 12);
-        observed.leader(7, 1, 11);
-        observed.leader(8, 1, 12);
-        assert!(observed.violations.is_empty());
-        observed.leader(7, 2, 11);
-        assert_eq!(observed.violations.len(), 1);
     }
 }

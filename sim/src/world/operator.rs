@@ -13,10 +13,10 @@ use holdfast_raft::types::NodeId;
 use madsim::net::Endpoint;
 use tokio::time::sleep;
 
-use super::World;
 use super::clocks::{EPOCH_MS, elapsed};
 use super::members::http_addr;
 use super::rpc::{Manage, RaiseVersion};
+use super::{World, outside};
 
 /// How long the operator waits for a response.
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -27,11 +27,20 @@ pub(super) const NOTICED_AFTER: Duration = Duration::from_millis(1_000);
 const RELAY_LOOKED_AFTER: Duration = Duration::from_millis(4_000);
 /// How long the operator watches a machine that came back with an old data directory.
 const WATCHED_FOR: Duration = Duration::from_millis(2_000);
+/// The id under which the operator keeps a machine down, in place of a fault's.
+pub(super) const OPERATORS_HOLD: u32 = u32::MAX;
 
 impl World {
     /// Starts work of the operator, without waiting for it.
     pub fn operate(self: &Arc<World>, doing: impl Future<Output = ()> + Send + 'static) {
-        self.operator().spawn(doing);
+        outside().spawn(doing);
+    }
+
+    /// The same for work on this cluster's data or members, which a restore ends.
+    pub(super) fn maintain(&self, doing: impl Future<Output = ()> + Send + 'static) {
+        let maintenance = &mut self.records.lock().maintenance;
+        maintenance.retain(|task| !task.is_finished());
+        maintenance.push(outside().spawn(doing));
     }
 
     /// Gives a machine that has lost its data an empty disk and lets it join again. Its former node is removed.
@@ -47,15 +56,15 @@ impl World {
     /// Takes a machine out of the cluster, and brings it back at `ends` with an empty disk. If it `returns`, it comes
     /// with its old data directory first.
     pub async fn take_out(self: Arc<World>, number: u32, fault: u32, returns: bool, ends: Duration) {
-        let Some(old) = self.begin_replacing(number) else { return };
+        let Some(old) = self.take_loss(fault).then(|| self.begin_replacing(number)).flatten() else { return };
         self.expel(old).await;
         self.env.trace.note(format_args!("operator has taken out n{number}, node {old}"));
-        self.take_down(number, fault);
+        self.crash(number, OPERATORS_HOLD, false);
         if !returns {
             self.wipe(number);
         }
         sleep(ends.saturating_sub(elapsed())).await;
-        self.bring_back(number, fault);
+        self.bring_back(number, OPERATORS_HOLD);
         if returns {
             sleep(WATCHED_FOR).await;
             self.empty(number);
@@ -67,6 +76,7 @@ impl World {
     pub fn arrive(&self, number: u32) {
         self.env.trace.note(format_args!("n{number} arrives"));
         self.env.members.arrive(number);
+        self.records.lock().is_whole = false;
         self.empty(number);
     }
 
@@ -75,6 +85,7 @@ impl World {
         while self.env.members.count() > 1 && !self.is_safe_to_lose() {
             sleep(RETRY_INTERVAL).await;
         }
+        self.records.lock().is_whole = false;
         let Some(old) = self.begin_replacing(number) else { return };
         self.expel(old).await;
         self.env.trace.note(format_args!("operator has taken out n{number}, node {old}, for good"));
@@ -83,23 +94,38 @@ impl World {
         self.end_replacing(number);
     }
 
+    /// Does what the manual leaves to the operator of a healed cluster. All other work has to end by itself.
+    /// Returns whether the cluster `is_done`.
+    pub fn attend_until(self: &Arc<World>, is_done: impl Fn(&World) -> bool) -> bool {
+        self.promote_last_learner();
+        self.meet();
+        if self.awaits_raise() && !std::mem::replace(&mut self.records.lock().is_changing, true) {
+            let world = self.clone();
+            self.maintain(async move {
+                world.clone().raise_version(elapsed() + RETRY_INTERVAL).await;
+                world.records.lock().is_changing = false;
+            });
+        }
+        is_done(self)
+    }
+
     /// Promotes the one learner of a cluster that has shrunk to an even number of machines, which the leader leaves to
     /// its operator.
-    pub fn promote_last_learner(self: &Arc<World>) {
+    fn promote_last_learner(self: &Arc<World>) {
         let Some((leader, members)) = self.members() else { return };
         let (machines, learners) =
             (self.env.members.count(), Vec::from_iter(members.iter().filter(|(_, votes)| !votes)));
         let is_left = members.len() == machines && machines % 2 == 0 && machines < self.env.settings.voters_target;
         if let [&(node_id, _)] = learners[..]
             && is_left
-            && !std::mem::replace(&mut self.records().is_changing, true)
+            && !std::mem::replace(&mut self.records.lock().is_changing, true)
         {
             let world = self.clone();
-            self.operate(async move {
+            self.maintain(async move {
                 let asked = world.manage(leader, Change::Promote { node_id }).await;
                 world.env.trace.note(format_args!("operator promotes node {node_id}: {asked:?}"));
                 sleep(RETRY_INTERVAL).await;
-                world.records().is_changing = false;
+                world.records.lock().is_changing = false;
             });
         }
     }
@@ -117,12 +143,15 @@ impl World {
     pub async fn raise_version(self: Arc<World>, ends: Duration) {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
         let to = self.cluster.founding_version() + 1;
+        self.records.lock().wants_raise = true;
         while elapsed() < ends {
             if let Some(leader) = self.leader() {
                 let asked = endpoint.call_timeout(http_addr(leader), RaiseVersion(to), RESPONSE_TIMEOUT).await;
                 self.env.trace.note(format_args!("operator raises the version: {asked:?}"));
                 match asked {
-                    Ok(Ok(_)) | Ok(Err(ManageError::Refused(ChangeRefusal::VersionReached { .. }))) => return,
+                    Ok(Ok(_)) | Ok(Err(ManageError::Refused(ChangeRefusal::VersionReached { .. }))) => {
+                        return self.env.observed.lock().judge("raises", None);
+                    }
                     _ => {}
                 }
             }
@@ -144,7 +173,7 @@ impl World {
     /// have caught up. If wrong clocks keep a node from learning the time, all clocks are synchronised.
     pub fn set_clocks(&self) {
         let ledger_ms = self.ledger_ms();
-        self.env.observed().clocks_set = true;
+        self.env.observed.lock().clocks_set = true;
         self.env.machines.values().for_each(|machine| machine.clock.catch_up(ledger_ms));
         if self.env.machines.keys().any(|number| self.lacks_time(*number)) {
             let now_ms = ledger_ms.max(EPOCH_MS + elapsed().as_millis() as u64);
@@ -158,7 +187,7 @@ impl World {
     pub(super) fn lacks_time(&self, number: u32) -> bool {
         let wall_ms = |number| self.env.machines[&number].clock.wall_ms();
         let disagrees = |other: &u32| wall_ms(*other).abs_diff(wall_ms(number)) > self.env.settings.clock_tolerance_ms;
-        self.env.live().get(&number).is_some_and(|node| node.agreed_time_ms() == 0)
+        self.env.live.lock().get(&number).is_some_and(|node| node.agreed_time_ms() == 0)
             && self.env.machines.keys().any(disagrees)
     }
 
@@ -198,13 +227,13 @@ impl World {
 
     /// Begins an operator's work on a machine, and returns its node id. `None` if an operator already works on it.
     pub fn begin_replacing(&self, number: u32) -> Option<NodeId> {
-        let mut records = self.records();
+        let mut records = self.records.lock();
         let old = records.ids.get(&number).copied()?;
         records.replaced.insert(number).then_some(old)
     }
 
     pub fn end_replacing(&self, number: u32) {
-        self.records().replaced.remove(&number);
+        self.records.lock().replaced.remove(&number);
     }
 
     /// Restarts the machine with an empty disk.
@@ -216,20 +245,17 @@ impl World {
 
     pub fn wipe(&self, number: u32) {
         self.env.machines[&number].disk().wipe(&[]);
-        let mut records = self.records();
+        let mut records = self.records.lock();
         records.harmed.remove(&number);
         records.stale.remove(&number);
+        records.rejected.remove(&number);
         records.purged.remove(&number);
-    }
-
-    pub fn take_down(&self, number: u32, fault: u32) {
-        self.crash(number, fault, false);
     }
 
     /// Releases a machine that a fault took down. It continues with the current content of its disk.
     pub fn bring_back(&self, number: u32, fault: u32) {
         if !self.env.machines[&number].disk().paths().is_empty() {
-            self.records().stale.insert(number);
+            self.records.lock().stale.insert(number);
         }
         self.recover(number, fault);
     }

@@ -2,11 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
 use holdfast_raft::failpoint::{self, Point};
-use tokio::sync::oneshot;
-use tokio::time::timeout;
 
 use super::clocks::elapsed;
 use super::{LastPoll, World, role};
@@ -43,45 +40,40 @@ impl World {
         })));
     }
 
-    /// Waits until a machine reaches the point, and returns its number.
-    pub(super) async fn wait_for_point(&self, point: Point, bound: Duration) -> Option<u32> {
-        let (sender, receiver) = oneshot::channel();
-        self.aimed.lock().expect("nothing panics while it aims").push((point, sender));
-        timeout(bound, receiver).await.ok()?.ok()
-    }
-
     /// Ends a fault that kills a machine at a point, and restarts the machine if it has died there.
     pub(super) fn disarm(&self, number: u32, fault: u32) {
-        self.armed().retain(|armed| armed.fault != fault);
+        self.armed.lock().retain(|armed| armed.fault != fault);
         self.recover(number, fault);
+    }
+
+    /// Returns the machine of the cluster on which the caller runs.
+    pub(super) fn machine_here(&self) -> Option<u32> {
+        let here = madsim::plugin::node();
+        self.env.machines.keys().copied().find(|number| self.handles[number].id() == here)
     }
 
     /// Handles a node that has reached a point. If the machine is to die there, it does so at once: its disk takes no
     /// more writes and none of its tasks runs again. A node may repair only corruption that a fault has caused;
     /// otherwise it hides that it lost data.
     fn at_point(&self, point: Point) {
-        let here = madsim::plugin::node();
-        let is_here = |number: &&u32| self.handles[number].id() == here;
-        let Some(number) = self.env.machines.keys().find(is_here).copied() else { return };
-        let LastPoll { leader, phase } = *self.looked();
+        let Some(number) = self.machine_here() else { return };
+        let LastPoll { leader, phase } = *self.looked.lock();
         let leads = leader == Some(number);
-        self.passed.lock().expect("nothing panics while it counts").insert((point, leads));
-        self.env.hard_states().note_point(number, point, elapsed());
-        if !self.records().may_find_damage(number, point) {
+        self.passed.lock().insert((point, leads));
+        self.env.hard_states.lock().note_point(number, point, elapsed());
+        if !self.records.lock().may_find_damage(number, point) {
             let what = format!("n{number} is at {} on an undamaged disk", point.name());
-            self.env.observed().violate(what);
+            self.env.observed.lock().violate(what);
         }
         if matches!(point, Point::BeforePurge | Point::BeforeSnapshotInstall) {
-            self.records().purged.insert(number);
+            self.records.lock().purged.insert(number);
         }
         if point == Point::AfterSnapshotInstall {
             self.env.trace.note(format_args!("n{number} has installed a snapshot"));
         }
-        let mut aimed = self.aimed.lock().expect("nothing panics while it aims");
-        aimed.extract_if(.., |(awaited, _)| *awaited == point).for_each(|(_, fault)| _ = fault.send(number));
-        drop(aimed);
+        self.env.triggers.reach(point.name(), number);
         let due = {
-            let mut armed = self.armed();
+            let mut armed = self.armed.lock();
             let Some(at) = armed.iter().position(|armed| armed.number == number && armed.point == point) else {
                 return;
             };
@@ -91,17 +83,17 @@ impl World {
         let Some(Armed { fault, power, .. }) = due else { return };
         self.env.trace.note(format_args!("fault {fault} strikes n{number} at {}", point.name()));
         let died = Reached { fault: "crash_at", point: point.name(), role: role(leads), phase };
-        self.reached.lock().expect("nothing panics while it counts").insert(died);
+        self.reached.lock().insert(died);
         // The node itself calls this function, so it is kept until the call has ended.
-        let node = self.env.live().remove(&number);
-        self.dead_nodes().extend(node);
+        let node = self.env.live.lock().remove(&number);
+        self.dead_nodes.lock().extend(node);
         self.crash(number, fault, power);
     }
 
     /// Returns the situations in which faults have struck so far.
     pub fn reached(&self) -> BTreeSet<Reached> {
-        let mut reached = self.reached.lock().expect("nothing panics while it counts").clone();
-        let passed = self.passed.lock().expect("nothing panics while it counts");
+        let mut reached = self.reached.lock().clone();
+        let passed = self.passed.lock();
         let of_point =
             |(point, leads): &(Point, bool)| Reached { fault: "", point: point.name(), role: role(*leads), phase: "" };
         reached.extend(passed.iter().map(of_point));

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use holdfast_raft::disk::DiskCopy;
 use holdfast_raft::failpoint::Point;
 use holdfast_raft::types::NodeId;
+use madsim::task::JoinHandle;
 
 use super::backup::Backup;
 use super::damage::{self, Covered};
@@ -24,12 +25,22 @@ pub(super) struct MachineRecords {
     pub(super) backups: BTreeMap<u32, Arc<Backup>>,
     /// The backup that was restored last.
     pub(super) restored: Option<Arc<Backup>>,
-    /// The mark of a quiet time, and the event that the next restore from the archive must have if it stays quiet.
-    pub(super) must_survive: Option<(Option<u32>, u64)>,
+    /// Whether all machines are lost, and the new cluster has not begun yet.
+    pub(super) is_restoring: bool,
     /// Machines whose log may no longer begin with the first entry.
     pub(super) purged: BTreeSet<u32>,
-    /// The spare machines that run a copy of a node.
-    pub(super) spares: Vec<madsim::task::NodeId>,
+    /// Whether every machine has been a voter at its address, in a committed membership, since the last loss or move.
+    pub(super) is_whole: bool,
+    /// The machines that have moved since then.
+    pub(super) moves: Vec<u32>,
+    /// The machine whose copy runs, and the fault that has started the copy.
+    pub(super) copied: Option<(u32, u32)>,
+    /// The machines that have stopped because they learned of their twin.
+    pub(super) rejected: BTreeSet<u32>,
+    /// Whether an operator has asked for a raise of the version.
+    pub(super) wants_raise: bool,
+    /// The operator's work on the cluster, which a restore ends.
+    pub(super) maintenance: Vec<JoinHandle<()>>,
     /// The leaders that lose their links as they append a membership, each with the fault that does it.
     pub(super) separations: BTreeMap<u32, u32>,
     /// Whether an operator is demoting a node, and undoing that.
@@ -45,6 +56,17 @@ pub(super) struct MachineRecords {
 }
 
 impl MachineRecords {
+    /// Returns whether a machine lacks its data, or an operator works on the members.
+    pub(super) fn is_busy(&self) -> bool {
+        let is_lost =
+            |(number, parts)| self.has_lost_raft_state(number) || damage::is_loss(parts) && self.may_stop(number);
+        let is_worked_on = self.is_changing || self.is_restoring || !self.replaced.is_empty();
+        is_worked_on
+            || !self.stale.is_empty()
+            || !self.copies.is_empty()
+            || self.harmed.iter().map(|(number, parts)| (*number, parts)).any(is_lost)
+    }
+
     /// Returns whether the machine may stop by itself, because it lacks data that it needs. A complete log replaces both
     /// state and snapshot.
     pub(super) fn may_stop(&self, number: u32) -> bool {

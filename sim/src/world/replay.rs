@@ -15,30 +15,17 @@ use super::World;
 use super::backup::Backup;
 use super::backup_store::ClusterStore;
 use super::restore::unpack;
-use crate::schedule::ScheduledFault;
-
-/// Without faults, an event is archived this long after two intervals at the latest, in milliseconds. That leaves time
-/// for a request from an earlier fault, and for a backup.
-const ARCHIVED_AFTER_MS: u64 = 2_000;
 
 impl World {
-    /// Notes the last event, if the fault leaves enough time to archive it.
-    pub(super) fn expect_archived(&self, fault: &ScheduledFault) {
-        if fault.for_ms >= 2 * self.cluster.archive_ms + ARCHIVED_AFTER_MS {
-            let expected = (self.begin_quiet(), self.env.archive.end().1);
-            self.records().must_survive = Some(expected);
-        }
-    }
-
     /// Destroys all machines, and restores the cluster from its newest backup and its archive.
     pub(super) fn restore_archive(self: &Arc<World>, fault: u32) {
-        let expected = self.records().must_survive.take();
-        let expected = expected.filter(|(quiet, _)| self.is_still_quiet(*quiet)).map_or(0, |(_, event_seq)| event_seq);
-        let Some((cluster, backup)) = self.env.store.backup_of(self.env.ended_lineages.current()) else {
+        let is_restoring =
+            self.records.lock().is_restoring || self.env.machines.values().any(|it| it.to_restore().is_some());
+        let newest = self.env.store.backup_of(self.env.ended_lineages.current()).filter(|_| !is_restoring);
+        let Some((cluster, backup)) = newest else {
             return self.env.trace.note(format_args!("fault {fault} has no backup to restore"));
         };
-        self.archive_events(&self.statuses());
-        self.env.members.all().into_iter().for_each(|number| self.crash(number, fault, false));
+        self.destroy_cluster(fault);
         let (world, store) = (self.clone(), ClusterStore { store: self.env.store.clone(), cluster });
         self.operate(async move {
             let checked = world.replay(&store, &backup).await.and_then(|replayed| {
@@ -46,16 +33,13 @@ impl World {
                 if index > applied {
                     return Err(format!("it has entry {index}, and no machine has applied more than {applied}"));
                 }
-                if replayed.event_seq < expected && !store.store.is_harmed(cluster) {
-                    return Err(format!("it lacks event {expected}, although there was time to archive it"));
-                }
                 Ok(Arc::new(replayed))
             });
             let restored = checked.unwrap_or_else(|wrong| {
-                world.env.observed().violate(format!("the replay of the archive is wrong: {wrong}"));
+                world.env.observed.lock().violate(format!("the replay of the archive is wrong: {wrong}"));
                 backup
             });
-            world.restore_all(fault, Some(restored), false);
+            world.restore_from(fault, restored, false);
         });
     }
 

@@ -17,7 +17,7 @@ use holdfast_raft::node::{Options, Start};
 use super::backup::Backup;
 use super::clocks::elapsed;
 use super::environment::{Environment, options};
-use super::members::{any_port, peer_addr};
+use super::members::any_port;
 
 /// Creates a new cluster with machine `number` as its only node, if the machine has a backup to restore. An earlier
 /// attempt is abandoned.
@@ -28,14 +28,14 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
     let disk: SharedDisk = Arc::new(machine.disk());
     unpack(&*disk, &kept).map_err(|error| format!("restoring: {error}"))?;
     let options = Options { peer_listen: any_port(number), start: Start::Continue, ..options(env, number) };
-    let peer_addr = peer_addr(number).to_string();
+    let peer_addr = env.peer_addr(number);
     let previous = env.ended_lineages.current();
     env.witness.forget_after(previous);
     let lineage = new_cluster::next_lineage(kept.lineage, previous).ok_or("no lineage is left")?;
     let founded = new_cluster::from_state(disk, lineage, peer_addr.clone(), options.http_addr.clone()).await;
     let founded = founded.map_err(|error| error.to_string())?;
     {
-        let mut observed = env.observed();
+        let mut observed = env.observed.lock();
         let held = founded.held;
         if (held.index, held.state_hash, held.event_seq) != (kept.index, kept.state_hash, kept.event_seq) {
             observed.violate(format!("the restored state is not the one that was backed up: {held:?}"));
@@ -49,10 +49,10 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
     new_cluster::raise_lineage(options, lineage).await.map_err(|error| error.to_string())?;
     env.trace.note(format_args!("n{number} is restored from entry {}, lineage {lineage}", kept.index));
     if lineage <= previous {
-        env.observed().violate(format!("lineage {previous} is followed by {lineage}, so ids are given twice"));
+        env.observed.lock().violate(format!("lineage {previous} is followed by {lineage}, so ids are given twice"));
     }
     // Nothing in the new lineage is earlier than the backup.
-    env.observed().state(number, (lineage, kept.index), kept.state_hash, kept.time_ms);
+    env.observed.lock().state(number, (lineage, kept.index), kept.state_hash, kept.time_ms);
     env.ended_lineages.end(lineage, elapsed().as_nanos() as u64);
     machine.restored();
     Ok(())

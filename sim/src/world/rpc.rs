@@ -25,8 +25,8 @@ pub struct HttpCall {
     pub path: String,
     /// The session token.
     pub token: Option<String>,
-    /// The token of a gate, in place of a session.
-    pub gate_token: Option<String>,
+    /// Further headers, each with its name.
+    pub headers: Vec<(String, String)>,
     pub idempotency_key: Option<String>,
     pub body: String,
 }
@@ -134,8 +134,8 @@ async fn answer(node: Node, router: Router, call: HttpCall) -> HttpResponse {
     if let Some(token) = call.token {
         request = request.header("authorization", format!("Bearer {token}"));
     }
-    if let Some(token) = call.gate_token {
-        request = request.header("gate-token", token);
+    for (name, value) in call.headers {
+        request = request.header(name, value);
     }
     if let Some(key) = call.idempotency_key {
         request = request.header("idempotency-key", key);

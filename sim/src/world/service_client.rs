@@ -15,39 +15,77 @@ use holdfast_services::WallClock;
 use holdfast_services::client::{Api, Unreachable};
 use http::{Request, Response, header};
 use madsim::net::Endpoint;
+use parking_lot::Mutex;
+use rand::RngExt;
+use rand::rngs::SmallRng;
+use tokio::time::sleep;
 
+use super::clocks::elapsed;
 use super::environment::Environment;
-use super::members::{Members, http_addr};
+use super::members::http_addr;
+use super::outside;
 use super::rpc::{HttpCall, HttpResponse};
+use crate::random::stream;
 
 /// The longest time for one call.
 const WAIT: Duration = Duration::from_secs(2);
+/// The longest delay of a late call, in milliseconds.
+const LATE_MS_MAX: u64 = 3_000;
+
+/// What happens to a call that has a fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Fate {
+    Lost,
+    ResponseLost,
+    Repeated,
+    Late,
+}
 
 /// A client for the routes of any node.
 pub struct ServiceClient {
     endpoint: Endpoint,
-    members: Members,
+    env: Arc<Environment>,
+    rng: Mutex<SmallRng>,
     /// The next node to ask.
     node: Arc<AtomicU32>,
 }
 
 impl ServiceClient {
     /// Creates a client. Must be called on the simulated machine of the service. Node `first` is asked first.
-    pub async fn new(env: &Environment, first: u32) -> ServiceClient {
+    pub async fn new(env: &Arc<Environment>, first: u32) -> ServiceClient {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("a service's own machine has a free port");
-        let members = env.members.clone();
-        let node = Arc::new(AtomicU32::new(members.next(first)));
-        ServiceClient { endpoint, members, node }
+        let node = Arc::new(AtomicU32::new(env.members.next(first)));
+        let rng = Mutex::new(stream(env.seed, &format!("calls of {first} from {:?}", elapsed())));
+        ServiceClient { endpoint, env: env.clone(), rng, node }
     }
 
     /// Returns the clock of the node that is asked next. The lifetime of tokens under wrong clocks is not tested here.
-    pub fn clock(&self, env: &Arc<Environment>) -> WallClock {
-        let (env, node) = (env.clone(), self.node.clone());
+    pub fn clock(&self) -> WallClock {
+        let (env, node) = (self.env.clone(), self.node.clone());
         Arc::new(move || env.machines[&node.load(Ordering::Relaxed)].clock.wall_ms())
     }
 
     fn ask_another(&self, than: u32) {
-        self.node.store(self.members.next(than), Ordering::Relaxed);
+        self.node.store(self.env.members.next(than), Ordering::Relaxed);
+    }
+
+    /// Draws the fault of a call, if it has one. A late or repeated call is delivered whatever becomes of the service.
+    fn draw_fate(&self, node: u32, call: &HttpCall) -> Option<Fate> {
+        let mut rng = self.rng.lock();
+        if !rng.random_ratio(self.env.service_fault_permille.load(Ordering::Relaxed), 1_000) {
+            return None;
+        }
+        let fate = [Fate::Lost, Fate::ResponseLost, Fate::Repeated, Fate::Late][rng.random_range(0..4)];
+        self.env.trace.note(format_args!("service call {} {}: {fate:?}", call.method, call.path));
+        if matches!(fate, Fate::Repeated | Fate::Late) {
+            let (call, delay) = (call.clone(), Duration::from_millis(rng.random_range(0..LATE_MS_MAX)));
+            outside().spawn(async move {
+                sleep(delay).await;
+                let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");
+                _ = endpoint.call_timeout(http_addr(node), call, WAIT).await;
+            });
+        }
+        Some(fate)
     }
 }
 
@@ -55,7 +93,15 @@ impl Api for ServiceClient {
     fn call(&self, request: Request<Bytes>) -> BoxFuture<'_, Result<Response<Bytes>, Unreachable>> {
         async move {
             let node = self.node.load(Ordering::Relaxed);
-            let asked = self.endpoint.call_timeout(http_addr(node), call(&request), WAIT).await;
+            let call = call(&request);
+            let fate = self.draw_fate(node, &call);
+            self.env.triggers.reach("service_call", 0);
+            let lost = || Err(std::io::Error::other("the connection broke"));
+            let asked = match fate {
+                Some(Fate::Lost | Fate::Late) => lost(),
+                Some(Fate::ResponseLost) => self.endpoint.call_timeout(http_addr(node), call, WAIT).await.and(lost()),
+                Some(Fate::Repeated) | None => self.endpoint.call_timeout(http_addr(node), call, WAIT).await,
+            };
             let reply = asked.map_err(|error| {
                 self.ask_another(node);
                 Unreachable(format!("n{node}: {error}"))
@@ -75,9 +121,8 @@ fn call(request: &Request<Bytes>) -> HttpCall {
         method: request.method().to_string(),
         path: request.uri().to_string(),
         token: token.and_then(|token| token.strip_prefix("Bearer ")).map(str::to_string),
-        gate_token: None,
-        idempotency_key: None,
         body: String::from_utf8_lossy(request.body()).into_owned(),
+        ..HttpCall::default()
     }
 }
 

@@ -4,8 +4,8 @@
 //! Payments and notifications are the real services. An instance loses its memory when it dies. The charges, the
 //! sent emails, the mirror's copy and the heard events survive.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -20,6 +20,7 @@ use holdfast_services::notifications::{Notifications, RetrySettings, SentLog, Se
 use holdfast_services::payments::account::AccountWatch;
 use holdfast_services::payments::follow::{DURABLE as PAYMENTS, EventHandler};
 use holdfast_services::payments::{self, Saga};
+use parking_lot::Mutex;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::sync::watch;
@@ -44,9 +45,6 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(400);
 const INBOX_ENTITIES_MAX: usize = 10_000;
 /// The number of email ids that one instance stores.
 const NAMES_MAX: u64 = 10_000;
-/// The durable consumers that must have handled everything before a run is at rest.
-pub const DURABLES: [&str; 6] =
-    [PAYMENTS, "notifications", "notifications-locks", "notifications-notices", "mirror", LISTENER];
 /// The durable name of the consumer that receives all events.
 pub const LISTENER: &str = "listener";
 /// The pause between two attempts of the listener.
@@ -62,6 +60,16 @@ const FAILED_WRITES_PERCENT: u32 = 3;
 /// Returns every copy of every program.
 pub fn all() -> impl Iterator<Item = (Program, u32)> {
     Program::ALL.into_iter().flat_map(|program| (1..=COPIES).map(move |copy| (program, copy)))
+}
+
+/// Returns the durable consumers that must have handled everything before a run is at rest.
+pub fn durables(env: &Environment) -> Vec<&'static str> {
+    let of = |program: &Program| match program {
+        Program::Payments => &[PAYMENTS][..],
+        Program::Notifications => &["notifications", "notifications-locks", "notifications-notices"],
+        Program::Mirror => &["mirror"],
+    };
+    env.services.iter().flat_map(of).copied().chain([LISTENER]).collect()
 }
 
 /// Returns a service's key after it has been replaced `generation` times.
@@ -81,6 +89,9 @@ pub fn registrations(seed: u64) -> Vec<Command> {
 
 /// Runs one copy of a program until it is killed.
 pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
+    if !env.services.contains(&program) {
+        return;
+    }
     env.trace.note(format_args!("{} {copy} starts", program.name()));
     match program {
         Program::Payments => carry_payments(env, copy).await,
@@ -91,7 +102,7 @@ pub async fn run(env: Arc<Environment>, program: Program, copy: u32) {
 
 async fn signed(env: &Arc<Environment>, key: ServiceKey, copy: u32) -> Signed {
     let remote = ServiceClient::new(env, copy).await;
-    let clock = remote.clock(env);
+    let clock = remote.clock();
     let audience = holdfast_api::Settings::default().issuer;
     Signed::new(Arc::new(remote), key, audience, clock)
 }
@@ -184,7 +195,7 @@ impl Handler for Mirroring {
         async move {
             let Body::Ticket(ticket) = &received.message.body else { return Ok(()) };
             let (delay_ms, draw) = {
-                let mut rng = self.rng.lock().expect("nothing panics while it draws");
+                let mut rng = self.rng.lock();
                 (rng.random_range(0..WRITE_MS_MAX), rng.random_range(0..100))
             };
             sleep(Duration::from_millis(delay_ms)).await;

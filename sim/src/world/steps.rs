@@ -24,13 +24,13 @@ impl World {
     }
 
     fn at_step(&self, step: Step<'_>) {
-        let here = madsim::plugin::node();
-        // A spare machine has no number.
-        let number = self.handles.iter().find(|(_, handle)| handle.id() == here).map_or(0, |(number, _)| *number);
-        let mut seen = self.env.witness.witnessed();
+        // The replay of an archive runs on no machine of the cluster.
+        let number = self.machine_here().unwrap_or(0);
+        let (mut seen, triggers) = (self.env.witness.witnessed(), &self.env.triggers);
         match step {
             Step::ProposalBegins { forwarded: true, .. } => {}
             Step::ProposalBegins { request, group, .. } => {
+                triggers.reach("proposal", number);
                 seen.propose(request, &batch::payload(group.needs(), 0, [group].into_iter()));
             }
             Step::ProposalEnds { request, error } => {
@@ -40,12 +40,14 @@ impl World {
                 }
             }
             Step::Appended { entries } => {
+                triggers.reach("append", number);
                 entries.iter().for_each(|entry| seen.log(entry));
-                if entries.iter().any(|entry| entry.payload.type_str() == "Membership") {
-                    self.at_new_membership(number);
+                if let Some(entry) = entries.iter().rfind(|entry| entry.payload.type_str() == "Membership") {
+                    self.at_new_membership(number, entry.log_id.index());
                 }
             }
             Step::ReadBegins { request } => {
+                triggers.reach("read", number);
                 let last = seen.last_applied();
                 seen.reads.insert(request, last);
             }
@@ -57,7 +59,10 @@ impl World {
             }
             Step::Voted { vote } => {
                 seen.evidence.claims.extend(self.claim(number, Reliance::AcknowledgedVote, vote.leader_id.term));
+                self.check_victory(number, vote);
             }
+            Step::Granted { voter, addr, term } => self.check_grant(number, (term, voter, addr.into())),
+            Step::Applying { entry } => self.check_commit(number, entry, &seen.synced_ends),
             Step::Synced { end } => {
                 seen.synced_ends.insert(number, end);
                 seen.syncs += 1;
@@ -81,7 +86,7 @@ impl World {
 
     /// Reads a machine's log as a power loss would leave it. `None` if a fault has corrupted the log.
     fn claim(&self, number: u32, reliance: Reliance, needed: u64) -> Option<DiskClaim> {
-        let disk = self.env.machines.get(&number).filter(|_| !self.records().has_lost_raft_state(number))?.disk();
+        let disk = self.env.machines.get(&number).filter(|_| !self.records.lock().has_lost_raft_state(number))?.disk();
         let (last, vote) = log_store::durable_log(&disk).unwrap_or_default();
         let durable = match reliance {
             Reliance::AcknowledgedVote => vote.map(|vote| vote.leader_id.term),

@@ -7,11 +7,9 @@ use std::time::Duration;
 use holdfast_raft::clock::Clock as _;
 use holdfast_raft::node::Status;
 use madsim::runtime::Handle;
-use rustix::time::{ClockId, clock_gettime};
 use tokio::time::sleep;
 
 use super::clocks::{EPOCH_MS, elapsed};
-use super::environment::Machine;
 use super::health::leader_of;
 use super::observer::Stop;
 use super::{LastPoll, POLL_INTERVAL, World};
@@ -28,11 +26,18 @@ impl World {
     /// Updates node ids and watermarks. A machine that has lost its durable Raft state must not take part in the
     /// cluster.
     fn update_records(&self, statuses: &[(u32, Status)]) {
-        let mut records = self.records();
+        let last_membership = self.consensus.lock().last_membership;
+        let knows_all =
+            |(_, it): &(u32, Status)| it.applied_index >= last_membership && self.names_all_machines(it, statuses);
+        let mut records = self.records.lock();
+        if !records.is_whole && !statuses.is_empty() && statuses.iter().all(knows_all) {
+            records.moves.clear();
+            records.is_whole = !records.is_busy();
+        }
         for (number, machine) in &self.env.machines {
             records.covered.entry(*number).or_default().look(&machine.disk());
         }
-        let mut observed = self.env.observed();
+        let mut observed = self.env.observed.lock();
         for (number, status) in statuses {
             let old = records.ids.insert(*number, status.node_id);
             if records.has_lost_raft_state(*number) && old == Some(status.node_id) {
@@ -44,19 +49,23 @@ impl World {
 
     fn check_clocks(&self, statuses: &[(u32, Status)]) {
         let true_ms = (EPOCH_MS + elapsed().as_millis() as u64) as i64;
-        let ahead_ms = |machine: &Machine| machine.clock.wall_ms() as i64 - true_ms;
-        let ahead_ms: Vec<i64> = self.env.machines.values().map(ahead_ms).collect();
+        let ahead_ms = |number: &u32| self.env.machines[number].clock.wall_ms() as i64 - true_ms;
+        let ahead_ms: Vec<i64> = self.env.members.all().iter().map(ahead_ms).collect();
         let leader = leader_of(statuses).and_then(|leader| statuses.iter().find(|(number, _)| *number == leader));
         let voters = leader.map_or(0, |(_, status)| status.members.iter().filter(|(_, _, votes)| *votes).count());
-        self.env.observed().clocks(&ahead_ms, if voters == 0 { ahead_ms.len() } else { voters });
+        let voters = if voters == 0 { ahead_ms.len() } else { voters };
+        let off = ahead_ms.iter().filter(|ahead_ms| ahead_ms.unsigned_abs() > self.cluster.clock_offset_ms + 1).count();
+        let mut observed = self.env.observed.lock();
+        observed.clocks(&ahead_ms, voters);
+        observed.clocks_off |= !observed.clocks_set && 2 * off >= voters;
     }
 
     /// Watches the machines until the run ends.
     pub async fn watch(self: Arc<World>) {
-        let mut leader = None;
+        let (mut leader, mut has_leader) = (None, false);
         loop {
             sleep(POLL_INTERVAL).await;
-            let cpu_s = clock_gettime(ClockId::ThreadCPUTime).tv_sec as u64;
+            let cpu_s = crate::report::cpu_time().as_secs();
             let is_spinning = cpu_s >= CPU_TIME_MAX_S + elapsed().as_secs();
             self.env.given_up.store(is_spinning, Ordering::Relaxed);
             assert!(!is_spinning, "only {:?} of virtual time in {cpu_s} s: the run is busy-looping", elapsed());
@@ -64,17 +73,20 @@ impl World {
             self.update_records(&statuses);
             self.check_clocks(&statuses);
             self.archive_events(&statuses);
-            for (_, status) in statuses.iter().filter(|(_, status)| status.leader == Some(status.node_id)) {
-                self.env.observed().leader(status.cluster_id, status.term, status.node_id);
+            let had_leader = std::mem::replace(&mut has_leader, self.has_working_leader(&statuses));
+            if !has_leader && self.clients.are_working() {
+                let outages = &mut self.env.observed.lock().outages;
+                let so_far = outages.pop_if(|_| !had_leader).unwrap_or_default();
+                outages.push(so_far + POLL_INTERVAL);
             }
             let leads = leader_of(&statuses);
-            *self.looked() = LastPoll { leader: leads, phase: self.phase(&statuses) };
+            *self.looked.lock() = LastPoll { leader: leads, phase: self.phase(&statuses) };
             if leads != leader {
                 leader = leads;
                 self.env.trace.note(format_args!("leader {leader:?}"));
             }
-            self.dead_nodes().clear();
-            let stops = std::mem::take(&mut self.env.observed().stops);
+            self.dead_nodes.lock().clear();
+            let stops = std::mem::take(&mut self.env.observed.lock().stops);
             stops.into_iter().for_each(|stop| self.clone().handle_stop(stop));
             for stream in self.streams_to_remove() {
                 self.operate(self.clone().remove_stream(stream));
@@ -84,20 +96,20 @@ impl World {
 
     /// Returns streams whose relay has stopped and asks for their removal, unless the operator already works on them.
     fn streams_to_remove(&self) -> Vec<String> {
-        let live = self.env.live();
-        let relays = self.env.relays();
+        let live = self.env.live.lock();
+        let relays = self.env.relays.lock();
         let troubles = live.keys().filter_map(|number| relays.get(number)?.status().trouble);
         // The operator removes no stream that differs from the ledger, because that would hide a violation.
         let named = |trouble: String| {
             Some(trouble.split_once("are no longer stored: run `nats stream rm ")?.1.split_once('`')?.0.to_string())
         };
         let streams = troubles.filter_map(named);
-        let mut records = self.records();
+        let mut records = self.records.lock();
         streams.filter(|stream| records.streams.insert(stream.clone())).collect()
     }
 
     pub(super) fn end_removing(&self, stream: &str) {
-        self.records().streams.remove(stream);
+        self.records.lock().streams.remove(stream);
     }
 
     /// Returns whether the machine stopped because its older build does not know the cluster's version.
@@ -111,7 +123,7 @@ impl World {
     fn handle_stop(self: Arc<World>, stop: Stop) {
         let number = stop.number;
         let (broken, is_down) = {
-            let holds = self.active_faults();
+            let holds = self.active_faults.lock();
             (holds.broken.contains_key(&number), holds.down.contains_key(&number))
         };
         if is_down {
@@ -127,15 +139,20 @@ impl World {
             self.kill(number, false);
             return self.start(number);
         }
-        if self.records().may_stop(number) {
-            return self.operate(self.clone().replace(number));
+        let may_stop = self.records.lock().may_stop(number);
+        if self.is_twin(number) {
+            self.records.lock().rejected.insert(number);
+        } else if may_stop {
+            return self.maintain(self.clone().replace(number));
+        } else {
+            let stopped = Finding::new(Class::Crash, format!("n{number} stopped by itself: {}", stop.reason));
+            self.env.observed.lock().violations.insert(stopped);
         }
-        let stopped = Finding::new(Class::Crash, format!("n{number} stopped by itself: {}", stop.reason));
-        self.env.observed().violations.insert(stopped);
         let world = self.clone();
-        madsim::task::spawn(async move {
+        self.maintain(async move {
             sleep(RESTART_AFTER).await;
-            if !world.active_faults().down.contains_key(&number) {
+            let is_down = world.active_faults.lock().down.contains_key(&number);
+            if !is_down && !world.env.live.lock().contains_key(&number) {
                 world.kill(number, false);
                 world.start(number);
             }

@@ -1,7 +1,6 @@
 //! The witness of the steps inside all nodes. It only records; [`checks::inside`](crate::checks::inside) judges.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard};
 
 use bytes::BytesMut;
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
@@ -19,6 +18,7 @@ use holdfast_raft::state::StateStore;
 use holdfast_raft::types::{Entry, Payload};
 use holdfast_raft::version::readable;
 use holdfast_raft::witness::RequestNumber;
+use parking_lot::{Mutex, MutexGuard};
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::checks::inside::evidence::{Committed, InsideEvidence, NewOrder, ProposalStep, WaitingList, kind_of};
@@ -50,8 +50,7 @@ pub(super) struct Witnessed {
 
 impl Witness {
     pub(super) fn witnessed(&self) -> MutexGuard<'_, Witnessed> {
-        // A report is made after a panic too.
-        self.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
+        self.0.lock()
     }
 
     /// Forgets the entries of lineages after this one. They are those of a restore that died before it served anybody.

@@ -6,11 +6,11 @@ use std::process::{Command, Output};
 use holdfast_ledger::planted::Bug;
 use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::{Size, from_seed};
+use holdfast_sim::schedule::from_seed::{Size, WorldKind, from_seed};
 use holdfast_sim::schedule::planted::with_bug;
 use holdfast_sim::schedule::{Planted, Schedule};
 
-use crate::{directory, printed, sim};
+use crate::{directory, printed, sim, sim_in};
 
 /// The seeds within which a bug must show. A search ends at the first that does.
 const SEEDS: u64 = 30;
@@ -53,9 +53,10 @@ fn a_cluster_that_cannot_form_fails_liveness() {
 
 #[test]
 fn broken_promises_and_crashes_have_their_own_exit_codes() {
-    for (bug, code) in [(Bug::PriceNotFrozen, 12), (Bug::ForgetVote, 10)] {
+    let size = Size { world: Some(WorldKind::Shop), ..Size::default() };
+    for (bug, code) in [(Bug::PriceNotFrozen, 12), (Bug::OldSnapshotLabel, 10)] {
         let mut codes = (0..SEEDS).map(|seed| {
-            let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(seed, Size::default()) };
+            let schedule = Schedule { planted: Some(Planted(bug)), ..from_seed(seed, size) };
             replay(bug.name(), &schedule).status.code()
         });
         assert!(codes.any(|one| one == Some(code)), "{bug} never ended with {code}");
@@ -132,6 +133,39 @@ fn swarms_add_up_and_keep_failures() {
 }
 
 #[test]
+fn json_has_the_verdict_and_the_time_without_a_leader() {
+    let figures = |changes: &[&str]| {
+        let output = sim(&[&["replay", "leader-halts-and-fails-its-probe", "--json"], changes].concat());
+        serde_json::from_slice::<serde_json::Value>(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+    };
+    let (halted, calm) = (figures(&[]), figures(&["--set", "faults=[]"]));
+    assert_eq!(
+        (&halted["verdict"], &calm["elections"], &calm["leaderless_ms"]),
+        (&"passed".into(), &0.into(), &0.into())
+    );
+    assert!(halted["elections"].as_u64() > Some(0) && halted["leaderless_max_ms"].as_u64() > Some(200), "{halted}");
+    assert!(calm["latency_p50_ms"].as_f64() > Some(0.0), "{calm}");
+}
+
+#[test]
+fn a_sweep_writes_a_row_for_each_run_and_a_chart() {
+    let directory = directory("sweep");
+    fs::write(directory.join("plain.toml"), Schedule::plain(7, 1_000).to_text()).expect("room");
+    let sweep = |set| sim_in(&directory, &["sweep", "plain.toml", "--set", set, "--seeds", "2"]);
+    assert_eq!(sweep("nodes=1,3").status.code(), Some(0));
+    let table = fs::read_to_string(directory.join("plain.csv")).expect("the table");
+    let rows: Vec<Vec<&str>> = table.lines().map(|line| line.split(',').take(3).collect()).collect();
+    let passed = |nodes, seed| [nodes, seed, "passed"];
+    assert_eq!(
+        rows,
+        [["value", "seed", "verdict"], passed("1", "7"), passed("1", "8"), passed("3", "7"), passed("3", "8")]
+    );
+    assert!(fs::read_to_string(directory.join("plain.svg")).expect("the chart").contains("elections"));
+    let rejected = sweep("nodes=1,30");
+    assert!(String::from_utf8_lossy(&rejected.stderr).contains("nodes: 1 to 7, not 30"), "{rejected:?}");
+}
+
+#[test]
 fn mutants_names_the_first_seed_that_shows_a_bug() {
     let bug = Bug::ReadFromFollower;
     let seeds = SEEDS.to_string();
@@ -147,7 +181,8 @@ fn mutants_names_the_first_seed_that_shows_a_bug() {
 #[test]
 fn a_schedule_whose_runs_differ_is_shrunk_as_well() {
     let file = directory("divergence").join("schedule.toml");
-    fs::write(&file, from_seed(7, Size { nodes: 3, duration_ms: 10_000 }).to_text()).expect("room");
+    fs::write(&file, from_seed(7, Size { world: Some(WorldKind::Shop), nodes: 3, duration_ms: 10_000 }).to_text())
+        .expect("room");
     let output = sim(&["shrink", file.to_str().expect("letters"), "--runs-max", "2", "--unlike"]);
     let said = printed(&output);
     assert_eq!(output.status.code(), Some(13), "{said}");

@@ -26,14 +26,16 @@ scenarios! {
     archive_of_a_leader_without_a_quorum,
     backup_restored_while_tickets_are_traded,
     bits_flip_on_the_wire,
+    calls_of_the_payments_service_come_late,
     clock_jumps_an_hour_on_the_leader,
+    copy_leads_while_its_original_sleeps,
     disk_hangs_on_the_leader,
     false_evidence_at_each_follower,
     leader_halts_and_fails_its_probe,
     leader_is_killed_and_replaced_at_once,
     leadership_handed_round,
     membership_change_is_undone,
-    node_started_twice,
+    nodes_move_one_after_the_other,
     nodes_restart_during_a_cancellation,
     overload_on_slow_disks_and_after,
     partition_during_a_membership_change,
@@ -48,7 +50,7 @@ scenarios! {
 
 #[test]
 fn every_family_has_a_scenario() {
-    let kinds: Vec<_> = NAMES.iter().flat_map(|name| schedule(name).faults).map(|fault| fault.what.name()).collect();
+    let kinds: Vec<_> = NAMES.iter().flat_map(|name| schedule(name).faults).map(|it| it.what.action().name()).collect();
     for family in FAMILIES {
         assert!(family.kinds.iter().any(|kind| kinds.contains(kind)), "no scenario has a fault of {}", family.name);
     }

@@ -3,6 +3,9 @@
 #![cfg(madsim)]
 
 mod command;
+#[allow(dead_code, reason = "its `main` runs only as a program")]
+#[path = "../../examples/lost_update.rs"]
+mod example;
 mod families;
 mod long;
 mod manual;
@@ -12,18 +15,11 @@ mod scenarios;
 mod selects;
 mod smoke;
 mod swarm;
+mod workloads;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-
-use holdfast_sim::schedule::Schedule;
-use holdfast_sim::schedule::from_seed::Size;
-
-/// Returns an ordinary run without faults.
-fn plain(seed: u64, size: Size) -> Schedule {
-    Schedule { nodes: size.nodes, ..Schedule::plain(seed, size.duration_ms) }
-}
 
 /// Runs the simulator's binary.
 fn sim(arguments: &[&str]) -> Output {

@@ -11,23 +11,18 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 16] = [
+const OTHERS: [&str; 11] = [
     "aimed",
     "arrive",
     "copy_behind_partition",
     "depart",
-    "large_frames_lost",
     "lying_disk",
-    "restore",
-    "restore_again",
-    "restore_archive",
+    "raise",
     "slow_catch_up",
     "slow_failover",
     "stale",
     "start_twice",
-    "store_away",
-    "store_faults",
-    "store_loses_segment",
+    "undo",
 ];
 
 fn document(name: &str) -> String {

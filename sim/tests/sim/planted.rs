@@ -3,11 +3,9 @@
 use holdfast_ledger::planted::{Bug, at_work, plant};
 use holdfast_sim::finding::{Class, Finding};
 use holdfast_sim::run::run;
-use holdfast_sim::schedule::from_seed::Size;
+use holdfast_sim::schedule::from_seed::{Size, WorldKind};
 use holdfast_sim::schedule::planted::{TRAPS, with_bug};
 use holdfast_sim::schedule::{FaultKind, Planted, Pressing, Schedule, ScheduledFault, Target};
-
-use crate::plain;
 
 const SEEDS: u64 = 5;
 /// The seeds within which a bug must show. Every change of the code changes all runs, so this is several times what the
@@ -21,7 +19,6 @@ fn is_found(mut schedules: impl Iterator<Item = Schedule>, is_wanted: impl Fn(&F
 
 /// Returns a schedule in which all machines lose their power. With `lies`, their disks have only claimed to sync.
 fn power_loss(seed: u64, lies: bool) -> Schedule {
-    let size = Size { nodes: 3, duration_ms: 8_000 };
     let mut faults =
         vec![ScheduledFault { id: 1, at_ms: 4_000, for_ms: 500, what: FaultKind::CrashAll { power: true } }];
     if lies {
@@ -33,7 +30,7 @@ fn power_loss(seed: u64, lies: bool) -> Schedule {
             what: lying(node),
         }));
     }
-    Schedule { faults, founders: 0, ..plain(seed, size) }
+    Schedule { faults, ..Schedule::plain(seed, 8_000) }
 }
 
 #[test]
@@ -72,8 +69,9 @@ const QUICK: [(Bug, Class); 15] = [
 
 #[test]
 fn planted_bugs_are_noticed_within_a_few_seeds() {
+    let size = Size { world: Some(WorldKind::Shop), ..Size::default() };
     let is_missed = |(bug, class): &(Bug, Class)| {
-        let schedules = (0..SEARCH_SEEDS).map(|seed| with_bug(*bug, seed, Size::default()));
+        let schedules = (0..SEARCH_SEEDS).map(|seed| with_bug(*bug, seed, size));
         !is_found(schedules, |finding| finding.class >= *class)
     };
     assert_eq!(QUICK.into_iter().filter(is_missed).collect::<Vec<_>>(), [], "missed by {SEARCH_SEEDS} seeds");
@@ -92,6 +90,24 @@ fn scenarios_reveal_their_planted_bugs() {
 fn assert_noticed(bug: Bug, check: &str, schedule: &Schedule) {
     let schedules = (0..SEARCH_SEEDS).map(|seed| Schedule { seed, planted: Some(Planted(bug)), ..schedule.clone() });
     assert!(is_found(schedules, |finding| finding.check == Some(check)), "{bug} was not noticed by {check}");
+}
+
+#[test]
+fn work_that_never_ends_is_noticed_after_healing() {
+    let says = |bug, schedule: &Schedule, words: &str| {
+        assert_eq!(run(schedule, false).findings, [], "without {bug}");
+        let findings = run(&Schedule { planted: Some(Planted(bug)), ..schedule.clone() }, false).findings;
+        assert!(findings.iter().any(|finding| finding.text.contains(words)), "{bug}: {findings:#?}");
+    };
+    let mut schedule = Schedule::plain(1, 2_000);
+    (schedule.workload.cancelled_percent, schedule.workload.abandoned_percent) = (0, 100);
+    (schedule.cluster.archive_ms, schedule.cluster.services) = (200, Some(Vec::new()));
+    let upgrades = (1..=3).map(|node| FaultKind::Upgrade { node: Target::Node(node) });
+    let at = |(what, id)| ScheduledFault { id, at_ms: 300 * u64::from(id), for_ms: 50, what };
+    schedule.faults = [FaultKind::Raise {}].into_iter().chain(upgrades).zip(1..).map(at).collect();
+    says(Bug::NeverTick, &schedule, "live orders");
+    says(Bug::ArchiveNothing, &schedule, "the archive ends at");
+    says(Bug::RefuseRaise, &schedule, "the raise is not done");
 }
 
 #[test]
@@ -129,7 +145,7 @@ fn a_waiting_party_that_is_passed_over_is_noticed() {
 fn rows_above_the_clusters_version_are_noticed() {
     let upgrade = FaultKind::Upgrade { node: Target::Node(2) };
     let faults = vec![ScheduledFault { id: 1, at_ms: 1_500, for_ms: 200, what: upgrade }];
-    let quiet = Schedule { faults, ..plain(3, Size { nodes: 3, duration_ms: 6_000 }) };
+    let quiet = Schedule { faults, ..Schedule::plain(3, 6_000) };
     let report = run(&quiet, false);
     assert_eq!(report.class, Class::Passed, "{:#?}", report.findings);
     let report = run(&Schedule { planted: Some(Planted(Bug::EncodeByBuild)), ..quiet }, false);
@@ -146,8 +162,7 @@ fn dying_leaders(seed: u64) -> Schedule {
             ScheduledFault { id: 2 * number + second, at_ms: 4_500 * u64::from(number) - 3_000, for_ms: 1_500, what }
         })
     };
-    let mut schedule = plain(seed, Size { nodes: 3, duration_ms: 22_000 });
-    schedule.founders = 0;
+    let mut schedule = Schedule::plain(seed, 22_000);
     schedule.faults = (1..=5).flat_map(crash).collect();
     schedule.workload.buyers = 12;
     schedule.workload.tickets = 100;

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use holdfast_ledger::planted::Bug;
-use holdfast_sim::checks::CHECKS;
+use holdfast_sim::checks::{CHECKS, DURING_THE_RUN};
 use holdfast_sim::schedule::families::FAMILIES;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 
@@ -46,11 +46,9 @@ fn functions(dir: &Path, found: &mut BTreeSet<String>) {
 /// Returns everything that the tables may name.
 fn known() -> BTreeSet<String> {
     let mut known: BTreeSet<String> =
-        ["aimed", "stale", "depart", "arrive", "restore", "restore_again", "start_twice", "raft/tests"]
-            .map(String::from)
-            .into();
-    known.extend(["restore_archive", "store_away", "store_faults", "store_loses_segment"].map(String::from));
-    known.extend(["copy_behind_partition", "large_frames_lost", "slow_catch_up", "slow_failover"].map(String::from));
+        ["aimed", "stale", "depart", "arrive", "raise", "raft/tests"].map(String::from).into();
+    known.extend(["copy_behind_partition", "slow_catch_up", "slow_failover", "start_twice", "undo"].map(String::from));
+    known.extend(DURING_THE_RUN.map(String::from));
     known.extend(FAMILIES.iter().flat_map(|family| family.kinds).map(|kind| kind.to_string()));
     known.extend(CHECKS.iter().map(|check| check.name.to_string()));
     known.extend(Bug::ALL.iter().map(|bug| bug.name().to_string()));
@@ -77,8 +75,8 @@ fn tables_name_only_existing_things() {
 #[test]
 fn every_check_and_every_planted_bug_has_a_row() {
     let promises = section("Guarantees").join("\n");
-    for check in CHECKS {
-        assert!(names(&promises).contains(&check.name), "no promise names the check {}", check.name);
+    for check in CHECKS.iter().map(|check| check.name).chain(DURING_THE_RUN) {
+        assert!(names(&promises).contains(&check), "no promise names the check {check}");
     }
     let bugs = fs::read_to_string(repository().join("docs/results/PLANTED-BUGS.md")).expect("the page of planted bugs");
     for bug in Bug::ALL {

@@ -27,6 +27,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("node-started-twice", &["a copy of n2 starts"]),
     ("copy-replaces-a-voter-behind-a-partition", &["and the sides are separated"]),
     ("move-to-a-copy-stays-uncommitted", &["appends the move"]),
+    (
+        "copy-leads-while-its-original-sleeps",
+        &["a copy of n1 starts", "leader Some(4)", "n1 stops: node 1 was started twice"],
+    ),
+    ("nodes-move-one-after-the-other", &["10.0.0.1:7001", "10.0.0.2:7001"]),
+    ("calls-of-the-payments-service-come-late", &[": Late", ": Repeated", "Trade(RefundTicket"]),
     ("leader-dies-while-syncs-are-slow", &["writes go on under faults"]),
     ("leader-loses-large-frames", &["writes go on under faults"]),
     ("follower-catches-up-on-a-slow-link", &["has caught up in"]),

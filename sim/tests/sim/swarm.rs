@@ -7,7 +7,7 @@ use holdfast_sim::finding::Class;
 use holdfast_sim::run::run;
 use holdfast_sim::schedule::from_seed::{Size, from_seed};
 
-const SEEDS: u64 = 100;
+const SEEDS: u64 = 300;
 const JOBS: u32 = 2;
 const AGAIN_EVERY: u64 = 10;
 

@@ -7,6 +7,7 @@ use holdfast_ledger::entities::RefundChannel;
 use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Stage, Subject};
 use crate::checks::lineages;
 use crate::checks::trading::Model;
+use crate::schedule::Program;
 
 /// Returns the templates of the emails that an event requires, each with its reader. [`Context::excuses`] has the
 /// exceptions.
@@ -202,6 +203,9 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
 /// identical.
 pub fn mails(evidence: &Evidence) -> Vec<String> {
     let seen = &evidence.events;
+    if seen.absent.contains(&Program::Notifications) {
+        return Vec::new();
+    }
     let (known, possible) = expected(evidence);
     let mut wrong = Vec::new();
     let mut sent: BTreeMap<&str, &SentEmail> = BTreeMap::new();

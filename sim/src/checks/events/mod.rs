@@ -10,6 +10,7 @@ pub use emails::mails;
 use super::evidence::{CopiedTicket, Evidence, HeardEvent, Row};
 use super::lineages::lineage_of_event;
 use crate::clients::request::Request;
+use crate::schedule::Program;
 
 /// The event that repeats the version of the cancellation next to it. It is no separate change.
 const BESIDE: &str = "expiration:complete";
@@ -150,6 +151,9 @@ pub fn bans(evidence: &Evidence) -> Vec<String> {
 pub fn mirror(evidence: &Evidence) -> Vec<String> {
     let seen = &evidence.events;
     let mut wrong = Vec::new();
+    if seen.absent.contains(&Program::Mirror) {
+        return wrong;
+    }
     let news = seen.rows.iter().filter(|row| seen.is_due(row) && row.kind.starts_with("ticket:"));
     let news: BTreeSet<&str> = news.map(|row| row.entity.as_str()).collect();
     if seen.copy_lineage < seen.lineage {

@@ -14,7 +14,7 @@ use super::room_evidence::{Entrance, Entry, Status, Token};
 use crate::clients::request::{Request, RoomRequest};
 
 /// The lottery is tested for independence from this many tokens on, in a table of this many rows and columns at most.
-const LOTTERY_TOKENS_MIN: usize = 1_000;
+pub(super) const LOTTERY_TOKENS_MIN: usize = 1_000;
 const BUCKETS: usize = 4;
 /// Pearson's statistic of such a table exceeds this by chance less than once in a million times (9 degrees of freedom).
 const CHI_SQUARED_MAX: f64 = 45.0;

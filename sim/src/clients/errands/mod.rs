@@ -141,7 +141,7 @@ impl ErrandRun<'_> {
                     replayed: http.replayed,
                 };
                 self.client.shared().trace.note(format_args!("c{} as {actor}: {exchange}", self.client.number()));
-                self.client.shared().errands().push(exchange);
+                self.client.shared().errands.lock().push(exchange);
                 self.tokens.extend(http.token.map(|token| (actor, token)));
                 if http.status < 500 {
                     return (http.status < 300).then_some(body);

@@ -3,6 +3,7 @@
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
+use super::WorldKind;
 use crate::random::{magnitude, sometimes, stream};
 use crate::schedule::{Cluster, DiskSpeed, HEARTBEAT_MS, Knobs, LinkDelay};
 
@@ -14,26 +15,34 @@ const COMMON_US_MAX: u64 = 20_000;
 /// What the knobs must let through the slowest link. With less, a follower cannot catch up with the clients.
 const ENTRIES_PER_S_MIN: f64 = 30.0;
 
-pub(super) fn draw(seed: u64, nodes: u32) -> Cluster {
+pub(super) fn draw(seed: u64, nodes: u32, world: WorldKind) -> Cluster {
     let rng = &mut stream(seed, "cluster");
     let knobs_probability = [0.0, 0.1, 0.3, 0.6][rng.random_range(0..4)];
+    let (snapshot_entries, kept_max) = if world == WorldKind::Cluster { (4..=200, 30) } else { (8..=1_000, 100) };
     let mut cluster = Cluster {
         latency_us: times_us(rng, COMMON_US_MAX),
         sync_us: times_us(rng, COMMON_US_MAX),
-        snapshot_entries: magnitude(rng, 8..=1_000),
-        log_entries_kept: magnitude(rng, 0..=100),
+        snapshot_entries: magnitude(rng, snapshot_entries),
+        log_entries_kept: magnitude(rng, 0..=kept_max),
         // Leaders hand over even if their clocks differ by as much as agreeing clocks may.
-        clock_offset_ms: rng.random_range(0..900),
+        clock_offset_ms: magnitude(rng, 0..=900),
         // Longer than any outage of the broker, and than the age of any copy that it gets back.
         outbox_retention_ms: sometimes(rng, 0.3, 15_000..=40_000),
         sweep_rows: sometimes(rng, 0.6, 1..=10),
         archive_ms: 0,
         version: None,
         heartbeat_ms: None,
+        election_timeout_ms: None,
+        services: None,
         knobs: Knobs::draw(&mut stream(seed, "knobs"), knobs_probability),
         links: links(&mut stream(seed, "links"), nodes),
         disks: disks(&mut stream(seed, "disks"), nodes),
     };
+    if world == WorldKind::Cluster && rng.random() {
+        // Slow syncs stretch the moments in which elections and commits can meet.
+        let longest_us = rng.random_range(COMMON_US_MAX..=SLOWEST_US);
+        cluster.sync_us = (longest_us / 2, longest_us);
+    }
     // The manual demands a heartbeat above the round trip.
     let heartbeat_ms = (3 * cluster.message_max()).as_millis() as u64;
     cluster.heartbeat_ms = (heartbeat_ms > HEARTBEAT_MS).then_some(heartbeat_ms);

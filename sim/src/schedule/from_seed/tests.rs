@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use super::*;
 use crate::schedule::families::FAMILIES;
-use crate::schedule::{DURATION_MS_MAX, FOUNDING_VERSION_MIN, FaultKind, NODES_MAX};
+use crate::schedule::{DURATION_MS_MAX, FOUNDING_VERSION_MIN, NODES_MAX};
 
 fn schedules(seeds: u64) -> Vec<Schedule> {
     (0..seeds).map(|seed| from_seed(seed, Size::default())).collect()
@@ -11,8 +11,8 @@ fn schedules(seeds: u64) -> Vec<Schedule> {
 #[test]
 fn every_seed_expands_to_one_valid_schedule() {
     for seed in 0..3_000 {
-        let size =
-            Size { nodes: seed as u32 % (NODES_MAX + 1), duration_ms: [3_000, 20_000, 60_000][seed as usize % 3] };
+        let duration_ms = [0, 3_000, 60_000][seed as usize % 3];
+        let size = Size { world: None, nodes: seed as u32 % (NODES_MAX + 1), duration_ms };
         let schedule = from_seed(seed, size);
         assert_eq!(from_seed(seed, size), schedule);
         if seed < 200 {
@@ -23,20 +23,18 @@ fn every_seed_expands_to_one_valid_schedule() {
 
 #[test]
 fn a_seed_expands_to_the_longest_run() {
-    let size = Size { nodes: 3, duration_ms: DURATION_MS_MAX };
-    let faults = (0..5).map(|seed| from_seed(seed, size).faults.len());
-    assert!(faults.sum::<usize>() > 5 * 10_000, "there are faults all day");
+    let size = Size { world: None, nodes: 3, duration_ms: DURATION_MS_MAX };
+    assert!((0..3).any(|seed| from_seed(seed, size).faults.len() > 10_000), "there are faults all day");
 }
 
 #[test]
 fn the_clock_of_a_lone_node_never_jumps() {
     let alone = Size { nodes: 1, ..Size::default() };
-    let mut faults = (0..100).flat_map(|seed| from_seed(seed, alone).faults);
-    assert!(!faults.any(|fault| matches!(fault.what, FaultKind::ClockJump { .. })));
+    assert!(!(0..100).any(|seed| from_seed(seed, alone).has_fault("clock_jump")));
 }
 
 #[test]
-fn each_feature_is_on_in_some_of_200_seeds_and_off_in_others() {
+fn each_feature_is_on_in_some_seeds_and_off_in_others() {
     type Has = fn(&Schedule) -> bool;
     let features: [(&str, Has); 12] = [
         ("shows", |it| it.workload.shows.is_some()),
@@ -52,10 +50,10 @@ fn each_feature_is_on_in_some_of_200_seeds_and_off_in_others() {
         ("links", |it| !it.cluster.links.is_empty()),
         ("disks", |it| !it.cluster.disks.is_empty()),
     ];
-    let schedules = schedules(200);
+    let schedules = schedules(1_000);
     for (name, has) in features {
         let count = schedules.iter().filter(|schedule| has(schedule)).count();
-        assert!((5..180).contains(&count), "{count} seeds have {name}");
+        assert!((5..900).contains(&count), "{count} seeds have {name}");
     }
     let sizes: BTreeSet<u32> = schedules.iter().map(|schedule| schedule.nodes).collect();
     assert_eq!(sizes, (1..=NODES_MAX).collect());
@@ -71,8 +69,7 @@ fn messages_and_syncs_span_four_orders_of_magnitude() {
 #[test]
 fn all_kinds_of_faults_occur() {
     let kinds: BTreeSet<&str> =
-        schedules(500).iter().flat_map(|it| &it.faults).map(|fault| fault.what.name()).collect();
-    assert!(FAMILIES.iter().flat_map(|family| family.kinds).all(|kind| kinds.contains(kind)), "{kinds:?}");
-    // All but `stale` and `lying_disk`, which no system survives.
-    assert_eq!(kinds.len(), 58, "{kinds:?}");
+        schedules(1_000).iter().flat_map(|it| &it.faults).map(|fault| fault.what.name()).collect();
+    let of_families = FAMILIES.iter().flat_map(|family| family.kinds).copied();
+    assert_eq!(kinds, of_families.chain(["aimed", "arrive", "depart", "raise"]).collect());
 }

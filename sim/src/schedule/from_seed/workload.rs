@@ -3,11 +3,71 @@
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
+use super::WorldKind;
 use crate::random::{magnitude, sometimes, stream};
-use crate::schedule::{BoxOffice, Pressing, Shows, Trading, Workload};
+use crate::schedule::{BoxOffice, Load, Pressing, Shows, Trading};
 
-pub(super) fn draw(seed: u64) -> Workload {
-    let mut work = plain_tickets(&mut stream(seed, "workload"));
+pub(super) fn draw(seed: u64, world: WorldKind) -> Load {
+    let rng = &mut stream(seed, "workload");
+    let work = plain_tickets(rng);
+    match world {
+        WorldKind::Cluster => locks(rng, work),
+        WorldKind::Money => money(rng, work),
+        WorldKind::Shop => shop(seed, work),
+    }
+}
+
+/// Returns clients who change, read and lock a few tickets. Nobody pays, because no service runs.
+fn locks(rng: &mut SmallRng, work: Load) -> Load {
+    let (tickets, cancelled_percent) = (rng.random_range(2..=6), rng.random_range(30..=90));
+    Load {
+        buyers: rng.random_range(2..=4),
+        tickets,
+        bulk: tickets,
+        think_ms: magnitude(rng, 80..=400),
+        cancelled_percent,
+        abandoned_percent: 100 - cancelled_percent,
+        lock_ttl_ms: rng.random_range(1_000..2_000),
+        operator_ms: 0,
+        reading_ms: sometimes(rng, 0.7, 80..=250),
+        // A client waits long for a call without a key, and the run with it.
+        keyless_percent: Some(sometimes(rng, 0.15, 10..=40)),
+        pressing: rng.random_ratio(1, 4).then(|| Pressing { racers: 1, ..Pressing::default() }),
+        ..work
+    }
+}
+
+/// Returns clients who do much to few orders, with mishaps at the provider, payouts, or both.
+fn money(rng: &mut SmallRng, work: Load) -> Load {
+    let (tickets, has_payouts) = (rng.random_range(3..=6), rng.random());
+    let sellers = Pressing { private_sellers: 1, pause_ms: rng.random_range(150..600), ..Pressing::default() };
+    let trading = Trading {
+        scan_ms: sometimes(rng, 0.1, 300..=1_000),
+        refund_ms: sometimes(rng, 0.8, 200..=1_000),
+        cancel_ms: sometimes(rng, 0.4, 1_500..=4_000),
+        mishap_ms: sometimes(rng, if has_payouts { 0.5 } else { 1.0 }, 80..=600),
+        ..Trading::draw(rng)
+    };
+    let shows = Shows { fans: 2, standing: rng.random_range(1..=6), ..Shows::default() };
+    Load {
+        buyers: rng.random_range(2..=3),
+        tickets,
+        bulk: tickets,
+        think_ms: magnitude(rng, 50..=300),
+        price_change_ms: rng.random_range(300..1_000),
+        cancelled_percent: work.cancelled_percent / 3,
+        abandoned_percent: work.abandoned_percent / 3,
+        lock_ttl_ms: rng.random_range(1_000..2_000),
+        reading_ms: 0,
+        keyless_percent: Some(sometimes(rng, 0.15, 10..=40)),
+        shows: rng.random_ratio(2, 5).then_some(shows),
+        trading: Some(trading),
+        pressing: has_payouts.then_some(sellers),
+        ..work
+    }
+}
+
+fn shop(seed: u64, mut work: Load) -> Load {
     let rng = &mut stream(seed, "after sale");
     if rng.random_bool(0.2) {
         (work.after_sale_ms, work.refund_requests_percent) = (rng.random_range(50..500), rng.random_range(10..60));
@@ -27,10 +87,10 @@ fn feature<T>(seed: u64, name: &str, probability: f64, draw: fn(&mut SmallRng) -
     rng.random_bool(probability).then(|| draw(rng))
 }
 
-fn plain_tickets(rng: &mut SmallRng) -> Workload {
+fn plain_tickets(rng: &mut SmallRng) -> Load {
     let buyers = rng.random_range(6..17);
     let tickets = magnitude(rng, 12..=90);
-    Workload {
+    Load {
         buyers,
         tickets,
         think_ms: magnitude(rng, 10 * u64::from(buyers)..=400),
@@ -48,6 +108,7 @@ fn plain_tickets(rng: &mut SmallRng) -> Workload {
         payment_attempts: rng.random_range(1..=3),
         after_sale_ms: 0,
         refund_requests_percent: 0,
+        keyless_percent: None,
         shows: None,
         trading: None,
         box_office: None,

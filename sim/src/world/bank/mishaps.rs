@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::rngs::SmallRng;
 use tokio::time::sleep;
 
-use super::{ChargeStatus, Line, SLOW_STEP_MS_MAX, SimProvider, SimRefund, now_ns};
+use super::{ChargeStatus, Line, SimProvider, SimRefund, now_ns};
 
 /// The percentage of refunds that are pending at first, while mishaps go on.
 const PENDING_PERCENT: u32 = 40;
@@ -29,15 +29,8 @@ impl SimProvider {
             sleep(Duration::from_millis(rng.random_range(1..=2 * pause_ms))).await;
             self.cause_one(&mut rng);
         }
-        self.accounts().mishaps = None;
-        // A request that began before the end may still make a pending refund.
-        self.settle_all();
-        sleep(Duration::from_millis(SLOW_STEP_MS_MAX)).await;
-        self.settle_all();
-    }
-
-    fn settle_all(&self) {
         let accounts = &mut *self.accounts();
+        accounts.mishaps = None;
         for (id, line) in &mut accounts.lines {
             while let Some(at) = line.find_refund(&Refund::Pending) {
                 line.settle(at, Refund::Arrived);

@@ -1,5 +1,6 @@
 //! The simulated payment provider, called the bank in schedules. It is correct, but slow, and loses responses.
 //!
+//! A request takes effect whatever becomes of its caller, who may have died or given up by then.
 //! A response may be lost after its step was taken, and during an outage there are none. A repeated idempotency key
 //! gets the first response again, but the keys of partial refunds expire. The provider is outside the cluster and
 //! survives every crash, and the checks compare the ledger with its records.
@@ -11,7 +12,7 @@ mod tests;
 mod transfers;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
@@ -21,15 +22,18 @@ use holdfast_services::payments::provider::{
     Authorization, Charge, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
     Submission,
 };
+use parking_lot::{Mutex, MutexGuard};
 use rand::RngExt;
 use rand::rngs::SmallRng;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use charge::epoch_s;
 pub use charge::{ChargeStatus, Line, SimRefund};
 
 use super::clocks::elapsed;
-use crate::random::stream;
+use super::outside;
+use super::triggers::Triggers;
+use crate::random::{magnitude, stream};
 use crate::trace::Trace;
 
 /// A token with which payments succeed, and one with which they are declined.
@@ -43,11 +47,17 @@ const SLOW_ONE_IN: [u32; 3] = [40, 20, 6];
 /// The longest time for a step. A slow one takes much longer than a lock and its grace.
 const STEP_MS_MAX: u64 = 60;
 const SLOW_STEP_MS_MAX: u64 = 9_000;
+/// The caller of every second slow step gives up within this time, in milliseconds.
+const CALLERS_TIMEOUT_MS_MAX: u64 = 2_000;
 /// The start of a charge's id, as at the sandbox. Below version 6 the payments service takes any other id for Stripe's,
 /// and then takes no more steps at a bank with play money.
 const INTENT_PREFIX: &str = "pi_sandbox_";
 /// The code for an unknown charge.
 const MISSING: &str = "resource_missing";
+/// The code for a step that the status of its charge does not allow.
+const UNEXPECTED: &str = "payment_intent_unexpected_state";
+/// No further delay, and a key that never expires.
+const PLAIN_STEP: (Duration, Duration) = (Duration::ZERO, Duration::MAX);
 /// The number of charges in one page of a list.
 const PAGE: usize = 100;
 /// A partial refund that is sent this long after the first one with its key is paid again. Stripe may drop keys after a
@@ -57,20 +67,21 @@ const REFUND_KEY_TTL: Duration = Duration::from_secs(1);
 /// The provider.
 pub struct SimProvider {
     trace: Arc<Trace>,
+    triggers: Arc<Triggers>,
     lost_answers_percent: u32,
     slow_one_in: u32,
-    accounts: Mutex<Accounts>,
+    accounts: Arc<Mutex<Accounts>>,
 }
-
-/// The charges, by intent.
-type Lines = BTreeMap<String, Line>;
 
 struct Accounts {
     rng: SmallRng,
     outages: u32,
+    /// The number of requests that are on their way.
+    in_flight: u32,
     is_healed: bool,
     authorisation_delay: Duration,
-    lines: Lines,
+    /// The charges, by intent.
+    lines: BTreeMap<String, Line>,
     transfers: Vec<ListedTransfer>,
     /// Decides which refunds are pending, while mishaps go on.
     mishaps: Option<SmallRng>,
@@ -81,10 +92,11 @@ struct Accounts {
 }
 
 impl SimProvider {
-    pub fn new(seed: u64, trace: Arc<Trace>) -> SimProvider {
+    pub fn new(seed: u64, trace: Arc<Trace>, triggers: Arc<Triggers>) -> SimProvider {
         let accounts = Accounts {
             rng: stream(seed, "bank"),
             outages: 0,
+            in_flight: 0,
             is_healed: false,
             authorisation_delay: Duration::ZERO,
             lines: BTreeMap::new(),
@@ -96,14 +108,15 @@ impl SimProvider {
         let mut mood = stream(seed, "bank's mood");
         SimProvider {
             trace,
+            triggers,
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
-            accounts: Mutex::new(accounts),
+            accounts: Arc::new(Mutex::new(accounts)),
         }
     }
 
     fn accounts(&self) -> MutexGuard<'_, Accounts> {
-        self.accounts.lock().expect("nothing panics while the book is open")
+        self.accounts.lock()
     }
 
     /// Begins or ends an outage.
@@ -127,70 +140,103 @@ impl SimProvider {
         self.accounts().lines.clone()
     }
 
-    /// Waits as long as a request takes. During an outage there is no response.
-    async fn take_time(&self) -> Result<(), ProviderError> {
-        self.take_time_up_to(SLOW_STEP_MS_MAX).await
+    /// Returns whether a request may still take effect.
+    pub fn is_busy(&self) -> bool {
+        self.accounts().in_flight > 0
     }
 
-    async fn take_time_up_to(&self, slow_ms: u64) -> Result<(), ProviderError> {
-        let delay_ms = {
-            let Accounts { rng, is_healed, .. } = &mut *self.accounts();
-            let max_ms = if !*is_healed && rng.random_range(0..self.slow_one_in) == 0 { slow_ms } else { STEP_MS_MAX };
-            rng.random_range(0..max_ms)
+    /// Sends a request, which takes `delay` and up to `slow_ms` more. It runs on a machine that never fails, so it takes
+    /// effect also if its caller dies or gives up. During an outage it has no effect.
+    async fn send<T: Send + 'static>(
+        &self,
+        (delay, slow_ms): (Duration, u64),
+        effect: impl FnOnce(&mut Accounts) -> T + Send + 'static,
+    ) -> Result<T, ProviderError> {
+        let (delay, timeout_ms) = {
+            let Accounts { rng, is_healed, in_flight, .. } = &mut *self.accounts();
+            let is_slow = !*is_healed && rng.random_range(0..self.slow_one_in) == 0;
+            let delay = delay
+                + Duration::from_millis(if is_slow {
+                    magnitude(rng, slow_ms / 16..=slow_ms)
+                } else {
+                    rng.random_range(0..STEP_MS_MAX)
+                });
+            *in_flight += 1;
+            (delay, (is_slow && rng.random()).then(|| rng.random_range(0..CALLERS_TIMEOUT_MS_MAX)))
         };
-        sleep(Duration::from_millis(delay_ms)).await;
-        if self.accounts().outages > 0 {
-            return Err(ProviderError::Unreachable("the bank does not answer".into()));
-        }
-        Ok(())
+        self.triggers.reach("bank_request", 0);
+        let accounts = self.accounts.clone();
+        let request = outside().spawn(async move {
+            sleep(delay).await;
+            let accounts = &mut *accounts.lock();
+            accounts.in_flight -= 1;
+            (accounts.outages == 0).then(|| effect(accounts))
+        });
+        let response =
+            timeout(timeout_ms.map_or(2 * delay + Duration::from_secs(1), Duration::from_millis), request).await;
+        response
+            .ok()
+            .and_then(Result::ok)
+            .flatten()
+            .ok_or(ProviderError::Unreachable("the bank does not answer".into()))
     }
 
-    /// Takes a step under its key: late, once, and perhaps without a response.
-    fn step<'a>(
-        &'a self,
-        key: &'a str,
-        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
-    ) -> BoxFuture<'a, Result<String, ProviderError>> {
-        self.step_with_ttl(key, Duration::MAX, take)
+    /// Waits as long as a request without an effect takes.
+    async fn take_time_up_to(&self, slow_ms: u64) -> Result<(), ProviderError> {
+        self.send((Duration::ZERO, slow_ms), |_| ()).await
     }
 
-    /// The same, under a key that expires.
-    fn step_with_ttl<'a>(
-        &'a self,
-        key: &'a str,
-        key_ttl: Duration,
-        take: impl FnOnce(&mut Lines, u64) -> Result<String, String> + Send + 'a,
-    ) -> BoxFuture<'a, Result<String, ProviderError>> {
-        async move {
-            let asked = elapsed();
-            self.take_time().await?;
-            let mut accounts = self.accounts();
-            let response = match accounts.answered.get(key).filter(|(_, expires)| asked < *expires) {
-                Some((response, _)) => response.clone(),
-                None => {
-                    let response = take(&mut accounts.lines, asked.as_nanos() as u64);
-                    accounts.answered.insert(key.to_string(), (response.clone(), elapsed().saturating_add(key_ttl)));
-                    response
-                }
-            };
-            self.trace.note(format_args!("bank {key} {response:?}"));
-            if !accounts.is_healed && accounts.rng.random_range(0..100) < self.lost_answers_percent {
+    /// Takes a step under its key, which expires after `key_ttl`: late, once, and perhaps without a response.
+    fn step(
+        &self,
+        key: &str,
+        (delay, key_ttl): (Duration, Duration),
+        take: impl FnOnce(&mut Accounts, u64) -> Result<String, String> + Send + 'static,
+    ) -> BoxFuture<'_, Result<String, ProviderError>> {
+        let (key, asked, lost_percent) = (key.to_string(), elapsed(), self.lost_answers_percent);
+        let (trace, triggers) = (self.trace.clone(), self.triggers.clone());
+        let effect = move |accounts: &mut Accounts| {
+            if accounts.answered.get(&key).is_none_or(|(_, expires)| asked >= *expires) {
+                let response = take(accounts, asked.as_nanos() as u64);
+                accounts.answered.insert(key.clone(), (response, elapsed().saturating_add(key_ttl)));
+                triggers.reach("bank_effect", 0);
+            }
+            let response = accounts.answered[&key].0.clone();
+            trace.note(format_args!("bank {key} {response:?}"));
+            if !accounts.is_healed && accounts.rng.random_ratio(lost_percent, 100) {
                 return Err(ProviderError::Unreachable("the answer was lost".into()));
             }
             response.map_err(ProviderError::Refused)
-        }
-        .boxed()
+        };
+        self.send((delay, SLOW_STEP_MS_MAX), effect).map(|sent| sent?).boxed()
+    }
+
+    /// Advances a charge, if its status allows the step.
+    fn advance(
+        &self,
+        (key, delay): (&str, Duration),
+        intent_id: &str,
+        allowed: &'static [ChargeStatus],
+        to: ChargeStatus,
+    ) -> BoxFuture<'_, Result<(), ProviderError>> {
+        let intent_id = intent_id.to_string();
+        let step = self.step(key, (delay, Duration::MAX), move |accounts, asked_ns| {
+            let line = accounts.lines.get_mut(&intent_id).ok_or(MISSING)?;
+            if !allowed.contains(&line.standing) {
+                return Err(UNEXPECTED.into());
+            }
+            (line.standing, line.asked_ns) = (to, asked_ns);
+            line.captures += u32::from(to == ChargeStatus::Captured);
+            line.captured_ns = line.captured_ns.or_else(|| (to == ChargeStatus::Captured).then(now_ns));
+            if to == ChargeStatus::Declined { Err("generic_decline".into()) } else { Ok(String::new()) }
+        });
+        step.map(|result| result.map(drop)).boxed()
     }
 
     /// Returns a refund in its current state, as a client reads it after a repeated response.
     fn read_refund(&self, intent_id: &str, position: &str) -> ProviderRefund {
         let at: usize = position.parse().expect("the response to a refund is its position");
         self.accounts().lines[intent_id].listed_refunds().into_iter().nth_back(at).expect("refunds stay")
-    }
-
-    /// Returns the state in which the next refund begins.
-    fn first_state(&self) -> Refund {
-        mishaps::first_state(self.accounts().mishaps.as_mut())
     }
 
     /// Reads a charge, late.
@@ -207,44 +253,16 @@ fn now_ns() -> u64 {
     elapsed().as_nanos() as u64
 }
 
-fn unexpected<T>() -> Result<T, String> {
-    Err("payment_intent_unexpected_state".into())
-}
-
-/// Advances a charge, if its status allows the step.
-fn advance(
-    lines: &mut Lines,
-    (intent_id, asked_ns): (&str, u64),
-    allowed: &[ChargeStatus],
-    to: ChargeStatus,
-) -> Result<String, String> {
-    match lines.get_mut(intent_id) {
-        Some(line) if allowed.contains(&line.standing) => {
-            line.standing = to;
-            line.captures += u32::from(to == ChargeStatus::Captured);
-            line.captured_ns = line.captured_ns.or_else(|| (to == ChargeStatus::Captured).then(now_ns));
-            line.asked_ns = asked_ns;
-            Ok(String::new())
-        }
-        Some(_) => unexpected(),
-        None => Err(MISSING.into()),
-    }
-}
-
-fn done(response: BoxFuture<'_, Result<String, ProviderError>>) -> BoxFuture<'_, Result<(), ProviderError>> {
-    response.map(|result| result.map(|_| ())).boxed()
-}
-
 impl PaymentProvider for SimProvider {
     fn payouts(&self) -> Option<&dyn PayoutProvider> {
         Some(self)
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
-        self.step(key, move |lines, asked_ns| {
+        let charge = charge.clone();
+        self.step(key, PLAIN_STEP, move |Accounts { lines, .. }, asked_ns| {
             let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
-            let line = Line::new(charge, asked_ns);
-            lines.insert(id.clone(), line);
+            lines.insert(id.clone(), Line::new(&charge, asked_ns));
             Ok(id)
         })
     }
@@ -256,39 +274,28 @@ impl PaymentProvider for SimProvider {
         token: &'a str,
         _return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
-        let held = |result: Result<(), ProviderError>| result.map(|()| Authorization::Held);
-        let step = done(self.step(key, move |lines, asked_ns| {
-            if token != GOOD_TOKEN {
-                advance(lines, (intent_id, asked_ns), &[ChargeStatus::Created], ChargeStatus::Declined)?;
-                return Err("generic_decline".into());
-            }
-            advance(lines, (intent_id, asked_ns), &[ChargeStatus::Created], ChargeStatus::Authorized)
-        }));
+        let to = if token == GOOD_TOKEN { ChargeStatus::Authorized } else { ChargeStatus::Declined };
         let delay = self.accounts().authorisation_delay;
-        async move {
-            sleep(delay).await;
-            held(step.await)
-        }
-        .boxed()
+        let step = self.advance((key, delay), intent_id, &[ChargeStatus::Created], to);
+        step.map(|result| result.map(|()| Authorization::Held)).boxed()
     }
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
-        done(self.step(key, move |lines, asked_ns| {
-            advance(lines, (intent_id, asked_ns), &[ChargeStatus::Authorized], ChargeStatus::Captured)
-        }))
+        self.advance((key, Duration::ZERO), intent_id, &[ChargeStatus::Authorized], ChargeStatus::Captured)
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         let open = &[ChargeStatus::Created, ChargeStatus::Authorized, ChargeStatus::Declined];
-        done(self.step(key, move |lines, asked_ns| advance(lines, (intent_id, asked_ns), open, ChargeStatus::Voided)))
+        self.advance((key, Duration::ZERO), intent_id, open, ChargeStatus::Voided)
     }
 
     fn refund<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<Refund, ProviderError>> {
-        let step = self.step(key, move |lines, asked_ns| {
-            let line = lines.get_mut(intent_id).ok_or(MISSING)?;
+        let intent = intent_id.to_string();
+        let step = self.step(key, PLAIN_STEP, move |Accounts { lines, .. }, asked_ns| {
+            let line = lines.get_mut(&intent).ok_or(MISSING)?;
             let amount_minor = line.amount_minor - line.refunded_minor();
             if amount_minor == 0 {
-                return unexpected();
+                return Err(UNEXPECTED.into());
             }
             let refund = SimRefund { tag: None, amount_minor, at_ns: now_ns(), state: Refund::Arrived };
             Ok(line.refund(refund, asked_ns)?.to_string())
@@ -302,10 +309,11 @@ impl PaymentProvider for SimProvider {
         intent_id: &'a str,
         refund: &'a NewRefund,
     ) -> BoxFuture<'a, Result<Submission, ProviderError>> {
-        let (amount_minor, state) = (refund.amount_minor, self.first_state());
-        let step = self.step_with_ttl(key, REFUND_KEY_TTL, move |lines, asked_ns| {
-            let line = lines.get_mut(intent_id).ok_or(MISSING)?;
-            let paid = SimRefund { tag: Some(refund.tag.clone()), amount_minor, at_ns: now_ns(), state };
+        let (intent, tag, amount_minor) = (intent_id.to_string(), Some(refund.tag.clone()), refund.amount_minor);
+        let step = self.step(key, (Duration::ZERO, REFUND_KEY_TTL), move |accounts, asked_ns| {
+            let state = mishaps::first_state(accounts.mishaps.as_mut());
+            let line = accounts.lines.get_mut(&intent).ok_or(MISSING)?;
+            let paid = SimRefund { tag, amount_minor, at_ns: now_ns(), state };
             Ok(format!("{amount_minor} {}", line.refund(paid, asked_ns)?))
         });
         let submission = move |paid: String| match paid.strip_prefix(&format!("{amount_minor} ")) {
@@ -329,7 +337,7 @@ impl PaymentProvider for SimProvider {
 
     fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
         async move {
-            self.take_time().await?;
+            self.take_time_up_to(SLOW_STEP_MS_MAX).await?;
             let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
             let has_mishap = |line: &Line| line.mishap_ns.is_some_and(|at_ns| epoch_s(at_ns) >= since_s);
             let refunded =
@@ -345,7 +353,7 @@ impl PaymentProvider for SimProvider {
 
     fn list<'a>(&'a self, after: Option<&'a str>) -> BoxFuture<'a, Result<Vec<Intent>, ProviderError>> {
         async move {
-            self.take_time().await?;
+            self.take_time_up_to(SLOW_STEP_MS_MAX).await?;
             let accounts = self.accounts();
             // The newest come first, as at Stripe: https://docs.stripe.com/api/pagination
             let lines = accounts.lines.iter().rev().filter(|(id, _)| after.is_none_or(|after| id.as_str() < after));

@@ -7,9 +7,11 @@ use holdfast_services::payments::provider::RefundTag;
 use super::*;
 
 #[test]
-fn an_expired_key_pays_again_until_the_charge_is_used_up() {
+fn a_request_outlives_its_caller_and_an_expired_key_pays_again() {
     madsim::runtime::Runtime::new().block_on(async {
-        let provider = SimProvider { lost_answers_percent: 0, ..SimProvider::new(1, Arc::default()) };
+        madsim::runtime::Handle::current().create_node().name("operator").build();
+        let provider = SimProvider::new(1, Arc::default(), Arc::default());
+        provider.heal();
         let currency = "USD".parse().expect("a currency");
         let (payment, order, token) = (PaymentId::default(), OrderId::default(), GOOD_TOKEN.into());
         let charge =
@@ -29,7 +31,9 @@ fn an_expired_key_pays_again_until_the_charge_is_used_up() {
             let made = provider.refund_part("refund", &intent, &refund).await.is_ok();
             (made, provider.lines()[&intent].refunded_minor())
         };
-        assert_eq!(send().await, (true, 200));
+        assert!(send().now_or_never().is_none(), "its caller is gone at once");
+        sleep(Duration::from_millis(STEP_MS_MAX)).await;
+        assert_eq!(provider.lines()[&intent].refunded_minor(), 200, "the request outlives its caller");
         assert_eq!(send().await, (true, 200), "the key is still known");
         sleep(REFUND_KEY_TTL).await;
         assert_eq!(send().await, (true, 400));

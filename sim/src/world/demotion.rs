@@ -1,4 +1,4 @@
-//! A membership change that is interrupted between the two steps of joint consensus, and undone by the operator.
+//! The demotion of a voter, which the operator takes back. Other faults may interrupt its two steps of joint consensus.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,31 +15,30 @@ use super::points::Armed;
 use super::{POLL_INTERVAL, World};
 
 impl World {
-    /// Begins to demote a machine's node, and kills the leader once the joint configuration is committed. The leader
-    /// stays down until `ends`. Afterwards the node is a voter again.
-    pub(super) async fn demote_and_undo(self: Arc<World>, number: u32, fault: u32, ends: Duration) {
-        let Some(node_id) = self.node_id(number).filter(|_| self.is_safe_to_lose()) else {
-            return self.env.trace.note(format_args!("fault {fault} would be one loss too many"));
-        };
-        self.records().is_changing = true;
+    /// Demotes a machine's node, and makes it a voter again at `ends`. With `kills_leader`, the leader dies once the joint
+    /// configuration is committed, and the operator undoes the change at once.
+    pub(super) async fn demote(self: Arc<World>, number: u32, fault: u32, ends: Duration, kills_leader: bool) {
+        let Some(node_id) = self.node_id(number).filter(|_| self.take_loss(fault)) else { return };
+        self.records.lock().is_changing = true;
         if let Some(leader) = self.leader_other_than(number).await {
-            let point = Point::BeforeMembershipApply;
-            self.armed().push(Armed { fault, number: leader, point, left: 1, power: false });
-            let world = self.clone();
-            self.operate(async move {
-                sleep(ends.saturating_sub(elapsed())).await;
-                world.disarm(leader, fault);
-            });
+            if kills_leader {
+                let point = Point::BeforeMembershipApply;
+                self.armed.lock().push(Armed { fault, number: leader, point, left: 1, power: false });
+            }
             // The operator does not wait for the response of a leader that has died.
-            let died = self.wait_until(Duration::MAX, |world| !world.env.live().contains_key(&leader));
+            let died = self.wait_until(Duration::MAX, |world| !world.env.live.lock().contains_key(&leader));
             tokio::select! {
                 biased;
-                _ = self.manage(leader, Change::Demote { node_id }) => {}
+                response = self.manage(leader, Change::Demote { node_id }) => {
+                    if response == Some(Ok(())) {
+                        sleep(ends.saturating_sub(elapsed())).await;
+                    }
+                }
                 _ = died => {}
             }
             self.restore_voter(node_id).await;
         }
-        self.records().is_changing = false;
+        self.records.lock().is_changing = false;
     }
 
     /// Returns the leader. If that is the machine `number`, leadership is transferred first.
