@@ -9,7 +9,7 @@ use holdfast_services::payments::payout_provider::{
 use holdfast_services::payments::provider::ProviderError;
 use rand::RngExt;
 
-use super::{PAGE, STEP_MS_MAX, SimProvider, elapsed};
+use super::{Accounts, PAGE, SLOW_STEP_MS_MAX, STEP_MS_MAX, SimProvider, elapsed};
 
 const KEY_TTL: Duration = Duration::from_millis(1_500);
 const LOST_PERCENT: u32 = 30;
@@ -43,27 +43,28 @@ impl PayoutProvider for SimProvider {
         ledger: &'a str,
         new: &'a NewTransfer,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
-        Box::pin(async move {
-            self.take_time_up_to(STEP_MS_MAX).await?;
-            let accounts = &mut *self.accounts();
-            if accounts.answered.get(key).is_none_or(|(_, expires)| elapsed() >= *expires) {
-                let stored = if accounts.rng.random_ratio(REJECTED_PERCENT, 100) {
+        let (key, ledger, new) = (key.to_string(), ledger.to_string(), new.clone());
+        let (asked, trace) = (elapsed(), self.trace.clone());
+        let effect = move |accounts: &mut Accounts| {
+            if accounts.answered.get(&key).is_none_or(|(_, expires)| asked >= *expires) {
+                let stored = if !accounts.is_healed && accounts.rng.random_ratio(REJECTED_PERCENT, 100) {
                     // A slow instance may still hold the request, but never for the day that a real key lasts.
                     (Err("balance_insufficient".into()), Duration::MAX)
                 } else {
                     let id = format!("tr_{:08}", accounts.transfers.len());
-                    accounts.transfers.push(ListedTransfer::of_request(id.clone(), ledger, new));
+                    accounts.transfers.push(ListedTransfer::of_request(id.clone(), &ledger, &new));
                     (Ok(id), elapsed() + KEY_TTL)
                 };
-                accounts.answered.insert(key.into(), stored);
+                accounts.answered.insert(key.clone(), stored);
             }
-            let response = accounts.answered[key].0.clone();
-            self.trace.note(format_args!("bank transfers {new:?}: {response:?}"));
-            if accounts.rng.random_ratio(LOST_PERCENT, 100) {
+            let response = accounts.answered[&key].0.clone();
+            trace.note(format_args!("bank transfers {new:?}: {response:?}"));
+            if !accounts.is_healed && accounts.rng.random_ratio(LOST_PERCENT, 100) {
                 return Err(ProviderError::Unreachable("the response was lost".into()));
             }
             response.map_err(ProviderError::Refused)
-        })
+        };
+        Box::pin(async move { self.send((Duration::ZERO, SLOW_STEP_MS_MAX), effect).await? })
     }
 
     fn transfers<'a>(
