@@ -34,6 +34,7 @@ fn good() -> Evidence {
     let ticket = CopiedTicket { version: 3, price_minor: 500, status: "available".into() };
     let events = EventEvidence {
         at_rest: true,
+        absent: Vec::new(),
         archived: Vec::new(),
         lost: Vec::new(),
         lineage: 1,
