@@ -110,6 +110,8 @@ pub enum More {
         external_id: Option<String>,
         more: Box<More>,
     },
+    /// The fields within, for a change by an import of which the buyer is not told. Since version 9 of the cluster.
+    Silent(Box<More>),
 }
 
 /// What has happened to a user's payouts, or to a ticket that its seller sends.

@@ -4,7 +4,7 @@
 
 use sha2::{Digest as _, Sha256};
 
-use crate::entities::{Listing, Show, ShowDetails, ShowStatus, TicketDetails};
+use crate::entities::{ImportKey, Listing, Show, ShowDetails, ShowStatus, TicketDetails};
 use crate::folding::folded;
 use crate::id::{Id, ProductionId, UserId};
 use crate::version::{Feature, Version};
@@ -127,6 +127,11 @@ pub(crate) fn sale_end_after_move(ends_ms: [Option<u64>; 2], was_ms: u64, starts
         }
         [_, after] => after,
     }
+}
+
+/// Returns the key of an imported ticket without a barcode. Case, accents and spacing of the parts do not count.
+pub fn import_key(parts: &[&str]) -> ImportKey {
+    ImportKey::Line(digest(parts))
 }
 
 #[cfg(test)]

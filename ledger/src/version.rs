@@ -212,6 +212,24 @@ features! {
     NamedCancellations = 9,
     /// All transfers to sellers and their reversals are booked, and a balance guards transfers and sellers' refunds.
     GuardedBalances = 9,
+    /// Buyers pay in other ways than by card, and can give up an attempt. A refund can wait for the shop's balance.
+    PaymentMethods = 9,
+    /// Shows have questions, which orders and their tickets answer.
+    Questions = 9,
+    /// A new order can replace its buyer's unpaid ones.
+    ReplacedOrders = 9,
+    /// Staff import tickets that were sold elsewhere, with their barcodes.
+    ImportedOrders = 9,
+    /// Organisers have a logo, and the orders of their box office have their language.
+    OrganiserLogos = 9,
+    /// A seat stays kept back while it is sold, and changes its category with its segment.
+    SoldSeats = 9,
+    /// An exchange closes the request for a refund, and leaves a seat that is both old and new alone.
+    ExchangeEndings = 9,
+    /// A price says whether its beginning follows the start, and a time that is said to be fixed is so on all dates.
+    StatedTimes = 9,
+    /// A party that is larger than every segment of a category cannot join its waiting list.
+    SeatableParties = 9,
 }
 
 impl Feature {

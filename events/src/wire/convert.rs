@@ -50,6 +50,7 @@ impl Body {
                     tickets: lines.iter().map(|line| super::refunds::RefundTicket::of(line, *currency)).collect(),
                     attempt: *attempt,
                     failure: failure.clone(),
+                    silent: None,
                 })
             }
             // The fence matters only to the ledger and the payments service.
@@ -148,6 +149,14 @@ impl Body {
 
     /// Adds the fields of later cluster versions. Each is absent if it has nothing to report.
     fn add(&mut self, more: &More) {
+        if let More::Silent(more) = more {
+            match self {
+                Body::Order(body) => body.silent = Some(true),
+                Body::Refund(body) => body.silent = Some(true),
+                _ => {}
+            }
+            return self.add(more);
+        }
         if let (Body::Order(body), More::StaffOrder { is_hold, external_id, more }) = (&mut *self, more) {
             body.hold = is_hold.then_some(true);
             body.external_id.clone_from(external_id);
@@ -278,6 +287,7 @@ fn order_body(
         refund: None,
         method: None,
         hold: None,
+        silent: None,
         external_id: None,
     }
 }

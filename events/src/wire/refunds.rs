@@ -117,4 +117,7 @@ pub struct Refund {
     /// The provider's code, if the refund has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
+    /// Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub silent: Option<bool>,
 }

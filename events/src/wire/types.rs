@@ -157,6 +157,9 @@ pub struct Order {
     /// Present and true if staff have placed the order as a hold. Requires cluster version 9.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<bool>,
+    /// Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub silent: Option<bool>,
     /// The organiser's own id of the order, if they have given one. Requires cluster version 9.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_id: Option<String>,

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::IssueMethod;
+use crate::entities::{ImportKey, IssueMethod};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::money::Decimal;
 use crate::storage::tagged::tagged_fields;
@@ -93,4 +93,42 @@ pub enum ExchangeStock {
     /// One for each ticket.
     Seats(Vec<TicketId>),
     Best(CategoryId),
+}
+
+/// A part of a list of tickets that were sold elsewhere.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Import {
+    /// Imported tickets that the list has cancelled since. They end first, so the orders can have their places.
+    pub voided: Vec<ImportKey>,
+    pub orders: Vec<ImportedOrder>,
+    /// Whether the buyers of the orders get their tickets by email.
+    pub notify: bool,
+}
+
+/// Tickets of one buyer in an [`Import`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportedOrder {
+    /// Its number in the other system.
+    pub external_id: Option<String>,
+    /// The buyer's name, which may be empty.
+    pub name: String,
+    pub email: Option<String>,
+    pub tickets: Vec<ImportedTicket>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportedTicket {
+    pub key: ImportKey,
+    pub stock: ImportStock,
+    /// The price that was paid, which a cancellation lists to repay.
+    pub price_minor: u64,
+}
+
+/// The place of an imported ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum ImportStock {
+    /// A seat that is free or kept back.
+    Seat(TicketId),
+    /// A standing ticket, or the best free seat. The seats of an order are adjacent as far as possible.
+    Category(CategoryId),
 }

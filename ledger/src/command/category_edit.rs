@@ -29,6 +29,7 @@ pub struct PriceEdit {
     pub from_ms: Option<Option<u64>>,
     pub until_ms: Option<Option<u64>>,
     pub follows_start: Option<Option<bool>>,
+    pub from_follows_start: Option<Option<bool>>,
     pub by_name_only: Option<bool>,
     pub limit: Option<Option<u32>>,
     pub code: Option<Option<String>>,
@@ -73,6 +74,7 @@ impl PriceEdit {
         rules.limit = self.limit.unwrap_or(rules.limit);
         rules.code = self.code.clone().unwrap_or(rules.code);
         rules.tagged.follows_start = self.follows_start.unwrap_or(rules.tagged.follows_start);
+        rules.tagged.from_follows_start = self.from_follows_start.unwrap_or(rules.tagged.from_follows_start);
         rules.tagged.by_name_only = self.by_name_only.map_or(rules.tagged.by_name_only, |is_set| is_set.then_some(()));
         Some(((name, price), PriceTerms { rules, previous_name: self.previous_name.clone() }))
     }

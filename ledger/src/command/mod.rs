@@ -38,10 +38,11 @@ pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
+pub use box_office::{Import, ImportStock, ImportedOrder, ImportedTicket};
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
-pub use payments::PaymentFields;
+pub use payments::{NewAnswer, PaymentFields};
 pub use payouts::{AccountReport, PayoutPolicyChange, PayoutPolicyFields, PayoutReport, ReportedTransfer};
 pub use prices::{CategoryFields, PriceTerms, PricedCategory};
 pub use productions::{ChangeFields, DateDetails, MoveTerms, ShowChange};
@@ -52,7 +53,7 @@ pub use refunds::{
     ReportFields, ReportedRefund, ReportedState,
 };
 pub use seat_maps::{PlannedSegment, SegmentPoints};
-pub use shows::{NewCategory, NewPicture, NewSegment, Party, Preference, WantedSeat};
+pub use shows::{NewCategory, NewLogo, NewPicture, NewSegment, OrderChoice, Party, Preference, WantedSeat};
 pub use ticket_edit::{DetailsEdit, TicketEdit, TimingEdit};
 
 /// One entry of the log: one or more commands, stamped with the leader's time.
@@ -1147,6 +1148,65 @@ pub enum Command {
     PostponeOpenShow {
         show: ShowId,
         starts_ms: u64,
+        tagged: NoFields,
+    },
+    /// Issues tickets that were sold elsewhere, and voids those that were cancelled there. Replies `Seats` with the
+    /// numbers of new and of known tickets. Actor: the show's staff.
+    ImportOrders {
+        show: ShowId,
+        import: Box<Import>,
+        tagged: NoFields,
+    },
+    /// Like `WithdrawTicket`, and also keeps back a seat that is sold.
+    KeepSeat {
+        ticket: TicketId,
+        tagged: NoFields,
+    },
+    /// Sets or removes an organiser's logo. Replies `Organiser`. Actor: the organiser or a manager.
+    PutOrganiserLogo {
+        logo: Option<NewLogo>,
+        tagged: NoFields,
+    },
+    /// Changes the values that are given. Replies `Done` or `Unchanged`. Actor: operator-admin.
+    SetPaymentMethods {
+        methods: Option<Vec<crate::entities::PaymentMethod>>,
+        days_ahead_max: Option<Option<u32>>,
+        tagged: NoFields,
+    },
+    /// Gives up an attempt, to pay in another way. Replies `Payment` or `Unchanged`. Actor: its payer.
+    AbandonPayment {
+        payment: PaymentId,
+        tagged: NoFields,
+    },
+    /// Ends a payment whose void has found the money taken. Actor: the payments service, as for the next command.
+    RecordLateMoney {
+        payment: PaymentId,
+        late: crate::entities::LateMoney,
+        tagged: NoFields,
+    },
+    /// Queues the payment's refund again that waits for the shop's balance.
+    RetryUnfundedRefund {
+        payment: PaymentId,
+        tagged: NoFields,
+    },
+    /// Sets or removes some answers of an order. Replies `Done` or `Unchanged`. Actor: its buyer, the holder of one of
+    /// its tickets, or the show's staff.
+    SetAnswers {
+        order: OrderId,
+        answers: Vec<NewAnswer>,
+        tagged: NoFields,
+    },
+    /// Like `ConfirmOrder`, and first sets these answers.
+    ConfirmAnsweredOrder {
+        order: OrderId,
+        answers: Vec<NewAnswer>,
+        tagged: NoFields,
+    },
+    /// Places an order, and cancels the buyer's unpaid ones for the same production if that succeeds. Replies `Order`.
+    /// Actor: a user.
+    ReplaceOrder {
+        choice: OrderChoice,
+        code: Option<String>,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

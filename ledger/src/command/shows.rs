@@ -76,3 +76,19 @@ pub struct WantedSeat {
     pub wanted: Wanted,
     pub price_name: Option<String>,
 }
+
+/// An organiser's logo, as a JPEG file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewLogo {
+    pub picture: Picture,
+    /// In pixels, like `height`.
+    pub width: u32,
+    pub height: u32,
+}
+
+/// The tickets that a buyer wants, by seat or by quantity.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OrderChoice {
+    Seats(Vec<WantedSeat>),
+    Parties(Vec<Party>),
+}

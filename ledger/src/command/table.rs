@@ -170,6 +170,9 @@ impl Command {
             SetBranding(BrandingChange::WithLanguages { .. }) => {
                 since(Feature::Languages).audited_as(Action::SetBranding, Subject::Cluster)
             }
+            SetBranding(BrandingChange::WithLegalNotice { .. }) => {
+                since(Feature::ShopSettings).audited_as(Action::SetBranding, Subject::Cluster)
+            }
             SetBranding(_) => since(Feature::Branding).audited_as(Action::SetBranding, Subject::Cluster),
             SetOrganiser { user, .. } => since(Feature::Shows).audited_as(Action::SetOrganiser, Subject::User(*user)),
             OfferTransfer { .. } => since(Feature::Transfers).begins(),
@@ -286,11 +289,14 @@ impl Command {
             PutTaggedProfile { .. } => since(Feature::TaxNotes).audited_by_reply(Action::PutProfile),
             SetOrderEmail { order, .. } => since(Feature::OrderAddresses).changes(Target::Order(*order)),
             AcceptTransferAt { .. } => since(Feature::OrderAddresses),
-            CreateTaggedDate { .. } => since(Feature::PriceMeanings).begins(),
+            CreateTaggedDate { tagged, .. } => since_tagged(Feature::PriceMeanings, tagged).begins(),
             ChangeTaggedShow { tagged, .. } => {
                 since_tagged(Feature::DateChanges, tagged).changes(Target::Checked).audited_by_reply(Action::MoveShow)
             }
-            PutTaggedCategory { tagged, .. } => since_tagged(Feature::PriceMeanings, tagged),
+            PutTaggedCategory { prices, tagged, .. } => match prices.iter().any(|it| it.from_follows_start.is_some()) {
+                true => since_tagged(Feature::StatedTimes, tagged),
+                false => since_tagged(Feature::PriceMeanings, tagged),
+            },
             MoveSeats { .. } => since(Feature::Exchanges),
             ExchangeTickets { order, .. } => {
                 since(Feature::Exchanges).changes(Target::Order(*order)).audited(Action::ExchangeTickets)
@@ -335,6 +341,17 @@ impl Command {
             ApproveRefunds { seller, .. } => {
                 since(Feature::GuardedBalances).audited_as(Action::ApproveRefunds, Subject::User(*seller))
             }
+            ImportOrders { .. } => since(Feature::ImportedOrders).begins(),
+            KeepSeat { ticket, .. } => since(Feature::SoldSeats).changes(Target::Ticket(*ticket)),
+            PutOrganiserLogo { .. } => since(Feature::OrganiserLogos).begins().audited_by_reply(Action::PutProfile),
+            SetPaymentMethods { .. } => {
+                since(Feature::PaymentMethods).audited_as(Action::SetShopSettings, Subject::Cluster)
+            }
+            AbandonPayment { payment, .. } => since(Feature::PaymentMethods).changes(Target::Payment(*payment)),
+            RecordLateMoney { .. } | RetryUnfundedRefund { .. } => since(Feature::PaymentMethods),
+            SetAnswers { .. } => since(Feature::Questions),
+            ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),
+            ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -72,11 +72,17 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         | Command::PlaceSeatOrder { .. }
         | Command::PlaceCodedSeats { .. }
         | Command::PlaceBestOrder(_)
-        | Command::PlaceParties { .. } => {
-            let OrderRequest { items, code } = OrderRequest::of(command).expect("these commands place an order");
-            match items {
-                OrderItems::Seats(seats) => orders::place_order::run(entry, caller, &seats, code),
-                OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, &parties, code),
+        | Command::PlaceParties { .. }
+        | Command::ReplaceOrder { .. } => {
+            let request = OrderRequest::of(command).expect("these commands place an order");
+            let place = |entry: &mut Entry<S>| match &request.items {
+                OrderItems::Seats(seats) => orders::place_order::run(entry, caller, seats, request.code),
+                OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, parties, request.code),
+            };
+            if request.replaces {
+                orders::replace_order::run(entry, caller, &request.items, place)
+            } else {
+                place(entry)
             }
         }
         Command::CancelOrder { order, version } => orders::cancel_order::run(entry, caller, *order, *version),
@@ -88,9 +94,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::UnwatchTicket { ticket } => tickets::unwatch_ticket::run(entry, caller.user()?, *ticket),
         Command::UnwatchByLink { user, ticket } => tickets::unwatch_ticket::run(entry, *user, *ticket),
 
-        Command::BeginPayment { order, token } => payments::begin_payment::run(entry, caller, *order, token, None),
+        Command::BeginPayment { order, token } => {
+            payments::begin_payment::run(entry, caller, *order, token, &Default::default())
+        }
         Command::BeginTaggedPayment { order, token, tagged } => {
-            payments::begin_payment::run(entry, caller, *order, token, tagged.return_url.as_deref())
+            payments::begin_payment::run(entry, caller, *order, token, tagged)
         }
         Command::RecordIntent { payment, intent_id } => {
             payments::record_intent::run(entry, caller, *payment, intent_id)
@@ -107,6 +115,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             payments::record_capture_failed::run(entry, caller, *payment, failure)
         }
         Command::RecordVoided { payment } => payments::record_voided::run(entry, caller, *payment),
+        Command::AbandonPayment { payment, .. } => payments::abandon_payment::run(entry, caller, *payment),
+        Command::RecordLateMoney { payment, late, .. } => {
+            payments::record_late_money::run(entry, caller, *payment, late)
+        }
+        Command::RetryUnfundedRefund { payment, .. } => refunds::retry_unfunded_refund::run(entry, caller, *payment),
+        Command::SetPaymentMethods { methods, days_ahead_max, .. } => {
+            payments::set_payment_methods::run(entry, caller, methods.as_deref(), *days_ahead_max)
+        }
         Command::RequestRefund { order } => refunds::whole_order::request_refund::run(entry, caller, *order),
         Command::RecordRefunded { payment } => refunds::whole_order::record_refunded::run(entry, caller, *payment),
 
@@ -255,7 +271,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::put_category::run(entry, caller, *show, *category, &priced.new, Some(priced))
         }
         Command::AddSeats { show, segments } => shows::add_seats::run(entry, caller, *show, segments),
-        Command::ConfirmOrder { order } => orders::confirm_order::run(entry, caller, *order),
+        Command::ConfirmOrder { order } => orders::confirm_order::run(entry, caller, *order, &[]),
+        Command::ConfirmAnsweredOrder { order, answers, .. } => {
+            orders::confirm_order::run(entry, caller, *order, answers)
+        }
+        Command::SetAnswers { order, answers, .. } => orders::set_answers::run(entry, caller, *order, answers),
         Command::JoinWaitingList { category, quantity } => {
             shows::join_waiting_list::run(entry, caller, *category, *quantity)
         }
@@ -430,6 +450,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::postpone_open_show::run(entry, caller, *show, *starts_ms)
         }
         Command::PinApiKey { key, version, .. } => accounts::pin_api_key::run(entry, caller, *key, *version),
+        Command::ImportOrders { show, import, .. } => box_office::import_orders::run(entry, caller, *show, import),
+        Command::KeepSeat { ticket, .. } => tickets::keep_seat::run(entry, caller, *ticket),
+        Command::PutOrganiserLogo { logo, .. } => organisers::put_logo::run(entry, caller, logo.as_ref()),
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

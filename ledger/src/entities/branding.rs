@@ -24,6 +24,8 @@ pub struct Branding {
 tagged_fields! {
     pub struct BrandingFields {
         1 => languages: Vec<Language>, since Feature::Languages.since();
+        /// The page that names the shop's operator, as some countries require.
+        2 => legal_notice_url: String, since Feature::ShopSettings.since();
     }
 }
 
@@ -37,7 +39,7 @@ impl Branding {
 /// What a page has to know about the logo without reading it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogoInfo {
-    /// The branding's version when the logo was set.
+    /// The branding's version when the logo was set, or the hash of an organiser's logo.
     pub version: u64,
     /// In pixels, like `height`.
     pub width: u32,
@@ -62,5 +64,12 @@ pub enum BrandingChange {
         name: Option<String>,
         colour: Option<[u8; 3]>,
         languages: Vec<Language>,
+    },
+    /// Since version 9 of the cluster.
+    WithLegalNotice {
+        name: Option<String>,
+        colour: Option<[u8; 3]>,
+        languages: Vec<Language>,
+        legal_notice_url: Option<String>,
     },
 }

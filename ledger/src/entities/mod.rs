@@ -9,6 +9,7 @@ use crate::outcome::Settled;
 
 mod accounts;
 mod admission;
+mod answers;
 mod audit;
 mod balance;
 mod booking;
@@ -20,6 +21,7 @@ mod current_price;
 mod delivery;
 mod deployment;
 mod door;
+mod import_key;
 mod journal;
 mod keys;
 mod language;
@@ -27,12 +29,14 @@ mod money_back;
 mod order;
 mod organiser;
 mod payment;
+mod payment_method;
 mod payout;
 mod place;
 mod policy;
 mod price;
 mod production;
 mod progress;
+mod question;
 mod quotas;
 mod rank;
 mod refund;
@@ -46,6 +50,7 @@ mod seat_map;
 mod shop_settings;
 mod show;
 mod show_job;
+mod show_questions;
 mod tax_rate;
 mod test_email;
 mod ticket;
@@ -56,6 +61,7 @@ pub use accounts::{
     Bootstrap, Guest, Personal, Purpose, Request, Roles, Session, SignedIn, UnpaidHolds, User, UserFields,
 };
 pub use admission::{Admission, Postponement};
+pub use answers::{Answer, Answers, TICKED};
 pub use audit::{AuditAction, AuditActor, AuditRow, AuditSubject, Operation, Step};
 pub use balance::{
     Balance, BalanceFields, BalanceKey, BalanceTotals, Earning, Earnings, EarningsFields, FeeRate, Maturity,
@@ -73,9 +79,10 @@ pub use change::Change;
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
+pub use import_key::ImportKey;
 pub use journal::{
-    ChargeFields, Journal, Movement, MovementKind, NEVER_PAID, ProviderRequest, Repayment, RepaymentState,
-    WON_AFTER_ALL, awaits_decision,
+    ChargeFields, Journal, JournalFields, LateMoney, Movement, MovementKind, NEVER_PAID, ProviderRequest, Repayment,
+    RepaymentState, WON_AFTER_ALL, awaits_decision,
 };
 pub use keys::{
     ApiKey, ApiKeyFields, ApiVersion, Disabled, KeyHolder, NodeKey, PreviousSecret, Scopes, Service, ServiceKey,
@@ -89,7 +96,8 @@ pub use organiser::{
     ContactRequest, Membership, OrganiserEmails, Permission, Principal, Profile, ProfileDetails, ProfileFields,
     Sellers, StaffMember, StaffRole, StaffStatus, Workplace,
 };
-pub use payment::{Payment, PaymentStatus, PaymentStep};
+pub use payment::{ARRIVED_LATE, Payment, PaymentStatus, PaymentStep};
+pub use payment_method::{PaymentMethod, PaymentMethods};
 pub use payout::{
     ACCOUNT_RESTRICTED, AccountTask, CURRENCY_NOT_SETTLED, ConnectedAccount, PayoutAccount, PayoutControl,
     PayoutControlFields, PayoutPolicy, ProviderTransfer,
@@ -98,6 +106,7 @@ pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
 pub use progress::{ConsumerId, Progress, ProgressRow};
+pub use question::{BUYER_NAME_ID, Question, QuestionKind, QuestionScope};
 pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{

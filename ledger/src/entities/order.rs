@@ -151,6 +151,10 @@ tagged_fields! {
         /// The buyer's declined and voided payments, once staff have confirmed the order. `payments` is then empty.
         7 => failed_payments: Vec<PaymentId>, since Feature::Holds.since();
         8 => delivery_hold: DeliveryHold, since Feature::DeliveryRules.since();
+        /// It was sold elsewhere, and is in that system's books: it has no sale, booking, receipt or till here.
+        9 => imported: (), since Feature::ImportedOrders.since();
+        /// The ids of the questions that were required at the lock. One of a ticket has a bit for each line it concerns.
+        10 => required_questions: std::collections::BTreeMap<String, u128>, since Feature::Questions.since();
     }
 }
 
@@ -170,6 +174,10 @@ pub struct ExchangedTicket {
 impl Order {
     pub fn is_hold(&self) -> bool {
         self.tagged.hold.is_some()
+    }
+
+    pub fn is_imported(&self) -> bool {
+        self.tagged.imported.is_some()
     }
 
     /// Returns all payments that were begun for the order, the oldest first.
@@ -212,12 +220,27 @@ impl Order {
         self.deliveries().iter().filter(move |it| self.status == OrderStatus::Complete && is_kept(it.ticket))
     }
 
+    /// Returns the position of the line that has a ticket now.
+    pub fn line_of(&self, ticket: TicketId) -> Option<u32> {
+        self.lines.iter().position(|line| line.ticket == ticket).map(|at| at as u32)
+    }
+
     pub fn exchanged(&self) -> &[ExchangedTicket] {
         self.tagged.exchanged.as_deref().unwrap_or_default()
     }
 
-    /// Returns the show whose tills have the money of an issued order: the one for which it was issued.
+    /// Returns the position of the first line that has had a ticket, also if that was exchanged since.
+    pub fn first_line_of(&self, ticket: TicketId) -> Option<usize> {
+        let exchanged = self.exchanged().iter().find(|old| old.ticket == ticket).map(|old| old.line as usize);
+        exchanged.or_else(|| self.lines.iter().position(|line| line.ticket == ticket))
+    }
+
+    /// Returns the show whose tills have the money of an issued order: the one for which it was issued. The money of an
+    /// imported order is in no till.
     pub fn till_show(&self) -> Option<ShowId> {
+        if self.is_imported() {
+            return None;
+        }
         self.exchanged().first().map_or(self.shows.first().copied(), |first| first.sale.show)
     }
 

@@ -36,7 +36,7 @@ tagged_fields! {
     pub struct ProfileFields {
         /// A line for receipts, such as the reason for an exemption from tax.
         1 => tax_note: String, since Feature::TaxNotes.since();
-        /// That of receipts. Without one, a profile has the shop's default, and a receipt is English.
+        /// That of receipts, and of the box office's orders. Without one, a profile has the shop's default, and a receipt is English.
         2 => language: super::language::Language, since Feature::Languages.since();
     }
 }

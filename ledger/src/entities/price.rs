@@ -39,6 +39,8 @@ tagged_fields! {
         1 => by_name_only: (), since Feature::PriceMeanings.since();
         /// Whether its end is relative to the show's start. Read it with [`PriceRules::follows_start`].
         2 => follows_start: bool, since Feature::PriceMeanings.since();
+        /// The same for its beginning. Read it with [`PriceRules::beginning_follows_start`].
+        3 => from_follows_start: bool, since Feature::StatedTimes.since();
     }
 }
 
@@ -66,12 +68,23 @@ impl PriceRules {
         self.until_ms.map(|until_ms| self.tagged.follows_start.unwrap_or(is_near(until_ms, starts_ms)))
     }
 
+    /// Returns whether the beginning of the period moves with the start of its show, or `None` if there is no beginning.
+    pub fn beginning_follows_start(&self, starts_ms: u64) -> Option<bool> {
+        let guessed = |from_ms| is_near(from_ms, starts_ms) && self.follows_start(starts_ms) != Some(false);
+        self.from_ms.map(|from_ms| self.tagged.from_follows_start.unwrap_or_else(|| guessed(from_ms)))
+    }
+
+    /// Returns whether the organiser has said that a time of the period is fixed.
+    pub(crate) fn has_stated_fixed_time(&self) -> bool {
+        [self.tagged.from_follows_start, self.tagged.follows_start].contains(&Some(false))
+    }
+
     /// Adapts the period to another start. `fixed` returns the new value of a time that does not follow the start. A
     /// period that would no longer end after it begins moves as a whole.
     pub fn moved(&self, start: Shift, fixed: impl Fn(u64) -> u64) -> PriceRules {
         let follows = self.follows_start(start.from_ms);
         let adapted = |ms: u64, follows: bool| if follows { start.apply(ms) } else { fixed(ms) };
-        let from_ms = self.from_ms.map(|ms| adapted(ms, is_near(ms, start.from_ms) && follows != Some(false)));
+        let from_ms = self.from_ms.map(|ms| adapted(ms, self.beginning_follows_start(start.from_ms) == Some(true)));
         let [from_ms, until_ms] = match [from_ms, self.until_ms.map(|ms| adapted(ms, follows == Some(true)))] {
             [Some(from), Some(until)] if until <= from => {
                 [self.from_ms, self.until_ms].map(|ms| Some(start.apply(ms?)))

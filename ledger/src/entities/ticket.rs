@@ -53,7 +53,8 @@ pub struct Ticket {
     pub price_next_minor: Option<u64>,
     pub holding: Holding,
     pub withdrawn: bool,
-    /// Whether the seller withdrew the ticket while it was locked. This takes effect at release.
+    /// Whether the seller withdrew the ticket while it was locked. This takes effect at release. Since version 9 of the
+    /// cluster, the seat of an organised show keeps it while it is sold: it is *kept back*, whoever holds it.
     pub withdraw_at_release: bool,
     pub external_id: Option<String>,
     pub details: TicketDetails,
@@ -173,6 +174,16 @@ impl Ticket {
     /// Returns whether the ticket is in the stock of a standing category.
     pub fn is_standing(&self) -> bool {
         self.stock_allocation().is_some_and(|allocation| allocation.seat.is_none())
+    }
+
+    /// Returns whether the ticket is a seat in the plan of an organised show.
+    pub fn is_planned_seat(&self) -> bool {
+        self.stock_allocation().is_some_and(|allocation| allocation.seat.is_some())
+    }
+
+    /// Returns whether the organiser keeps the seat back. One that is off sale after a refund is not kept back.
+    pub fn is_kept_back(&self) -> bool {
+        self.is_planned_seat() && (self.withdraw_at_release || (self.withdrawn && self.refunded.is_none()))
     }
 
     /// Returns the allocation of a ticket that its category counts and prices.

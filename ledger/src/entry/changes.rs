@@ -16,7 +16,7 @@ use crate::entry::emit::{
 use crate::entry::payouts::deliveries;
 use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::{indexed_section, section_of};
-use crate::entry::shows::stock::Footprint;
+use crate::entry::shows::stock::{Footprint, kept_sold_key};
 use crate::entry::transfers::custody::CustodyRows;
 use crate::event::{EventBody, EventType, More, NamedRefund};
 use crate::id::{Id, OrderId, PaymentId, PlaceId, RequestId, TicketId, UserId};
@@ -110,6 +110,7 @@ impl<S: Write> Entry<'_, S> {
         let guest = self.state.guest_key(id, ticket)?;
         let footprint = Footprint::of(id, ticket);
         let custody = CustodyRows::of(id, ticket);
+        let was_kept = kept_sold_key(id, ticket);
         let previous = ticket.version;
         ticket.version = self.next_version(id.0, previous);
         change(ticket);
@@ -124,6 +125,11 @@ impl<S: Write> Entry<'_, S> {
             self.follow_section(section_of(ticket).filter(|_| !was_withdrawn), indexed_section(ticket))?;
         }
         self.follow_guest(guest, id, ticket)?;
+        match (was_kept, kept_sold_key(id, ticket)) {
+            (Some(key), None) => self.state.unmark(Table::KeptSoldSeats, &key)?,
+            (None, Some(key)) => self.state.mark(Table::KeptSoldSeats, &key)?,
+            _ => {}
+        }
         match (was_available, is_available(ticket)) {
             (true, false) => self.state.unmark(Table::TicketsAvailable, id.as_bytes())?,
             (false, true) => self.state.mark(Table::TicketsAvailable, id.as_bytes())?,

@@ -16,7 +16,9 @@ pub(crate) mod orders;
 pub(crate) mod organisers;
 pub(crate) mod payments;
 pub(crate) mod payouts;
+pub(crate) mod questions;
 pub(crate) mod refunds;
+mod rollback;
 pub(crate) mod rooms;
 pub(crate) mod shows;
 pub(crate) mod tickets;
@@ -172,6 +174,8 @@ pub(crate) struct Entry<'a, S> {
     pub is_by_user: bool,
     /// The current command's user and language, if its request names one that the shop has.
     pub reader: Option<(Option<UserId>, Language)>,
+    /// Whether the events of orders and refunds ask for no email. Only an import sets it.
+    pub is_silent: bool,
     /// The sold orders that have changed, and whose sellers' balances have not followed yet.
     pub touched: BTreeSet<OrderId>,
     /// The ledger time of the entry before this one.
@@ -191,6 +195,7 @@ impl<'a, S: Write> Entry<'a, S> {
             acts_as_staff: false,
             is_by_user: false,
             reader: None,
+            is_silent: false,
             touched: BTreeSet::new(),
             previous_ms,
         }

@@ -7,11 +7,14 @@
 use std::collections::BTreeMap;
 
 use super::Scan;
-use crate::entities::{CancelReason, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket, Till, User};
+use crate::entities::{
+    Answers, CancelReason, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket, Till, User,
+};
 use crate::entry::box_office::buyer_names::name_keys;
 use crate::entry::box_office::external_ids::external_id_key;
 use crate::entry::box_office::tills::till_parts;
-use crate::id::{ID_BYTES, OrderId, ShowId, UserId};
+use crate::entry::questions::answer_rows::answer_keys;
+use crate::id::{ID_BYTES, OrderId, ShowId, TicketId, UserId};
 use crate::query;
 use crate::storage::keys;
 use crate::storage::rows::corrupt;
@@ -58,12 +61,14 @@ impl<S: Read> Scan<'_, S> {
         self.holds(is_outside && account.is_balanced() && account.returned_minor == order.refunded_minor, || {
             format!("issued order {id} has {account:?}: {order:?}")
         });
-        let Some(show) = order.till_show() else { return Ok(()) };
+
         let unpaid_minor: u64 = refunds.iter().filter_map(|(_, it)| it.tagged.unpaid.map(|()| it.amount_minor())).sum();
         let (tickets, taken_minor) = (order.lines.len() as u64, order.total_minor() - unpaid_minor);
         let till =
             Till { orders: 1, tickets, taken_minor, repaid_minor: account.returned_minor.saturating_sub(unpaid_minor) };
-        self.tills.of_orders.entry((show, issued.method)).or_default().add(&till);
+        if let Some(show) = order.till_show() {
+            self.tills.of_orders.entry((show, issued.method)).or_default().add(&till);
+        }
         let is_due =
             |show: &&ShowId| refunds.iter().any(|(_, it)| it.status != RefundStatus::Done && it.concerns(**show));
         order
@@ -76,7 +81,9 @@ impl<S: Read> Scan<'_, S> {
     /// Checks names and tills, after all orders.
     pub(super) fn check_box_offices(&mut self) -> Result<(), StoreError> {
         self.each::<String>(Table::BuyerNames, |scan, key, name| scan.check_buyer_name(key, name))?;
+        self.each(Table::Answers, Scan::check_answers)?;
         self.each(Table::Tills, Scan::count_till)?;
+        self.each(Table::ImportedTickets, Scan::check_imported_ticket)?;
         let TillRecount { of_orders, stored } = std::mem::take(&mut self.tills);
         self.holds(of_orders == stored, || format!("the tills have {stored:?}, their orders {of_orders:?}"));
         Ok(())
@@ -91,6 +98,29 @@ impl<S: Read> Scan<'_, S> {
             format!("user {buyer} has a name in order {id}, and is erased or not its buyer")
         });
         name_keys(id, &order, name).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
+    }
+
+    fn check_imported_ticket(&mut self, key: &[u8], &(ticket, id): &(TicketId, OrderId)) -> Result<(), StoreError> {
+        let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
+        self.holds(order.is_imported() && order.first_line_of(ticket).is_some(), || {
+            format!("order {id} was not imported with ticket {ticket}")
+        });
+        let digest = *key.last_chunk().ok_or_else(|| corrupt(Table::ImportedTickets, key, "short key"))?;
+        if ImportKey::Barcode(digest).bytes(ShowId(self.id(Table::ImportedTickets, key, 0)?)) == key {
+            self.index(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
+        }
+        Ok(())
+    }
+
+    fn check_answers(&mut self, key: &[u8], answers: &Answers) -> Result<(), StoreError> {
+        let giver = UserId(self.id(Table::Answers, key, 0)?);
+        let id = OrderId(self.id(Table::Answers, key, ID_BYTES)?);
+        let user: User = self.state.row_required(Table::Users, giver.as_bytes())?;
+        let has_values = !answers.given.is_empty() && answers.given.iter().all(|answer| !answer.value.is_empty());
+        self.holds(has_values && !user.erased, || {
+            format!("user {giver} is erased, or has empty answers in order {id}")
+        });
+        answer_keys(giver, id, answers).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
     }
 
     fn count_till(&mut self, key: &[u8], till: &Till) -> Result<(), StoreError> {

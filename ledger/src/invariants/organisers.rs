@@ -1,7 +1,7 @@
 //! Checks that both sides of a staff agree, and that an erased account has left no profile and no staff.
 
 use super::Scan;
-use crate::entities::{Membership, Profile, StaffMember, StaffStatus, User};
+use crate::entities::{LogoInfo, Membership, Picture, Profile, StaffMember, StaffStatus, User};
 use crate::id::{ID_BYTES, RequestId, UserId};
 use crate::planted::{Bug, at_work};
 use crate::storage::keys;
@@ -11,6 +11,7 @@ use crate::storage::tables::Table;
 impl<S: Read> Scan<'_, S> {
     pub(super) fn check_staffs(&mut self) -> Result<(), StoreError> {
         self.each(Table::Profiles, Scan::check_profile)?;
+        self.each(Table::OrganiserLogos, Scan::check_logo)?;
         self.each(Table::Staff, Scan::check_staff_member)?;
         self.each(Table::Workplaces, Scan::check_workplace)?;
         let (joined, rows) =
@@ -30,6 +31,12 @@ impl<S: Read> Scan<'_, S> {
 
     fn check_profile(&mut self, key: &[u8], _: &Profile) -> Result<(), StoreError> {
         self.check_not_erased(Table::Profiles, UserId(self.id(Table::Profiles, key, 0)?))
+    }
+
+    fn check_logo(&mut self, key: &[u8], _: &LogoInfo) -> Result<(), StoreError> {
+        self.state.row_required::<Picture>(Table::OrganiserLogoFiles, key)?;
+        *self.indexed.entry(Table::OrganiserLogoFiles).or_default() += 1;
+        self.check_not_erased(Table::OrganiserLogos, UserId(self.id(Table::OrganiserLogos, key, 0)?))
     }
 
     fn check_staff_member(&mut self, key: &[u8], member: &StaffMember) -> Result<(), StoreError> {

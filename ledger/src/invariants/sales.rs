@@ -45,6 +45,7 @@ impl<S: Read> Scan<'_, S> {
             Migration::Done => true,
         };
         let fits = match order.status {
+            _ if order.is_imported() => sales == 0 && self.state.bookings_of(id)?.is_empty(),
             OrderStatus::Complete | OrderStatus::Refunded if sales == 0 => !is_migrated,
             _ if sales == 0 => true,
             OrderStatus::Complete | OrderStatus::Refunded => refunded_minor == order.refunded_minor,

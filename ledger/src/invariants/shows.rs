@@ -11,7 +11,7 @@ use crate::entities::{
 use crate::entry::shows::index_keys;
 use crate::entry::shows::open_shows::indexed_seat;
 use crate::entry::shows::section_words::indexed_section;
-use crate::entry::shows::stock::Footprint;
+use crate::entry::shows::stock::{Footprint, kept_sold_key};
 use crate::entry::tickets::search_words::section_index_words;
 use crate::id::{CategoryId, ID_BYTES, ProductionId, ShowId, TicketId, UserId};
 use crate::identity;
@@ -117,6 +117,7 @@ impl<S: Read> Scan<'_, S> {
         let is_held = matches!(class, StockClass::Locked | StockClass::Sold);
         self.holds(fits && is_held == it.buyer.is_some(), || format!("ticket {id} is {class:?} with {it:?}"));
         let Some(seat) = it.seat else { return Ok(()) };
+        kept_sold_key(id, ticket).map_or(Ok(()), |key| self.index(Table::KeptSoldSeats, &key, &()))?;
         let key = keys::segment(show, seat.segment);
         let segment: Segment = self.state.row_required(Table::Segments, &key)?;
         let seats: SegmentSeats = self.state.row_required(Table::Seats, &key)?;

@@ -1,9 +1,11 @@
 //! Queries about doors: their gates, counts, guest lists and conflicts.
 
+use super::answers::ticket_answers;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use super::{accounts, availability, productions, seating, shows, transfers};
-use crate::entities::{Admission, Conflict, Door, DoorCounts, Gate, Order, Show, ShowStatus, Ticket, User};
+use crate::entities::{Admission, Answer, Conflict, Door, DoorCounts, Gate, Order, Show, ShowStatus, Ticket, User};
+use crate::entry::box_office::buyer_names::other_spelling;
 use crate::entry::door::admissions::check_gate;
 use crate::entry::door::guest_lists::expected_at;
 use crate::folding::folded;
@@ -68,6 +70,10 @@ pub struct DoorGuest {
     pub holder: UserId,
     /// The name in the order, unless its buyer has passed the ticket on.
     pub name: Option<String>,
+    /// The ticket's own name, if its show asks for one.
+    pub ticket_name: Option<String>,
+    /// What its holder has answered for the ticket and for the order.
+    pub answers: Vec<Answer>,
     /// Why the code admits nobody, if it does not.
     pub void: Option<Void>,
     pub admission: Option<Admission>,
@@ -83,11 +89,14 @@ pub fn guest_at_door<S: Read>(state: &State<S>, door: Door, id: TicketId) -> Res
         Err(void) => (ticket.holder(&state.row_required(Table::Orders, order.as_bytes())?), Some(void)),
     };
     let name = state.buyer_name(holder, order)?;
+    let (ticket_name, answers) = ticket_answers(state, holder, code)?;
     Ok(Some(DoorGuest {
         code,
         ticket,
         holder,
         name,
+        ticket_name,
+        answers,
         void,
         admission: productions::admission_at(state, id, state.meta().now_ms)?,
     }))
@@ -102,11 +111,14 @@ pub fn guests<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<DoorGuest>, StoreError> {
-    let search = comparable(search);
-    let words: Vec<&str> = search.split([' ', ',']).filter(|word| !word.is_empty()).take(LOOKUP_WORDS_MAX).collect();
+    let typed = search.split([' ', ',']).filter(|word| !word.is_empty()).take(LOOKUP_WORDS_MAX);
+    let spellings = |word: &str| [comparable(word), comparable(other_spelling(word).as_deref().unwrap_or(word))];
+    let words: Vec<[String; 2]> = typed.map(spellings).collect();
     let list = List { table: Table::GuestLists, prefix: &door.key(), order: Direction::Ascending };
     let has_names = !words.is_empty() && !state.keys(Table::OrdersByName, door.show.as_bytes(), 1)?.is_empty();
-    let fits = |address: &str, name: &str| words.iter().all(|word| address.contains(word) || name.contains(word));
+    let fits = |address: &str, name: &str| {
+        words.iter().all(|[word, other]| address.contains(word) || name.contains(word) || name.contains(other))
+    };
     let (mut last, mut address, mut may_match) = (None, String::new(), true);
     page(state, &list, after, limit, |key| {
         let holder = UserId(keys::id_at(key, 2 * ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?);
@@ -117,10 +129,16 @@ pub fn guests<S: Read>(
             for order in if has_names { state.named_orders(holder)? } else { Vec::new() } {
                 names.extend(state.buyer_name(holder, order)?.as_deref().map(comparable));
             }
+            for order in if has_names { state.answered_orders(holder)? } else { Vec::new() } {
+                names.extend(state.answers(holder, order)?.names().map(|answer| comparable(&answer.value)));
+            }
             may_match = fits(&address, &names);
         }
         let found = if may_match { guest_at_door(state, door, TicketId(id_at_end(list.table, key)?))? } else { None };
-        Ok(found.filter(|guest| fits(&address, &comparable(guest.name.as_deref().unwrap_or_default()))))
+        let names_of = |guest: &DoorGuest| -> String {
+            [&guest.name, &guest.ticket_name].into_iter().flatten().map(|name| comparable(name) + " ").collect()
+        };
+        Ok(found.filter(|guest| words.is_empty() || fits(&address, &names_of(guest))))
     })
 }
 

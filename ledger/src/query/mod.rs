@@ -9,6 +9,7 @@
 
 mod accounts;
 mod after_sale;
+mod answers;
 mod availability;
 mod bookings;
 mod box_office;
@@ -21,11 +22,13 @@ mod email_search;
 mod emails;
 mod group_seats;
 mod guests;
+mod imported;
 mod lost_charges;
 mod operators;
 mod orders;
 mod organisers;
 mod pages;
+mod payment_methods;
 mod payouts;
 mod productions;
 mod record;
@@ -37,6 +40,7 @@ mod services;
 mod show_jobs;
 mod show_orders;
 mod shows;
+mod sold_seats;
 mod statements;
 mod takings;
 mod ticket_line;
@@ -44,11 +48,13 @@ mod tickets;
 mod transfers;
 mod visitors;
 
+pub use crate::entry::questions::slots::Slot;
 pub use accounts::{
     api_key, api_keys_of_user, bootstrap, is_remembered, personal, request, session, sessions_of_user, user,
     user_by_email,
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
+pub use answers::{AnsweredSlot, TicketQuestions, answered_slots};
 pub use availability::{
     Availability, DuplicateSeat, availability, duplicate_seats, stock_of_seller, ticket_at_seat, tickets_of_show,
 };
@@ -69,6 +75,7 @@ pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use group_seats::group_seats;
 pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
+pub use imported::{KnownTicket, barcode_of, imported_ticket};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
@@ -76,9 +83,11 @@ pub use operators::{
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{
-    Organisers, door_of_user, may, memberships, organisers, permit, profile, staff, staff_member, test_email, workplace,
+    Organisers, door_of_user, may, memberships, organiser_logo, organiser_logo_file, organisers, permit, profile,
+    staff, staff_member, test_email, workplace,
 };
 pub use pages::{Cursor, CursorError, Page};
+pub use payment_methods::{methods_of_order, payment_methods};
 pub use payouts::{
     BalanceFilter, SellerBalance, balance_totals, balances, earnings, fee_total, has_payout_work, has_payouts,
     is_request_stale, may_transfer, payout_account_tasks, unknown_transfers,
@@ -106,6 +115,7 @@ pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
     shows_by_section, shows_named, shows_of_seller, shows_running,
 };
+pub use sold_seats::{kept_sold_seats, orders_at_seat};
 pub use statements::{StatementFilter, StatementLine, statement};
 pub use takings::{
     TakingsRow, takings_by_day, takings_by_hour, takings_by_show, takings_of_seller, takings_of_shop, takings_of_show,

@@ -1,6 +1,6 @@
 //! An organiser's profile and staff, and what a user may do for them.
 
-use crate::entities::{Door, Membership, Organiser, Permission, Principal, Profile, StaffMember};
+use crate::entities::{Door, LogoInfo, Membership, Organiser, Permission, Picture, Principal, Profile, StaffMember};
 use crate::id::{RequestId, ShowId, UserId};
 use crate::limits::PAGE_SCAN_MAX;
 use crate::outcome::Refusal;
@@ -43,6 +43,14 @@ pub fn door_of_user<S: Read>(state: &State<S>, principal: Principal, show: ShowI
 
 pub fn profile<S: Read>(state: &State<S>, organiser: UserId) -> Result<Option<Profile>, StoreError> {
     state.profile(organiser)
+}
+
+pub fn organiser_logo<S: Read>(state: &State<S>, organiser: UserId) -> Result<Option<LogoInfo>, StoreError> {
+    state.row(Table::OrganiserLogos, organiser.as_bytes())
+}
+
+pub fn organiser_logo_file<S: Read>(state: &State<S>, organiser: UserId) -> Result<Option<Picture>, StoreError> {
+    state.row(Table::OrganiserLogoFiles, organiser.as_bytes())
 }
 
 /// Returns an organiser's members and invitations, oldest first.

@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 
+use super::answers::ticket_names;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::email;
 use crate::entities::{Order, Personal};
 use crate::entry::accounts::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN};
-use crate::entry::box_office::buyer_names::{name_words, word_prefix};
+use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
 use crate::entry::box_office::external_ids::external_id_prefix;
 use crate::id::{OrderId, ShowId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
@@ -33,6 +34,8 @@ struct Term {
     in_address: Option<String>,
     /// Each must begin a word of the name.
     in_name: BTreeSet<Vec<u8>>,
+    /// The same in another spelling, such as `Müller` for `Mueller`. Empty if there is none.
+    respelled: BTreeSet<Vec<u8>>,
     /// It is Chinese, Japanese or Korean. Such names have no spaces, so it may stand anywhere in a word.
     is_unspaced: bool,
 }
@@ -42,6 +45,7 @@ impl Term {
         let term = |text: &str| Term {
             in_address: Some(email::folded(text)).filter(|part| part.len() >= SUFFIX_BYTES_MIN),
             in_name: name_words(text),
+            respelled: name_words(&other_spelling(text).unwrap_or_default()),
             is_unspaced: text.chars().any(|letter| ('\u{3040}'..='\u{d7af}').contains(&letter)),
         };
         search.split([' ', ',']).filter(|text| !text.is_empty()).take(TERMS_MAX).map(term).collect()
@@ -51,7 +55,7 @@ impl Term {
         let is_within = |word: &[u8], part: &[u8]| self.is_unspaced && word.windows(part.len()).any(|it| it == part);
         let begins_word = |start: &Vec<u8>| name.iter().any(|word| word.starts_with(start) || is_within(word, start));
         self.in_address.as_ref().is_some_and(|part| address.contains(part))
-            || (!self.in_name.is_empty() && self.in_name.iter().all(begins_word))
+            || [&self.in_name, &self.respelled].iter().any(|words| !words.is_empty() && words.iter().all(begins_word))
     }
 
     /// Returns orders among which are all of the show that fit, or `None` if the indexes have more than `max` rows.
@@ -65,8 +69,9 @@ impl Term {
             return Ok(None);
         }
         let (mut orders, mut users) = (Vec::new(), Vec::new());
-        if let Some(word) = self.in_name.iter().max_by_key(|word| word.len()) {
-            orders = state.ids_under(Table::OrdersByName, &word_prefix(show, word), max + 1)?;
+        for words in [&self.in_name, &self.respelled] {
+            let Some(word) = words.iter().max_by_key(|word| word.len()) else { continue };
+            orders.extend(state.ids_under(Table::OrdersByName, &word_prefix(show, word), max + 1)?);
             for letter in ELIDED {
                 let prefix = word_prefix(show, &[&[*letter][..], word].concat());
                 orders.extend(state.ids_under(Table::OrdersByName, &prefix, max + 1)?);
@@ -125,7 +130,7 @@ pub fn orders_by_external_id<S: Read>(
 }
 
 /// Returns the sold orders of an organised show, the newest first. Each term of `search` must begin a word of the
-/// buyer's name, regardless of case and accents, or be three or more characters of their address.
+/// buyer's name or of a ticket's, regardless of case and accents, or be three or more characters of their address.
 pub fn orders_of_show<S: Read>(
     state: &State<S>,
     show: ShowId,
@@ -134,16 +139,17 @@ pub fn orders_of_show<S: Read>(
     limit: usize,
 ) -> Result<Page<(OrderId, Order)>, StoreError> {
     let terms = Term::all(search);
+    let has_questions = super::shows::show(state, show)?.is_some_and(|show| show.tagged.questions.is_some());
     let Some(candidates) = candidates(state, show, &terms)? else {
         let list = List { table: Table::OrdersByShow, prefix: show.as_bytes(), order: Direction::Descending };
         return page(state, &list, after, limit, |key| {
-            found(state, show, OrderId(id_at_end(list.table, key)?), &terms)
+            found(state, show, OrderId(id_at_end(list.table, key)?), &terms, has_questions)
         });
     };
     let mut rows: Vec<(OrderId, Order)> = Vec::new();
     let key = |id: OrderId| keys::pair(show.0, id.0);
     for id in candidates.into_iter().rev().filter(|id| after.is_none_or(|after| key(*id)[..] < *after.key())) {
-        let Some(row) = found(state, show, id, &terms)? else { continue };
+        let Some(row) = found(state, show, id, &terms, has_questions)? else { continue };
         if rows.len() == limit.clamp(1, PAGE_ROWS_MAX) {
             let next = rows.last().map(|(last, _)| Cursor::at(&key(*last)));
             return Ok(Page { rows, next });
@@ -174,12 +180,16 @@ fn found<S: Read>(
     show: ShowId,
     id: OrderId,
     terms: &[Term],
+    has_questions: bool,
 ) -> Result<Option<(OrderId, Order)>, StoreError> {
     let Some(order) = order_of_show(state, show, id)?.filter(Order::is_sold) else { return Ok(None) };
     if terms.is_empty() {
         return Ok(Some((id, order)));
     }
-    let name = searched_words(&state.buyer_name(order.user, id)?.unwrap_or_default());
+    let mut name = searched_words(&state.buyer_name(order.user, id)?.unwrap_or_default());
+    if has_questions {
+        name.extend(ticket_names(state, id, &order)?.iter().flat_map(|name| searched_words(name)));
+    }
     let personal: Option<Personal> = state.row(Table::Personal, order.user.as_bytes())?;
     let address = personal.map(|personal| email::folded(&personal.email)).unwrap_or_default();
     Ok(terms.iter().all(|term| term.fits(&name, &address)).then_some((id, order)))

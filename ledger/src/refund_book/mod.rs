@@ -81,6 +81,8 @@ impl<S: Read> State<S> {
         for (line, share) in order.lines.iter().zip(shares(order.refunded_minor, &prices, unit(currency))) {
             let ticket: Ticket = self.row_required(Table::Tickets, line.ticket.as_bytes())?;
             let sale: Option<Sale> = self.row(Table::Sales, &keys::sale(ticket.seller, id, line.ticket))?;
+            // An imported order has no sales, and all its money is in its refunds.
+            let share = if order.is_imported() { 0 } else { share };
             let outside_minor = sale.map_or(share, |sale| sale.refunded_minor).saturating_sub(book.done(line.ticket));
             let (ticket, show, price_minor) = (line.ticket, ticket.show, line.price_minor);
             book.lines.push(BookLine { ticket, show, price_minor, outside_minor });

@@ -148,7 +148,8 @@ of_one_form!(crate::entities::Postponement, crate::entities::ProgressRow);
 of_one_form!(crate::entities::Balance, crate::entities::BalanceTotals, crate::entities::StatementRow);
 of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
-of_one_form!(crate::entities::ShopSettings);
+of_one_form!(crate::entities::Answers, crate::entities::PaymentMethods, crate::entities::ShopSettings);
+of_one_form!((TicketId, crate::id::OrderId), crate::identity::Digest, crate::entities::LogoInfo);
 of_several_forms! {
     Deployment {
         ELSEWHERE: payments_elsewhere, restored_ms;

@@ -257,6 +257,10 @@ tables! {
     JobRecipients = 112,
     /// time, show → `()`, for shows whose holders are still to be reminded.
     ShowReminders = 113,
+    /// user, order → [`Answers`](crate::entities::Answers). Since version 9 of the cluster, like the next.
+    Answers = 120,
+    /// `()` → [`PaymentMethods`](crate::entities::PaymentMethods), once an operator has set them. At most one row.
+    PaymentMethods = 121,
     /// show → [`Room`](crate::entities::Room), with closed ones.
     Rooms = 140,
     /// show → `()`, for active rooms.
@@ -306,6 +310,17 @@ tables! {
     RepaymentsDue = 214,
     /// organiser, external id, 0, order → `()`.
     OrdersByExternalId = 215,
+    /// show, [`ImportKey`](crate::entities::ImportKey) → the ticket and its order, as they were imported. Since version
+    /// 9 of the cluster, like the next four.
+    ImportedTickets = 216,
+    /// ticket, order → the digest of the barcode with which the ticket was imported.
+    Barcodes = 217,
+    /// show, ticket → `()`, for sold seats that are kept back.
+    KeptSoldSeats = 218,
+    /// organiser → [`LogoInfo`](crate::entities::LogoInfo).
+    OrganiserLogos = 207,
+    /// organiser → their logo, a [`Picture`](crate::entities::Picture).
+    OrganiserLogoFiles = 208,
     /// organiser → [`Profile`](crate::entities::Profile).
     Profiles = 200,
     /// organiser, invitation → [`StaffMember`](crate::entities::StaffMember).

@@ -148,7 +148,7 @@ fn take_again<S: Write>(
 ) -> Result<(), StoreError> {
     for (line, ticket) in order.lines.iter().zip(tickets) {
         if ticket.allocation.is_some_and(|allocation| allocation.seat.is_some()) {
-            released(entry, line.ticket)?;
+            released(entry, line.ticket, false)?;
         }
     }
     for (category, lines) in standing {

@@ -5,21 +5,25 @@
 //!   they could issue.
 //! - Each line keeps its price and its tax rate, so no money moves. The old tickets go on sale.
 //! - A ticket that was admitted, passed on, listed, disputed or refunded is rejected.
+//! - Since version 9, a seat that is both old and new stays as it is, a kept seat stays kept back, and the old tickets
+//!   leave the buyer's request for a refund.
 //!
-//! Stories: "tickets are exchanged", "an exchange is rejected with its reason".
+//! Stories: "tickets are exchanged", "an exchange is rejected with its reason", "an exchange ends what
+//! belonged to the old tickets".
 
 use super::issue_tickets::{check_open, check_seat, has_room};
 use crate::best_available::shortage;
 use crate::command::{Exchange, ExchangeStock};
 use crate::commands::refunds::refund_lines::check_tickets;
 use crate::entities::{Holding, Order, Permission, RefundCause};
-use crate::entry::{Caller, Decided, Entry, Stop};
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::limits::EXCHANGES_PER_ORDER_MAX;
 use crate::outcome::{Bound, Closed, Field, Obstacle, Refusal, Reply, TransferRefusal};
 use crate::query;
 use crate::show_times::USUAL_LENGTH_MS;
 use crate::storage::store::Write;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -34,9 +38,32 @@ pub(crate) fn run<S: Write>(
     }
     check_old(entry, show, (id, &order), &exchange.tickets)?;
     check_date(entry, show, exchange.to)?;
+    let moving = without_staying_seats(entry, show, exchange)?;
+    let exchange = moving.as_ref().unwrap_or(exchange);
+    if exchange.tickets.is_empty() {
+        return unchanged();
+    }
     let new = new_tickets(entry, &order, exchange)?;
     let pairs: Vec<_> = exchange.tickets.iter().copied().zip(new).collect();
     Ok(Reply::Order { order: id, version: entry.exchange(id, &pairs, exchange.to)? })
+}
+
+/// Returns the exchange without the seats that are both old and new, or `None` if it stays as it is.
+fn without_staying_seats<S: Write>(
+    entry: &Entry<S>,
+    show: ShowId,
+    exchange: &Exchange,
+) -> Result<Option<Exchange>, Refusal> {
+    let Exchange { tickets, to, stock: ExchangeStock::Seats(seats) } = exchange else { return Ok(None) };
+    if !entry.has(Feature::ExchangeEndings) || *to != show || seats.len() != tickets.len() {
+        return Ok(None);
+    }
+    check_tickets(seats)?;
+    let without = |all: &[TicketId], others: &[TicketId]| -> Vec<TicketId> {
+        all.iter().copied().filter(|ticket| !others.contains(ticket)).collect()
+    };
+    let stock = ExchangeStock::Seats(without(seats, tickets));
+    Ok(Some(Exchange { tickets: without(tickets, seats), to: *to, stock }))
 }
 
 fn check_old<S: Write>(

@@ -8,6 +8,7 @@
 //!   price. Complimentary tickets cost 0, and use no limit unless they name its price.
 //! - The buyer is a new guest, so the tickets are ordinary ones. They join whoever proves the guest's address.
 //! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
+//! - Since version 9, a seat also stays kept back while it is sold, and the order has the organiser's language.
 //!
 //! Stories: "the box office issues tickets", "a hold is confirmed or released".
 
@@ -23,12 +24,13 @@ use crate::entry::box_office::buyer_names::checked_name;
 use crate::entry::box_office::external_ids::check_external_id;
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
-use crate::id::{CategoryId, OrderId, ShowId, TicketId};
+use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::outcome::{Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::{check_in_stock, check_loose};
+use crate::version::Feature;
 
 /// The items of each category.
 type Plan<'a> = BTreeMap<CategoryId, Vec<&'a IssueItem>>;
@@ -51,12 +53,12 @@ pub(crate) fn run<S: Write>(
         price_names.extend(checked_prices(entry, *category, items, &show, is_free)?);
     }
 
-    let mut picks = picks(entry, &plan, &price_names)?;
+    let mut picks = picks(entry, &plan, &price_names, issue.method.is_none())?;
     if is_free {
         picks.iter_mut().for_each(|pick| pick.price_minor = 0);
     }
     let organiser = picks[0].ticket.seller;
-    let buyer = entry.create_guest(issue.email.as_deref().unwrap_or_default())?;
+    let buyer = new_buyer(entry, organiser, issue.email.as_deref())?;
     let hold = issue.method.is_none().then_some(());
     let fields = OrderFields { hold, external_id: tagged.external_id.clone(), ..OrderFields::default() };
     let id = entry.lock_tagged(buyer, picks, entry.state.meta.policy.lock_ttl_ms, fields)?;
@@ -69,6 +71,21 @@ pub(crate) fn run<S: Write>(
         Some(method) => complete(entry, id, order, Issued { method, staff }),
         None => Ok(Reply::Order { order: id, version: order.version }),
     }
+}
+
+/// Creates the guest who gets an order of the box office. Since version 9, they have the organiser's language.
+pub(super) fn new_buyer<S: Write>(
+    entry: &mut Entry<S>,
+    organiser: UserId,
+    address: Option<&str>,
+) -> Result<UserId, StoreError> {
+    let id = entry.create_guest(address.unwrap_or_default())?;
+    if entry.has(Feature::OrganiserLogos) {
+        let mut guest = entry.user_required(id)?;
+        guest.tagged.language = entry.state.profile(organiser)?.and_then(|profile| profile.tagged.language);
+        entry.put_user(id, &guest);
+    }
+    Ok(id)
 }
 
 /// Checks what staff say about a buyer, and returns the name as it is stored.
@@ -221,10 +238,15 @@ fn checked_prices<S: Write>(
 }
 
 /// Returns the tickets of a checked plan, free and on sale. `price_names` has one name for each of its items.
-fn picks<S: Write>(entry: &mut Entry<S>, plan: &Plan, price_names: &[Option<String>]) -> Result<Vec<Pick>, Stop> {
+fn picks<S: Write>(
+    entry: &mut Entry<S>,
+    plan: &Plan,
+    price_names: &[Option<String>],
+    is_hold: bool,
+) -> Result<Vec<Pick>, Stop> {
     let mut picks = Vec::new();
     for (category, items) in plan {
-        let seats = items.iter().filter_map(|item| seat_of(item)).map(|id| Ok((id, released(entry, id)?)));
+        let seats = items.iter().filter_map(|item| seat_of(item)).map(|id| Ok((id, released(entry, id, is_hold)?)));
         let seats = seats.collect::<Result<Vec<_>, StoreError>>()?;
         let tickets = if seats.is_empty() { entry.tickets_for(*category, items.len() as u32)? } else { seats };
         for (id, ticket) in tickets {
@@ -235,11 +257,13 @@ fn picks<S: Write>(entry: &mut Entry<S>, plan: &Plan, price_names: &[Option<Stri
 }
 
 /// Returns a seat that the caller locks or sells. If it was kept back, it is on sale now, but only for this order.
-pub(super) fn released<S: Write>(entry: &mut Entry<S>, id: TicketId) -> Result<Ticket, StoreError> {
+/// One that a refund has left off sale stays so only if the order `may_expire`.
+pub(super) fn released<S: Write>(entry: &mut Entry<S>, id: TicketId, may_expire: bool) -> Result<Ticket, StoreError> {
     let mut ticket = entry.ticket_required(id)?;
     if ticket.withdrawn {
+        let stays_off_sale = may_expire || ticket.refunded.is_none() || !entry.has(Feature::SoldSeats);
         entry.change_ticket(id, &mut ticket, None, |ticket| {
-            (ticket.withdrawn, ticket.withdraw_at_release) = (false, true);
+            (ticket.withdrawn, ticket.withdraw_at_release) = (false, stays_off_sale);
             ticket.refunded = None;
         })?;
     }

@@ -3,6 +3,7 @@
 pub(crate) mod confirm_hold;
 pub(super) mod correct_buyer_email;
 pub(super) mod exchange_tickets;
+pub(super) mod import_orders;
 pub(super) mod issue_tickets;
 pub(super) mod record_repaid;
 pub(super) mod record_unpaid;

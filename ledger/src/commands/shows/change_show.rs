@@ -13,6 +13,7 @@
 //! - A lower limit for each buyer takes nothing from those who have more.
 //! - Since version 8, a new address is a move too, and the organiser can declare a new place a correction.
 //! - Since version 8, the periods of prices follow a new start or zone, and categories follow a new tax rate.
+//! - Since version 9, it can replace the show's questions. A published show hides those that are left out.
 //! - `other_dates.rs` has what the other dates get.
 //!
 //! Stories: "a new name is a correction", "a new city is a move", "all coming dates change or none",
@@ -24,7 +25,8 @@ use super::other_dates::{OtherDate, copied_details};
 use super::publish_show::check_unique;
 use super::put_category::{self, CategoryPut};
 use crate::command::{ChangeFields, DateDetails, ShowChange};
-use crate::entities::{AuditAction, JobKind, Move, Shift, Show, ShowDetails, ShowStatus, TaxRate};
+use crate::entities::{AuditAction, JobKind, Move, Question, Shift, Show, ShowDetails, ShowStatus, TaxRate};
+use crate::entry::questions::lists::changed_questions;
 use crate::entry::shows::productions::on_date;
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::event::EventType;
@@ -46,6 +48,8 @@ struct Checked {
     /// Whether the organiser has declared a new place a correction.
     is_corrected: bool,
     tagged: ChangeFields,
+    /// What the show stores, with the hidden ones.
+    questions: Option<Vec<Question>>,
     /// The deadline for refunds, if the change is a move.
     refunds_end_ms: Option<u64>,
 }
@@ -68,16 +72,25 @@ pub(crate) fn run<S: Write>(
     let own = check(entry, id, &show, change, tagged.clone())?;
     let (mut others, mut kept) = (Vec::new(), Vec::new());
     for (other_id, other) in entry.other_dates(id, &show, all_dates)? {
-        let mut target = OtherDate::new(&show, &other);
-        let date = match entry.has(Feature::DateChanges) && tagged.overwrites.is_none() {
+        let mut target = OtherDate::new(&show, &other, entry.state.meta.version);
+        let mut date = match entry.has(Feature::DateChanges) && tagged.overwrites.is_none() {
             true => target.details(&own.date),
             false => copied_details(&show, &own.date, &other),
         };
         let tax_rate = tagged.tax_rate.map(|rate| target.value(&show.tax_rate(), &rate, &other.tax_rate()));
         let tax_rate = tax_rate.filter(|rate| *rate != other.tax_rate());
-        let tagged = ChangeFields { tax_rate, is_correction: tagged.is_correction, ..ChangeFields::default() };
+        let questions = tagged.questions.as_ref().map(|new| target.value(&show.questions(), new, &other.questions()));
+        let questions = questions.filter(|questions| *questions != other.questions());
+        // The flag follows the date's own questions, so a date that keeps those keeps the flag too.
+        if tagged.questions.is_some() {
+            date.extras.asks_name = other.extras.asks_name;
+        }
+        let tagged =
+            ChangeFields { tax_rate, questions, is_correction: tagged.is_correction, ..ChangeFields::default() };
         kept.extend(target.has_kept.then_some(other_id));
-        let is_same = (&date.details, &date.extras) == (&other.details, &other.extras) && tax_rate.is_none();
+        let is_same = (&date.details, &date.extras) == (&other.details, &other.extras)
+            && tax_rate.is_none()
+            && tagged.questions.is_none();
         if is_same && date.production.is_none_or(|wanted| Some(wanted) == other.production()) {
             continue;
         }
@@ -103,6 +116,8 @@ fn check<S: Write>(
     tagged: ChangeFields,
 ) -> Result<Checked, Stop> {
     let (was, mut date, now_ms) = (&show.details, change.date.clone(), entry.now_ms());
+    let (questions, asks_name) = changed_questions(show, tagged.questions.as_deref(), date.extras.asks_name)?;
+    date.extras.asks_name = asks_name;
     let (details, starts_ms) = (&mut date.details, change.date.details.starts_ms);
     details.sale_ends_ms = sale_end_after_move([was.sale_ends_ms, details.sale_ends_ms], was.starts_ms, starts_ms);
     details.doors_ms = sale_end_after_move([was.doors_ms, details.doors_ms], was.starts_ms, starts_ms);
@@ -137,7 +152,7 @@ fn check<S: Write>(
         let end_ms = show.move_refunds_end_ms(starts_ms, wanted_ms, now_ms);
         refunds_end_ms = Some(end_ms.ok_or(Refusal::Invalid { field: Field::RefundsUntil })?);
     }
-    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, refunds_end_ms })
+    Ok(Checked { id, is_published, date, is_renamed, is_corrected, tagged, questions, refunds_end_ms })
 }
 
 /// Checks that a date does not become the same show as one that changes with it.
@@ -196,6 +211,7 @@ fn write<S: Write>(entry: &mut Entry<S>, caller: &Caller, checked: Checked, mess
     let version = entry.update_show(id, event_type, |show| {
         (show.details, show.extras, show.stored_production) = (details, extras, production.or(show.stored_production));
         show.tagged.tax_rate = checked.tagged.tax_rate.or(show.tagged.tax_rate).filter(|rate| *rate != TaxRate::ZERO);
+        show.tagged.questions = checked.questions;
         if is_renamed && !show.past.names.contains(&name) {
             show.past.names.push(name.clone());
         }

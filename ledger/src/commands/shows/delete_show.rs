@@ -2,6 +2,7 @@
 //!
 //! A draft may have more seats than one entry can remove. So its rows stay, and count against the organiser's limits,
 //! but no command or query finds them. Its pictures are removed, and its waiting room closes.
+//! A draft with imported tickets is rejected.
 //!
 //! Story: "a draft and a category are deleted".
 
@@ -14,11 +15,19 @@ use crate::outcome::{Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId) -> Decided {
     let show = own_show(entry, caller, id)?;
     if show.status != ShowStatus::Draft {
         return Err(Refusal::NotDraft.into());
+    }
+    let has_imports = entry.has(Feature::ImportedOrders);
+    for category in show.categories.iter().filter(|_| has_imports) {
+        let sold = entry.category_required(*category)?.stock.sold;
+        if sold > 0 {
+            return Err(Refusal::CategoryInUse { locked: 0, sold }.into());
+        }
     }
     for size in [PictureSize::Large, PictureSize::Small].into_iter().filter(|_| show.picture_version.is_some()) {
         entry.state.remove(Table::Pictures, &keys::picture(id, size))?;

@@ -1,13 +1,14 @@
 //! `MoveSeats`: moves segments of a show's plan to another seated category. By its organiser. Since version 8 of the
 //! cluster.
 //!
-//! A segment has one category, so it stays as a whole if one of its seats is locked, offered or sold. Seats that are
-//! kept back stay so.
+//! A segment has one category, so it moves as a whole. Seats that are kept back stay so. Locked and sold tickets keep
+//! their price and their title, and no longer count against the limit of a price. At version 8, a segment with such a
+//! ticket stays.
 //!
-//! Story: "unsold rows move to another category".
+//! Stories: "unsold rows move to another category", "a row moves with its sold seats".
 
 use super::create_show::own_show;
-use crate::entities::{CategoryKind, Holding, Segment, SegmentSeats, Ticket};
+use crate::entities::{CategoryKind, Holding, Offer, Segment, SegmentSeats, Ticket};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{CategoryId, ShowId, TicketId};
 use crate::limits::BULK_TICKETS_MAX;
@@ -15,6 +16,7 @@ use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -39,9 +41,10 @@ pub(crate) fn run<S: Write>(
         let from = segment(entry, id, *number)?.category;
         let tickets = seats.iter().map(|(_, ticket)| Ok((*ticket, entry.ticket_required(*ticket)?)));
         let tickets = tickets.collect::<Result<Vec<_>, StoreError>>()?;
+        let may_move = entry.has(Feature::SoldSeats) || tickets.iter().all(|(_, it)| it.holding == Holding::Free);
         if from == to {
             existing += seats.len() as u32;
-        } else if show.has_category(from) && tickets.iter().all(|(_, ticket)| ticket.holding == Holding::Free) {
+        } else if show.has_category(from) && may_move {
             move_segment(entry, (id, *number), tickets, to)?;
             added += seats.len() as u32;
         }
@@ -72,10 +75,35 @@ fn move_segment<S: Write>(
     for (id, mut ticket) in tickets {
         entry.update_ticket(id, &mut ticket, None, |ticket| {
             ticket.allocation.iter_mut().for_each(|allocation| allocation.category = to);
-            ticket.allocate(None, &title, price_minor);
+            ticket.price_id = None;
+            if ticket.holding == Holding::Free {
+                ticket.allocate(None, &title, price_minor);
+            }
         })?;
+        follow_held(entry, id, &ticket, to)?;
     }
     Ok(())
+}
+
+/// Updates the order and the listing of a moved ticket. The id of a price means nothing in another category.
+fn follow_held<S: Write>(
+    entry: &mut Entry<S>,
+    id: TicketId,
+    ticket: &Ticket,
+    to: CategoryId,
+) -> Result<(), StoreError> {
+    let (Holding::Locked { order: order_id } | Holding::Sold { order: order_id }) = ticket.holding else {
+        return Ok(());
+    };
+    let mut order = entry.order_required(order_id)?;
+    let at = order.lines.iter().position(|line| line.ticket == id);
+    if at.and_then(|at| order.price_ids.get_mut(at)?.take()).is_some() {
+        entry.state.put(Table::Orders, order_id.as_bytes(), &order)?;
+    }
+    let Some(Offer::Resale(resale)) = ticket.custody.offer else { return Ok(()) };
+    let listing = entry.resale_required(resale)?.listing;
+    let mut row = entry.ticket_required(listing)?;
+    entry.update_ticket(listing, &mut row, None, |row| row.allocation.iter_mut().for_each(|it| it.category = to))
 }
 
 fn update_best_ranks<S: Write>(entry: &mut Entry<S>, id: ShowId) -> Result<(), StoreError> {

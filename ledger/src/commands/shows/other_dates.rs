@@ -3,28 +3,39 @@
 //! - Since version 8, a field is copied only if it has changed, and only to dates that had the same old value. Times
 //!   are compared by their distance to the start. The place is copied only to dates at the same venue.
 //! - A new named price is added to every date that lacks its name.
+//! - Since version 9, a time that the organiser says is fixed is the same on every date. Other fixed times keep their
+//!   distance to the start of the sale.
 //! - At version 7, and for a change that `overwrites`, they get the state of the changed date.
 //!
 //! Stories: "other dates get only the change", "all coming dates change or none", "a change overwrites
-//! all dates".
+//! all dates", "a fixed time is the same on all dates".
 
 use crate::command::{DateDetails, PricedCategory};
 use crate::entities::{Category, CategoryPrice, PriceRules, Shift, Show, ShowDetails, ShowExtras};
 use crate::identity::normalised;
 use crate::limits::TICKETS_PER_BUYER_DEFAULT;
 use crate::show_times::NEVER_BEFORE_MS;
+use crate::version::{Feature, Version};
 
 /// A date that receives the change of `source`.
 pub(super) struct OtherDate<'a> {
     source: &'a Show,
     own: &'a Show,
+    version: Version,
     /// Whether it has kept a value of its own in a field that has changed.
     pub has_kept: bool,
 }
 
 impl<'a> OtherDate<'a> {
-    pub fn new(source: &'a Show, own: &'a Show) -> OtherDate<'a> {
-        OtherDate { source, own, has_kept: false }
+    pub fn new(source: &'a Show, own: &'a Show, version: Version) -> OtherDate<'a> {
+        OtherDate { source, own, version, has_kept: false }
+    }
+
+    /// Returns the rules of a price of the changed date, as this date gets them.
+    fn adapted(&self, rules: &PriceRules) -> PriceRules {
+        let (start, sale) = self.source.shifts_to(self.own);
+        let is_stated = Feature::StatedTimes.enabled(self.version) && rules.has_stated_fixed_time();
+        rules.moved(start, |ms| if is_stated { ms } else { sale.apply(ms) })
     }
 
     /// Returns whether the date takes the change of a field from `was` to `new`.
@@ -90,9 +101,10 @@ impl<'a> OtherDate<'a> {
 
     /// Returns the date's copy of a new category.
     pub fn new_category(&self, priced: &PricedCategory) -> PricedCategory {
-        let (start, sale) = self.source.shifts_to(self.own);
         let tax_rate = if priced.tax_rate == self.source.tax_rate() { self.own.tax_rate() } else { priced.tax_rate };
-        PricedCategory { tax_rate, ..priced.clone().moved(start, sale) }
+        let mut copy = PricedCategory { tax_rate, ..priced.clone() };
+        copy.terms.iter_mut().for_each(|terms| terms.rules = self.adapted(&terms.rules));
+        copy
     }
 
     /// Returns the date's `own` category, with the change from `was` to `new`.
@@ -108,13 +120,10 @@ impl<'a> OtherDate<'a> {
             prices.push(merged);
             previous_names.push(price.name.clone());
         }
-        let (start, sale) = self.source.shifts_to(self.own);
         for added in new.prices.iter().filter(|price| was.price_with_id(price.id).is_none()) {
             match namesake(&prices, added) {
                 Some(own) => self.has_kept |= own.price_minor != added.price_minor,
-                None => {
-                    prices.push(CategoryPrice { rules: added.rules.moved(start, |ms| sale.apply(ms)), ..added.clone() })
-                }
+                None => prices.push(CategoryPrice { rules: self.adapted(&added.rules), ..added.clone() }),
             }
         }
         let merged = Category {
@@ -146,9 +155,10 @@ impl<'a> OtherDate<'a> {
         let period = |rules: &PriceRules| (rules.from_ms, rules.until_ms);
         let [was_here, new_here] = [was, new].map(|rules| rules.moved(start, |ms| sale.apply(ms)));
         // A date may have the very same period, although its start or its sale differs.
-        let own_period = if period(own) == period(was) { period(&was_here) } else { period(own) };
+        let is_same = period(own) == period(was) || period(own) == period(&self.adapted(was));
+        let own_period = if is_same { period(&was_here) } else { period(own) };
         let mut rules =
-            if self.takes(period(&was_here), period(&new_here), own_period) { new_here } else { own.clone() };
+            if self.takes(period(&was_here), period(&new_here), own_period) { self.adapted(new) } else { own.clone() };
         rules.limit = self.value(&was.limit, &new.limit, &own.limit);
         rules.code = self.value(&was.code, &new.code, &own.code);
         rules.tagged.by_name_only =

@@ -37,7 +37,7 @@ pub(crate) fn run<S: Write>(
         let by_old_name = old.as_ref().map(|old| entry.category_named(&other, &old.name)).transpose()?.flatten();
         let namesake = by_old_name.or(entry.category_named(&other, &priced.new.name)?);
         let theirs = namesake.map(|id| entry.category_required(id).cloned()).transpose()?;
-        let mut target = OtherDate::new(&show, &other);
+        let mut target = OtherDate::new(&show, &other, entry.state.meta.version);
         let copy = match (&old, &own, theirs) {
             (Some(_), _, None) => None,
             (.., theirs) if !entry.has(Feature::DateChanges) || dates == Dates::Overwritten => {

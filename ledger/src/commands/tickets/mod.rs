@@ -3,6 +3,7 @@
 pub(super) mod create_tickets;
 pub(super) mod edit_ticket;
 pub(super) mod join_line;
+pub(super) mod keep_seat;
 pub(super) mod leave_line;
 pub(super) mod relist_ticket;
 pub(super) mod revise_ticket;

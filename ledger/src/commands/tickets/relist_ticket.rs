@@ -2,6 +2,7 @@
 //!
 //! The seller may change the price of a loose ticket at the same time. Since version 6, its seat must still be free.
 //! A resold ticket and the listing of a resale never come back on sale.
+//! Since version 9, a kept seat that is locked or sold goes on sale when it is free again.
 //!
 //! Story: "a refunded seat is sold again".
 
@@ -13,6 +14,7 @@ use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::Write;
 use crate::validate::{check_loose, price_minor};
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Option<Decimal>) -> Decided {
     caller.seller()?;
@@ -25,7 +27,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
         crate::validate::check_in_stock(id, &ticket)?;
     }
     entry.check_not_cancelled(ticket.show)?;
-    if !ticket.withdrawn {
+    let is_held_back = ticket.is_kept_back() && entry.has(Feature::SoldSeats);
+    if !ticket.withdrawn && !is_held_back {
         return Err(Refusal::TicketNotWithdrawn { ticket: id }.into());
     }
     if ticket.closing {
@@ -40,6 +43,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId,
     let price = price.map(|price| price_minor(price, ticket.currency)).transpose()?;
     entry.change_ticket(id, &mut ticket, None, |ticket| {
         ticket.withdrawn = false;
+        ticket.withdraw_at_release = false;
         ticket.refunded = None;
         ticket.custody.resold_as = None;
         if let Some(price_minor) = price {

@@ -29,6 +29,16 @@ pub(crate) fn name_words(name: &str) -> BTreeSet<Vec<u8>> {
     words.map(|word| word.as_bytes()[..word.len().min(WORD_BYTES_MAX)].to_vec()).collect()
 }
 
+/// Returns a searched word in its other German spelling, if it has one: `Mueller` for `Müller`, and the other way round.
+/// Short words such as `Sue` and `Joel` have none.
+pub(crate) fn other_spelling(word: &str) -> Option<String> {
+    const PAIRS: [(&str, &str); 3] = [("ä", "ae"), ("ö", "oe"), ("ü", "ue")];
+    let word = word.to_lowercase();
+    let expanded = PAIRS.iter().fold(word.clone(), |word, (umlaut, pair)| word.replace(umlaut, pair));
+    let contracted = PAIRS.iter().fold(word.clone(), |word, (umlaut, pair)| word.replace(pair, umlaut));
+    [Some(expanded), (word.len() > 4).then_some(contracted)].into_iter().flatten().find(|other| *other != word)
+}
+
 /// Returns the beginning of the keys of a show's names with a word that begins so.
 pub(crate) fn word_prefix(show: ShowId, word: &[u8]) -> Vec<u8> {
     [&show.as_bytes()[..], word].concat()

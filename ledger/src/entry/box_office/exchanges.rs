@@ -12,12 +12,16 @@ use crate::lineage;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Replaces the first ticket of each pair with the second, which is for the show `to`. Returns the order's version.
     /// The caller has made all checks.
     pub fn exchange(&mut self, id: OrderId, pairs: &[(TicketId, TicketId)], to: ShowId) -> Result<u64, StoreError> {
         let mut order = self.order_required(id)?;
+        if self.has(Feature::ExchangeEndings) {
+            self.close_requested_tickets(id, &mut order, &Vec::from_iter(pairs.iter().map(|(old, _)| *old)))?;
+        }
         let name = self.remove_buyer_name(order.user, id)?;
         for show in &order.shows {
             self.state.unmark(Table::OrdersByShow, &keys::pair(show.0, id.0))?;
@@ -30,6 +34,7 @@ impl<S: Write> Entry<'_, S> {
         self.list_in_shows(id, &order)?;
         self.list_repayments(id, &order, &self.state.refunds_of(id, &order)?)?;
         self.set_buyer_name(order.user, id, &name.unwrap_or_default())?;
+        self.move_answers(id, &order, order.user, order.user)?;
         Ok(order.version)
     }
 
@@ -54,7 +59,9 @@ impl<S: Write> Entry<'_, S> {
             price_name.and_then(|name| category.named_price(name)).filter(|it| it.left() != Some(0)).map(|it| it.id);
         let earlier = order.exchanged().iter().rfind(|earlier| earlier.ticket == new);
         let issue = earlier.map_or(0, |earlier| self.state.meta.next_issue(new.0, earlier.issue));
+        let stays_kept = ticket.is_kept_back() && self.has(Feature::SoldSeats);
         self.change_ticket(new, &mut ticket, Some(id), |ticket| {
+            ticket.withdraw_at_release = stays_kept;
             (ticket.holding, ticket.withdrawn, ticket.refunded) = (Holding::Sold { order: id }, false, None);
             (ticket.custody.issue, ticket.custody.offers) = (issue, lineage::transfers(issue));
             ticket.price_id = price_id;
@@ -62,7 +69,10 @@ impl<S: Write> Entry<'_, S> {
         })?;
         self.close_line_if_gone(new, &mut ticket)?;
 
-        let sale: Sale = self.move_sale(id, old, (new, &ticket))?;
+        let sale = match order.is_imported() {
+            true => Sale::of(&order.lines[at], &was, order.created_ms),
+            false => self.move_sale(id, old, (new, &ticket))?,
+        };
         order.lines[at] = OrderLine { ticket: new, title, price_minor, ticket_version: ticket.version };
         if let Some(of_line) = order.price_ids.get_mut(at) {
             *of_line = price_id;

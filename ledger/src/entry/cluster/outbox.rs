@@ -5,6 +5,7 @@
 //! row at or after a number is then the one that contains it. An older row has one event, so it follows the same rule.
 
 use crate::entry::Entry;
+use crate::event::{EventBody, More};
 use crate::state::State;
 use crate::storage::event_row::{Emitted, EventRow, Front, ROW_EVENTS_MAX};
 use crate::storage::store::{Order, Read, StoreError, Write};
@@ -47,7 +48,10 @@ impl<S: Read> State<S> {
 
 impl<S: Write> Entry<'_, S> {
     /// Adds an event to the outbox, under the next number.
-    pub fn add_event(&mut self, emitted: Emitted) -> Result<(), StoreError> {
+    pub fn add_event(&mut self, mut emitted: Emitted) -> Result<(), StoreError> {
+        if self.is_silent && matches!(emitted.body, EventBody::Order { .. } | EventBody::Refund { .. }) {
+            emitted.more = More::Silent(Box::new(emitted.more));
+        }
         let meta = &mut self.state.meta;
         assert!(emitted.event_type.since() <= meta.version, "every node can decode {:?}", emitted.event_type);
         meta.event_seq += 1;

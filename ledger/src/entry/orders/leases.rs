@@ -80,19 +80,23 @@ impl<S: Write> Entry<'_, S> {
         })?;
         self.list_in_shows(id, order)?;
         self.count_purchase(order)?;
+        let keeps_seats = self.has(Feature::SoldSeats);
         for (at, line) in order.lines.iter().enumerate() {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, expected, "a ticket is sold once, to its holder");
             self.update_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
                 ticket.holding = Holding::Sold { order: id };
                 ticket.price_next_minor = None;
-                ticket.withdraw_at_release = false;
+                ticket.withdraw_at_release &= keeps_seats && ticket.is_planned_seat();
                 ticket.price_id = order.price_ids.get(at).copied().flatten();
                 // An order that has got another address keeps counting against the limit of the guest who placed it.
                 let buyer = ticket.allocation.and_then(|it| it.buyer).filter(|_| live).unwrap_or(order.user);
                 ticket.allocate(Some(buyer), &line.title, line.price_minor);
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
+        }
+        if order.is_imported() {
+            return Ok(());
         }
         self.summarise_sales(order)?;
         self.record_sales(id, order, self.now_ms())?;

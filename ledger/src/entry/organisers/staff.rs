@@ -170,7 +170,7 @@ impl<S: Write> Entry<'_, S> {
             let member: StaffMember = self.state.row_required(Table::Staff, &keys::pair(organiser.0, invitation.0))?;
             self.remove_from_staff(organiser, invitation, &member)?;
         }
-        for table in [Table::Profiles, Table::OrganiserEmails] {
+        for table in [Table::Profiles, Table::OrganiserEmails, Table::OrganiserLogos, Table::OrganiserLogoFiles] {
             if self.state.store.get(table, id.as_bytes())?.is_some() {
                 self.state.remove(table, id.as_bytes())?;
             }

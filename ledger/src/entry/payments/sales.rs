@@ -3,7 +3,7 @@
 //! A refund of ours names its tickets. Money that goes back at the provider does not, and is shared among the order's
 //! sales in proportion. So what all sellers lose is exactly what went back.
 
-use crate::entities::{Order, RefundCause, Sale, SaleRefund, Takings, Ticket};
+use crate::entities::{Order, OrderLine, RefundCause, Sale, SaleRefund, Takings, Ticket};
 use crate::entry::Entry;
 use crate::entry::bookings::Posting;
 use crate::id::{OrderId, TicketId, UserId};
@@ -12,6 +12,23 @@ use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::takings::Scope;
+
+impl Sale {
+    /// Returns the sale of an order's line, with the present description of its ticket.
+    pub(crate) fn of(line: &OrderLine, ticket: &Ticket, sold_ms: u64) -> Sale {
+        Sale {
+            title: line.title.clone(),
+            details: ticket.details.clone(),
+            zone: ticket.timing.zone.clone(),
+            show: ticket.show,
+            price_minor: line.price_minor,
+            currency: ticket.currency,
+            sold_ms,
+            refunded_minor: 0,
+            refunds: 0,
+        }
+    }
+}
 
 impl<S: Write> Entry<'_, S> {
     /// Records the sales of an order, unless it has them. An older order may already have a refunded amount.
@@ -25,17 +42,7 @@ impl<S: Write> Entry<'_, S> {
             if at == 0 && self.state.store.get(Table::Sales, &key)?.is_some() {
                 return Ok(());
             }
-            let sale = Sale {
-                title: line.title.clone(),
-                details: ticket.details,
-                zone: ticket.timing.zone,
-                show: ticket.show,
-                price_minor: line.price_minor,
-                currency: order.currency,
-                sold_ms,
-                refunded_minor: 0,
-                refunds: 0,
-            };
+            let sale = Sale::of(line, &ticket, sold_ms);
             self.state.insert(Table::Sales, &key, &sale)?;
             self.count_takings(ticket.seller, &sale, Takings::of_sale(&sale), sold_ms)?;
         }

@@ -109,6 +109,27 @@ impl<S: Write> Entry<'_, S> {
         self.put_refund_request(id, order, &request)
     }
 
+    /// Takes tickets out of an open request, because their buyer gets others. A request without any is removed.
+    pub fn close_requested_tickets(
+        &mut self,
+        id: OrderId,
+        order: &mut Order,
+        tickets: &[TicketId],
+    ) -> Result<(), StoreError> {
+        let open = self.state.refund_request(order.user, id)?.filter(|request| request.answer.is_none());
+        let Some(mut request) = open else { return Ok(()) };
+        let before = request.tickets.len();
+        request.tickets.retain(|it| it.answer != TicketAnswer::Open || !tickets.contains(&it.ticket));
+        if request.tickets.is_empty() && (before > 0 || tickets.len() == order.kept_lines().count()) {
+            return self.drop_refund_request(id, order);
+        }
+        if request.tickets.len() == before {
+            return Ok(());
+        }
+        request.conclude(self.now_ms());
+        self.put_refund_request(id, order, &request)
+    }
+
     /// Rejects a user's first request for an order, if they have as many requests as allowed.
     pub fn check_room_for_request(&self, user: UserId) -> Result<(), Stop> {
         let max = REFUND_REQUESTS_PER_USER_MAX;

@@ -64,6 +64,7 @@ impl<S: Write> Entry<'_, S> {
                 journal.update_holds(&mut refunding.book);
                 self.save_movements(&refunding)?;
             }
+            None if refunding.order.is_imported() => {}
             None => self.save_refunded_sales(&refunding)?,
         }
         self.save_refunded_payment(&mut refunding)?;

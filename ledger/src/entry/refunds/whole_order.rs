@@ -107,8 +107,9 @@ impl<S: Write> Entry<'_, S> {
         assert_eq!(ticket.holding, Holding::Sold { order: id }, "a complete order has its tickets");
         self.change_ticket(line.ticket, &mut ticket, Some(id), |ticket| {
             ticket.holding = Holding::Free;
-            ticket.withdrawn = is_refund && !ticket.is_standing();
-            ticket.refunded = ticket.withdrawn.then_some(id);
+            let is_kept_back = ticket.is_planned_seat() && std::mem::take(&mut ticket.withdraw_at_release);
+            ticket.withdrawn = is_kept_back || (is_refund && !ticket.is_standing());
+            ticket.refunded = (ticket.withdrawn && !is_kept_back).then_some(id);
             ticket.changed_after_sale = false;
             ticket.allocate(None, &line.title, line.price_minor);
         })?;

@@ -13,6 +13,7 @@ fn named_by(command: &Command) -> Target {
         Command::PutRoom { show, .. }
         | Command::CloseRoom { show }
         | Command::CreateGate { show, .. }
+        | Command::ImportOrders { show, .. }
         | Command::RefundShowOrder { show, .. }
         | Command::RecordRepaid { show, .. }
         | Command::RelistRefunded { show, .. }

@@ -50,6 +50,12 @@ impl Footprint {
     }
 }
 
+/// Returns the key of a sold seat that is kept back, in `KeptSoldSeats`.
+pub(crate) fn kept_sold_key(id: TicketId, ticket: &Ticket) -> Option<Vec<u8>> {
+    let is_listed = ticket.stock_class() == StockClass::Sold && ticket.is_kept_back();
+    ticket.show.filter(|_| is_listed).map(|show| keys::pair(show.0, id.0).to_vec())
+}
+
 /// Whether a ticket enters or leaves a counter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {

@@ -183,10 +183,12 @@ impl<S: Write> Entry<'_, S> {
         assert!(matches!(new.holding, Holding::Sold { .. }), "only a sold listing takes the seat");
         self.update_ticket(resale.listing, &mut new, None, |new| {
             new.resale_of = new.resale_of.map(|of| ResaleOf { has_seat: true, ..of });
+            new.withdraw_at_release |= old.is_kept_back();
         })?;
         self.follow_seat(resale.listing, None, indexed_seat(&new))?;
         self.follow_seat(resale.ticket, indexed_seat(&old), None)?;
         self.update_ticket(resale.ticket, &mut old, None, |old| {
+            old.withdraw_at_release &= !old.is_planned_seat();
             (old.custody.offer, old.custody.resold_as) = (None, Some(resale.listing));
         })?;
         self.link_resold(resale.ticket, &old)?;

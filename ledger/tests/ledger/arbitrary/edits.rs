@@ -31,7 +31,19 @@ fn price() -> BoxedStrategy<PriceEdit> {
     let rules = (field(any::<bool>()), field(maybe(small())), field(maybe(name())));
     (names, period, rules)
         .prop_map(|((name, previous_name, price), (from_ms, until_ms, follows_start), (by_name_only, limit, code))| {
-            PriceEdit { name, previous_name, price, from_ms, until_ms, follows_start, by_name_only, limit, code }
+            let from_follows_start = follows_start;
+            PriceEdit {
+                name,
+                previous_name,
+                price,
+                from_ms,
+                until_ms,
+                follows_start,
+                from_follows_start,
+                by_name_only,
+                limit,
+                code,
+            }
         })
         .boxed()
 }
@@ -85,8 +97,13 @@ fn of_settings() -> BoxedStrategy<Edit> {
                 Edit::Profile(ProfileEdit { name, contact_email, tax_note, language, ..ProfileEdit::default() })
             }
         ),
-        (field(maybe(name())), field(any::<Option<[u8; 3]>>()), field(vec(german(), 0..2)))
-            .prop_map(|(name, colour, languages)| Edit::Branding(BrandingEdit { name, colour, languages })),
+        (field(maybe(name())), field(any::<Option<[u8; 3]>>()), field(vec(german(), 0..2)), field(maybe(url())))
+            .prop_map(|(name, colour, languages, legal_notice_url)| Edit::Branding(BrandingEdit {
+                name,
+                colour,
+                languages,
+                legal_notice_url
+            })),
         (webhook(), any::<bool>(), field(url()), field(text())).prop_map(|(webhook, is_for_organiser, url, secret)| {
             Edit::Webhook(WebhookEdit { webhook, is_for_organiser, url, secret, event_types: None })
         }),

@@ -1,7 +1,10 @@
-//! Generates holds, their confirmations and their releases, mostly for the show of a [`crate::shows::Shop`].
+//! Generates holds with their confirmations and releases, and imports, mostly for the show of a [`crate::shows::Shop`].
 
-use holdfast_ledger::command::{Command, Confirmation, IssueFields, IssueItem, IssueStock, StaffOrder};
-use holdfast_ledger::entities::IssueMethod;
+use holdfast_ledger::command::{
+    Command, Confirmation, Import, ImportStock, ImportedOrder, ImportedTicket, IssueFields, IssueItem, IssueStock,
+    NewLogo, StaffOrder,
+};
+use holdfast_ledger::entities::{ImportKey, IssueMethod, Picture};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::option::weighted;
@@ -31,5 +34,30 @@ pub fn commands() -> BoxedStrategy<Command> {
         version,
         tagged: Default::default(),
     });
-    prop_oneof![hold.boxed(), confirm.boxed(), release.boxed()].boxed()
+    let import = (show(), import()).prop_map(|(show, import)| Command::ImportOrders {
+        show,
+        import,
+        tagged: Default::default(),
+    });
+    let keep = ticket().prop_map(|ticket| Command::KeepSeat { ticket, tagged: Default::default() });
+    let logo = maybe(vec(any::<u8>(), 0..3)).prop_map(|bytes| Command::PutOrganiserLogo {
+        logo: bytes.map(|bytes| NewLogo { picture: Picture(bytes), width: 1, height: 1 }),
+        tagged: Default::default(),
+    });
+    prop_oneof![hold.boxed(), confirm.boxed(), release.boxed(), import.boxed(), keep.boxed(), logo.boxed()].boxed()
+}
+
+fn import() -> BoxedStrategy<Box<Import>> {
+    let key = || {
+        (0..4_u8).prop_map(|byte| if byte < 2 { ImportKey::Barcode([byte; 16]) } else { ImportKey::Line([byte; 16]) })
+    };
+    let stock =
+        prop_oneof![ticket().prop_map(ImportStock::Seat), id().prop_map(|id| ImportStock::Category(CategoryId(id)))];
+    let ticket =
+        (key(), stock, number()).prop_map(|(key, stock, price_minor)| ImportedTicket { key, stock, price_minor });
+    let order = (maybe(name()), name(), weighted(0.3, text()), vec(ticket, 0..3))
+        .prop_map(|(external_id, name, email, tickets)| ImportedOrder { external_id, name, email, tickets });
+    (vec(key(), 0..2), vec(order, 0..3), any::<bool>())
+        .prop_map(|(voided, orders, notify)| Box::new(Import { voided, orders, notify }))
+        .boxed()
 }

@@ -1,5 +1,6 @@
 //! Generates commands without regard to the state of the ledger, many of them hostile.
 
+mod checkout;
 mod edits;
 mod holds;
 
@@ -409,7 +410,7 @@ fn orders() -> BoxedStrategy<Command> {
         2 => (order(), text()).prop_map(|(order, token)| Command::BeginPayment { order, token }),
         1 => (order(), text(), maybe(prop_oneof![text(), Just("https://shop.example/thanks".to_string())].boxed()))
             .prop_map(|(order, token, return_url)| {
-                let tagged = holdfast_ledger::command::PaymentFields { return_url };
+                let tagged = holdfast_ledger::command::PaymentFields { return_url, answers: None };
                 Command::BeginTaggedPayment { order, token, tagged }
             }),
         1 => order().prop_map(|order| Command::RequestRefund { order }),
@@ -624,11 +625,18 @@ fn about_productions() -> BoxedStrategy<Command> {
         .boxed();
     let (rate, flag) = (|| maybe((0..120_000u32).prop_map(TaxRate)), || maybe(Just(())));
     let times = maybe(proptest::collection::btree_map(number(), number(), 0..3));
-    let fields = (rate(), flag(), times, flag()).prop_map(|(tax_rate, is_correction, times_in_zone, overwrites)| {
-        ChangeFields { tax_rate, is_correction, times_in_zone, overwrites }
+    let fields = (rate(), flag(), times, flag(), maybe(checkout::questions())).prop_map(
+        |(tax_rate, is_correction, times_in_zone, overwrites, questions)| ChangeFields {
+            tax_rate,
+            is_correction,
+            times_in_zone,
+            overwrites,
+            questions,
+        },
+    );
+    let price = (flag(), any::<[Option<bool>; 2]>()).prop_map(|(by_name_only, [follows_start, from_follows_start])| {
+        PriceFields { by_name_only, follows_start, from_follows_start }
     });
-    let price = (flag(), maybe(any::<bool>()))
-        .prop_map(|(by_name_only, follows_start)| PriceFields { by_name_only, follows_start });
     let tickets = || vec(id().prop_map(TicketId), 0..3);
     let stock = prop_oneof![tickets().prop_map(ExchangeStock::Seats), category().prop_map(ExchangeStock::Best)];
     let exchange = (tickets(), show(), stock).prop_map(|(tickets, to, stock)| Exchange { tickets, to, stock });
@@ -637,7 +645,7 @@ fn about_productions() -> BoxedStrategy<Command> {
             .prop_map(|(date, currency, tax_rate)| Command::CreateTaggedDate {
                 date: Box::new(date),
                 currency,
-                tagged: ShowFields { tax_rate }
+                tagged: ShowFields { tax_rate, questions: None }
             })
             .boxed(),
         (show(), change.clone(), any::<bool>(), fields)
@@ -978,7 +986,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => about_refunds(),
         1 => at_the_door(),
         1 => at_the_box_office(),
-        1 => prop_oneof![holds::commands(), edits::commands()].boxed(),
+        1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands()].boxed(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),

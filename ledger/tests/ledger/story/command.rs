@@ -94,7 +94,9 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         name if super::receipts::COMMANDS.contains(&name) => super::receipts::parse(name, &mut arguments, story)?,
         name if super::rooms::COMMANDS.contains(&name) => super::rooms::parse(name, &mut arguments, story)?,
         name if super::organisers::COMMANDS.contains(&name) => super::organisers::parse(name, &mut arguments, story)?,
+        name if super::imports::COMMANDS.contains(&name) => super::imports::parse(name, &mut arguments, story)?,
         name if super::box_office::COMMANDS.contains(&name) => super::box_office::parse(name, &mut arguments, story)?,
+        name if super::checkout::COMMANDS.contains(&name) => super::checkout::parse(name, &mut arguments, story)?,
         name if super::edits::COMMANDS.contains(&name) => super::edits::parse(name, &mut arguments, story)?,
         "tick" => Command::Tick,
         "ack" => Command::AckOutbox {
@@ -360,7 +362,11 @@ fn order<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, stor
         _ => {
             let token = arguments.take_key("token").unwrap_or("tok_visa").to_string();
             let return_url = arguments.take_key("return_url").map(String::from);
-            Command::begin_payment(named(arguments)?, token, holdfast_ledger::command::PaymentFields { return_url })
+            Command::begin_payment(
+                named(arguments)?,
+                token,
+                holdfast_ledger::command::PaymentFields { return_url, answers: None },
+            )
         }
     })
 }

@@ -258,12 +258,15 @@ impl Names {
                 )
             }
         };
-        let (more, of_staff) = match &event.more {
+        let (more, silent) =
+            if let More::Silent(more) = &event.more { (&**more, ", silent") } else { (&event.more, "") };
+        let (more, of_staff) = match more {
             More::StaffOrder { is_hold, external_id, more } => {
                 (&**more, format!("{}{}", if *is_hold { ", hold" } else { "" }, optional(", id", external_id.as_ref())))
             }
             more => (more, String::new()),
         };
+        let of_staff = of_staff + silent;
         let more = match (more, &event.body) {
             (
                 More::Ticket { details_version, refunded, timing: rules, .. }

@@ -33,11 +33,13 @@
 mod arguments;
 mod box_office;
 mod branding;
+mod checkout;
 mod command;
 mod deployment;
 mod describe;
 mod door;
 mod edits;
+mod imports;
 mod journal;
 mod names;
 mod organisers;
@@ -299,6 +301,7 @@ impl<S: Write> Story<S> {
                 told
             }
             "code" => self.code(arguments)?,
+            "barcode" | "kept_sold" | "at_seat" | "own_logo_of" => self.printed_import(name, arguments)?,
             "resale_offers" => self.resale_offers(arguments)?,
             "hash" => format!("{:032x}", self.state().state_hash()),
             "history" => self.names.history(self.state(), arguments.next_pos().ok_or("of what?")?)?,
@@ -320,6 +323,7 @@ impl<S: Write> Story<S> {
             "refunds" | "takings" | "refund_sums" | "requests" | "account" => {
                 self.printed_about_refunds(name, arguments)?
             }
+            "offered" | "answers" => self.printed_checkout(name, arguments)?,
             "staff" => self.printed_staff(arguments)?,
             "bookings" => self.printed_bookings(arguments)?,
             "receipts" => self.printed_receipts(arguments)?,

@@ -74,6 +74,7 @@ fn price(words: &str) -> Fallible<((String, Decimal), PriceTerms)> {
             Some(("limit", limit)) => terms.rules.limit = Some(limit.parse()?),
             Some(("code", code)) => terms.rules.code = Some(code.into()),
             Some(("concession", _)) => terms.rules.tagged.by_name_only = Some(()),
+            Some(("from_follows", follows)) => terms.rules.tagged.from_follows_start = Some(follows.parse()?),
             Some(("follows", follows)) => terms.rules.tagged.follows_start = Some(follows.parse()?),
             Some(("was", name)) => terms.previous_name = Some(name.into()),
             _ => return Err(format!("no rule of a price: {word}").into()),

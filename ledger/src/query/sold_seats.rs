@@ -1,0 +1,69 @@
+//! Queries about the sold seats of an organised show: those that are kept back, and the one that staff have typed.
+
+use super::pages::{Cursor, List, Page, id_at_end, page};
+use super::tickets::ticket_required;
+use crate::entities::{Holding, SectionNames, Ticket};
+use crate::id::{OrderId, ShowId, TicketId};
+use crate::identity::{digest, normalised};
+use crate::limits::LABEL_CHARS_MAX;
+use crate::state::State;
+use crate::storage::store::{Order as Direction, Read, StoreError};
+use crate::storage::tables::Table;
+
+/// Words that people put before a row or a seat.
+const FILLERS: [&str; 6] = ["row", "seat", "reihe", "platz", "fila", "asiento"];
+/// The most orders that one typed seat finds. Without its section, it may be in every one.
+const ORDERS_MAX: usize = 20;
+
+/// Returns the sold seats that are kept back, in the order of the plan.
+pub fn kept_sold_seats<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(TicketId, Ticket)>, StoreError> {
+    let list = List { table: Table::KeptSoldSeats, prefix: show.as_bytes(), order: Direction::Ascending };
+    page(state, &list, after, limit, |key| {
+        let id = TicketId(id_at_end(list.table, key)?);
+        Ok(Some((id, ticket_required(state, id)?)))
+    })
+}
+
+/// Returns the section, the row and the seat of each reading of `C12`, `Stalls C 12` or `row C, seat 12`.
+fn readings(typed: &str) -> Vec<[String; 3]> {
+    let typed = normalised(typed);
+    let words: Vec<&str> = typed.split([' ', ',', '/']).filter(|it| !it.is_empty() && !FILLERS.contains(it)).collect();
+    let Some((last, before)) = words.split_last() else { return Vec::new() };
+    let Some(digits) = last.find(|character: char| character.is_ascii_digit()) else { return Vec::new() };
+    let mut readings = Vec::new();
+    if digits > 0 {
+        readings.push([before.join(" "), last[..digits].trim_end_matches('-').into(), last[digits..].into()]);
+    }
+    if let Some((row, section)) = before.split_last() {
+        readings.push([section.join(" "), row.to_string(), last.to_string()]);
+        readings.push([before.join(" "), String::new(), last.to_string()]);
+    }
+    readings
+}
+
+/// Returns the orders that have bought a seat as staff type it. Its section may be shortened or left out.
+pub fn orders_at_seat<S: Read>(state: &State<S>, show: ShowId, typed: &str) -> Result<Vec<OrderId>, StoreError> {
+    let readings = if typed.len() <= 4 * LABEL_CHARS_MAX { readings(typed) } else { Vec::new() };
+    if readings.is_empty() {
+        return Ok(Vec::new());
+    }
+    let SectionNames(sections) = state.row(Table::SectionNames, show.as_bytes())?.unwrap_or_default();
+    let mut orders = Vec::new();
+    for [part, row, seat] in &readings {
+        for section in sections.iter().filter(|section| normalised(section).contains(part.as_str())) {
+            for ticket in state.tickets_at_seat(show, &digest(&[section, row, seat]), 2)? {
+                match ticket_required(state, ticket)?.holding {
+                    Holding::Sold { order } if !orders.contains(&order) => orders.push(order),
+                    _ => {}
+                }
+            }
+        }
+    }
+    orders.truncate(ORDERS_MAX);
+    Ok(orders)
+}
