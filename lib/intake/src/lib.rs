@@ -1,4 +1,4 @@
-//! Parses human input: prices, times, addresses, names, passwords, ticket files and seating plans.
+//! Parses human input: prices, times, addresses, names, passwords, ticket files, seating plans and lists of sales.
 //!
 //! Forms, filters, the import page, `holdfast import` and the API share these parsers, so an input means the same
 //! everywhere. Ambiguous input is rejected, and the error gives both readings. No parser discards characters to make an
@@ -15,6 +15,7 @@ pub mod moment;
 pub mod password;
 pub mod plan;
 pub mod price;
+pub mod sales;
 pub mod seats;
 pub mod shop;
 pub mod spelled;

@@ -1,7 +1,7 @@
 //! The languages of this process: the built-in ones, and the files of the operator's directory.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use crate::catalogue::Catalogue;
@@ -34,7 +34,12 @@ impl Directory {
             std::fs::read_dir(path).inspect_err(|error| directory.errors.push(format!("{}: {error}", path.display())));
         let mut paths: Vec<_> = entries.into_iter().flatten().flatten().map(|entry| entry.path()).collect();
         paths.sort();
-        for path in paths.iter().filter(|path| path.extension().is_some_and(|it| it.eq_ignore_ascii_case("ftl"))) {
+        let is_catalogue = |path: &&PathBuf| path.extension().is_some_and(|it| it.eq_ignore_ascii_case("ftl"));
+        // An editor may append its own extension: `de.ftl.txt`.
+        let is_misnamed = |path: &&PathBuf| path.to_string_lossy().to_lowercase().ends_with(".ftl.txt");
+        let misnamed = paths.iter().filter(is_misnamed);
+        directory.errors.extend(misnamed.map(|path| format!("{}: the name must end with .ftl", path.display())));
+        for path in paths.iter().filter(is_catalogue) {
             match read_file(path) {
                 Ok((tag, source)) => {
                     let file = File::parse(&tag, source).checked(&english);
@@ -47,6 +52,11 @@ impl Directory {
             }
         }
         directory
+    }
+
+    /// Returns the languages whose files were read.
+    pub fn tags(&self) -> Vec<&str> {
+        self.files.keys().map(String::as_str).collect()
     }
 
     /// Adds the files to the languages of this process. Call it before the first message.

@@ -20,12 +20,15 @@ fn files_add_and_change_texts_and_their_errors_fall_back() {
         ("de.ftl", b"sold-out = Alles weg"),
         ("it.ftl", b"stage = \xe8"),
         ("my copy.ftl", b""),
+        ("es.ftl.txt", b"stage = Escena"),
     ];
     files.iter().for_each(|(name, content)| std::fs::write(path.path().join(name), content).unwrap());
     let directory = Directory::read(path.path());
     let places = directory.errors.iter().filter_map(|error| error.split(": ").next()?.rsplit('/').next());
-    let expected = ["fr.ftl:2", "fr.ftl:3", "fr.ftl:4", "fr.ftl:5", "fr.ftl:6", "fr.ftl:7", "it.ftl", "my copy.ftl"];
+    let expected =
+        ["es.ftl.txt", "fr.ftl:2", "fr.ftl:3", "fr.ftl:4", "fr.ftl:5", "fr.ftl:6", "fr.ftl:7", "it.ftl", "my copy.ftl"];
     assert_eq!(Vec::from_iter(places), expected, "{:?}", directory.errors);
+    assert_eq!(directory.tags(), ["de", "fr"]);
     directory.install();
 
     assert_eq!(Locale::of("de").with(|| [t!("sold-out"), t!("stage")]), ["Alles weg", "Bühne"]);

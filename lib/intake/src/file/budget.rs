@@ -12,7 +12,7 @@ pub const CELL_CHARS_MAX: usize = 32_767;
 /// Memory for a cell without its text, including the allocator's overhead.
 const CELL_BYTES: usize = 48;
 /// The number of lines that are searched for the header. Titles and notes can be above it.
-pub(super) const HEADER_ROWS: usize = 30;
+pub(crate) const HEADER_ROWS: usize = 30;
 
 /// The limits of one file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -103,13 +103,13 @@ fn unsupported_format(Formatted { number, unit, .. }: &Formatted) -> ParseError 
 }
 
 /// Returns the text in `="5-6"` or `'=5`. Exporters write it like this so that a spreadsheet does not change it.
-pub(super) fn unguarded(text: &str) -> &str {
+pub(crate) fn unguarded(text: &str) -> &str {
     let inner = text.trim().strip_prefix("=\"").and_then(|rest| rest.strip_suffix('"'));
     inner.filter(|inner| !inner.contains('"')).unwrap_or_else(|| unguard_formula(text.trim_start()))
 }
 
 /// Returns the text in `'5-6`, where an apostrophe keeps a spreadsheet from changing a number.
-pub(super) fn number(text: &str) -> &str {
+pub(crate) fn number(text: &str) -> &str {
     let behind = text.trim().strip_prefix('\'');
     behind.filter(|behind| behind.starts_with(|character: char| character.is_ascii_digit())).unwrap_or(text)
 }
@@ -126,7 +126,7 @@ pub(crate) fn place(text: &str) -> String {
 }
 
 /// Returns the day in `2027-07-25 00:00:00`, as databases write a date. Other strings are unchanged.
-pub(super) fn day(text: &str) -> &str {
+pub(crate) fn day(text: &str) -> &str {
     let midnight = [" 00:00:00", "T00:00:00", " 00:00:00.000", "T00:00:00.000"];
     midnight.iter().find_map(|midnight| text.trim_end().strip_suffix(*midnight)).unwrap_or(text)
 }
@@ -158,7 +158,7 @@ pub(crate) fn expected_prices(
 }
 
 /// Returns the common value of all items that have one, or `None` if they differ.
-pub(super) fn agreed<T: Copy + PartialEq>(decided: impl Iterator<Item = Option<T>>) -> Option<T> {
+pub(crate) fn agreed<T: Copy + PartialEq>(decided: impl Iterator<Item = Option<T>>) -> Option<T> {
     let mut decided = decided.flatten();
     let first = decided.next()?;
     decided.all(|other| other == first).then_some(first)

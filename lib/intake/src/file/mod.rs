@@ -22,12 +22,13 @@ pub(crate) mod quantity;
 pub mod report;
 mod sheet;
 pub(crate) mod sold;
-mod swapped;
+pub(crate) mod swapped;
 pub mod tickets;
 pub(crate) mod total;
 mod words;
 mod workbook;
 
+pub(crate) use budget::HEADER_ROWS;
 pub use budget::{Budget, CELL_CHARS_MAX, COLUMNS_MAX, Limits};
 pub use encoding::ENCODINGS;
 pub use sheet::{Cell, Formatted, Row, Sheet};

@@ -61,7 +61,7 @@ impl SeatCells {
     }
 
     /// Returns the seat of each ticket of the line; `None` for a ticket without one.
-    pub(super) fn tickets(&self) -> Result<Vec<Option<String>>, Fault> {
+    pub(crate) fn tickets(&self) -> Result<Vec<Option<String>>, Fault> {
         let quantity = self.quantity()?;
         let labels = match (self.span()?, &self.seat) {
             (Some(labels), _) => seats::every_other(labels, quantity),

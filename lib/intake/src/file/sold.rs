@@ -42,6 +42,10 @@ impl<'a> SaleColumn<'a> {
         found.collect()
     }
 
+    pub fn position(&self) -> usize {
+        self.at
+    }
+
     /// Returns the fault of a line whose ticket is sold.
     pub fn fault(&self, row: &Row) -> Option<Fault> {
         let text = cells::place(&clipped(row.cell(self.at).text(), STATE_CHARS_MAX));

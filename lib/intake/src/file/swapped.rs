@@ -12,7 +12,7 @@ const KEPT_CHARS_MAX: usize = 40;
 
 /// Returns a string that a spreadsheet has left unconverted in a date column, if it has probably swapped the column's
 /// dates.
-pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
+pub(crate) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
     let mut kept = None;
     for cell in rows.iter().map(|row| row.cell(column)) {
         match cell {
@@ -29,7 +29,7 @@ pub(super) fn kept_text(rows: &[Row], column: usize) -> Option<String> {
 }
 
 /// Returns the error for a date that may be swapped.
-pub(super) fn refusal(cell: &Cell, kept: &str) -> Option<ParseError> {
+pub(crate) fn refusal(cell: &Cell, kept: &str) -> Option<ParseError> {
     let Cell::Date(date) = cell else { return None };
     let (month, day) = month_and_day(date)?;
     let message = format!(

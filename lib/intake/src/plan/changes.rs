@@ -3,6 +3,7 @@
 
 use std::collections::{HashMap, HashSet};
 
+use holdfast_language::t;
 use holdfast_ledger::entities::Point;
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{CATEGORIES_PER_SHOW_MAX, SEATS_PER_SHOW_MAX, SECTIONS_PER_SHOW_MAX};
@@ -218,8 +219,8 @@ impl Categories {
         Ok(at)
     }
 
-    /// Returns the category of a segment that names none. With a price, it is the only one of that price, or else is
-    /// named after the price. Without one, it is named like the section, or is the show's only seated category.
+    /// Returns the category of a segment that names none. With a price, it is the only one of that price, or else gets
+    /// a number, because a price can change. Without one, it is named like the section, or is the show's only seated category.
     fn implied(&self, segment: &Segment) -> Result<String, Fault> {
         let price = segment.offer.price_minor;
         let fits =
@@ -228,7 +229,10 @@ impl Categories {
         let fitting: Vec<&ShowCategory> = self.all.iter().filter(fits).take(2).collect();
         match (of_section, &fitting[..], price) {
             (Some(category), ..) | (None, &[category], _) => Ok(category.name.clone()),
-            (None, [], Some(price)) => Ok(self.shown(price)),
+            (None, [], Some(_)) => {
+                let mut names = (1_u32..).map(|number| t!("category-number", number));
+                Ok(names.find(|name| !self.by_name.contains_key(&normalised(name))).unwrap_or_default())
+            }
             _ => Err(fault(Column::Category, "required", format!("The line names no category. {}", self.choices()))),
         }
     }

@@ -24,6 +24,7 @@ pub use changes::{Changes, ShowCategory, Stock};
 pub use segment::{Offer, Plan, RowSummary, Segment};
 pub use shape::{Front, outlines};
 pub use table::Options;
+pub(crate) use venue_columns::section_in;
 
 use crate::ParseError;
 use crate::file::{self, Budget, Limits, encoding};

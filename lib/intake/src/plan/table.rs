@@ -11,7 +11,7 @@ use super::ranking;
 use super::segment::{Offer, Plan};
 use super::shape::Front;
 use super::stretches::{Line, Stretches};
-use super::venue_columns::{self, VenueColumns};
+use super::venue_columns::{self, Kept, VenueColumns};
 use crate::file::columns::Column;
 use crate::file::header::{self, Columns, Named};
 use crate::file::quantity::SeatCells;
@@ -68,15 +68,24 @@ pub(super) fn read(sheet: Sheet, currency: Currency, options: &Options) -> Resul
     let reader = Reader { columns: &columns, venue, sales: SaleColumn::all(&columns), prices, currency, first };
     let categories = reader.categories(&lines);
     let (mut builder, mut stretches) = (Builder::new(budget), Stretches::default());
+    if let Some(Located { line, .. }) = lines.iter().find(|it| reader.is_sold(it.line)) {
+        notes.push(format!(
+            "Sold seats are kept back, as on line {}. Import their tickets as a list of sales",
+            line.line
+        ));
+    }
+    let mut level = String::new();
     for located in &lines {
         let number = located.line.line;
+        // An empty level continues the one above it.
+        level = reader.venue.level(located.line).unwrap_or(level);
         let count = counted.contains(located.section_cell(&columns)).then(|| reader.count(located.line)).flatten();
         if let Some(count) = count.filter(|_| options.seat_counts.is_none()) {
             let message =
                 format!("“{count}” can be the number of seats, or the label of one. Read as: seats 1–{count}");
             builder.plan.questions.push(Fault { column: None, code: "ambiguous_count", message }.on(number));
         }
-        match reader.line(located, count) {
+        match reader.line(located, &level, count) {
             Ok(mut line) => {
                 // Seats with different offers are not neighbours, so a missing price or another spelling must not count.
                 if let Some(first) = line.offer.category.as_deref().and_then(|name| categories.get(&normalised(name))) {
@@ -97,10 +106,10 @@ pub(super) fn read(sheet: Sheet, currency: Currency, options: &Options) -> Resul
 
 /// Returns the note about the columns that are not read, if there are any.
 fn unread_note(columns: &[Named], venue: &VenueColumns) -> Option<String> {
-    let unread = columns
-        .iter()
-        .enumerate()
-        .filter(|(at, (name, column))| column.is_none() && !name.is_empty() && !venue.reads(*at));
+    let sales: Vec<usize> = SaleColumn::all(columns).iter().map(SaleColumn::position).collect();
+    let is_read = |at: usize| venue.reads(at) || sales.contains(&at);
+    let unread =
+        columns.iter().enumerate().filter(|(at, (name, column))| column.is_none() && !name.is_empty() && !is_read(*at));
     let names: Vec<&str> = unread.map(|(_, (name, _))| name.as_str()).collect();
     (!names.is_empty()).then(|| format!("Columns that are not read: “{}”", names.join("”, “")))
 }
@@ -178,13 +187,15 @@ impl Reader<'_> {
         self.text(row, Column::Seat).ok()??.parse::<u32>().ok().filter(|count| *count > 1)
     }
 
-    /// Reads a line. With `count`, it has the seats from 1 to that.
-    fn line(&self, located: &Located<'_>, count: Option<u32>) -> Result<Line, Fault> {
+    fn is_sold(&self, row: &Row) -> bool {
+        self.sales.iter().any(|column| column.fault(row).is_some())
+    }
+
+    /// Reads a line on a `level`, which may be empty. With `count`, it has the seats from 1 to that.
+    fn line(&self, located: &Located<'_>, level: &str, count: Option<u32>) -> Result<Line, Fault> {
         let row = located.line;
         cells::check_fields(row, self.columns.len())?;
-        if let Some(sold) = self.sales.iter().find_map(|column| column.fault(row)) {
-            return Err(sold);
-        }
+
         self.check_show(row)?;
         let section = self.text(located.section, Column::Section)?.unwrap_or_default();
         let rows = self.parsed(located.rows, Column::Row, seats::rows)?.filter(|rows| !rows.is_empty());
@@ -196,13 +207,15 @@ impl Reader<'_> {
                 message: "This line sums up others, and has no seats".into(),
             });
         }
+        let section = venue_columns::section_in(level, &section);
         let (blocks, offer) = (self.blocks(row, rows.len(), count)?, self.offer(row, located.offer)?);
         check_names(&section, "", blocks.iter().flat_map(|block| &block.labels).map(String::as_str), &offer)?;
         rows.iter().try_for_each(|row| check_name(Column::Row, row))?;
         let has_aisle_after = self.parsed(row, Column::AisleAfter, yes_no::read)? == Some(true);
         let labels: Vec<&String> = blocks.iter().flat_map(|block| &block.labels).collect();
         let position = self.venue.position(row, rows.len() * labels.len())?;
-        let kept = self.venue.kept(row, &labels, offer.category.as_deref())?;
+        let kept =
+            if self.is_sold(row) { Kept::All } else { self.venue.kept(row, &labels, offer.category.as_deref())? };
         Ok(Line { section, rows, blocks, offer, has_aisle_after, position, kept })
     }
 

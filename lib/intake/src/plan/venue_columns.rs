@@ -1,5 +1,7 @@
 //! The columns that only seating plans have: coordinates, marks of blocked seats, and venues' own names for the others.
 
+use holdfast_ledger::identity::normalised;
+
 use super::builder::Position;
 use crate::file::columns::{Column, key};
 use crate::file::header::Named;
@@ -22,6 +24,8 @@ const NAMES: [(Column, &str); 4] = [
 const NUMBERS: &str = "number no nr num nummer numero";
 /// Names of the column of seats that can also head the number of seats.
 const PLURALS: &str = "seats platze plaetze sitze sitzplatze asientos sieges";
+/// Names of the column that begins the name of the section.
+const LEVELS: &str = "level floor ebene etage nivel niveau";
 const X: &str = "x posx xpos positionx xposition seatx xcoordinate xcoord";
 const Y: &str = "y posy ypos positiony yposition seaty ycoordinate ycoord";
 /// Names of columns with a yes for blocked seats, with a no for them, and with a state.
@@ -61,6 +65,13 @@ pub(super) fn recognise(columns: &mut [Named]) {
     {
         found.1 = Some(Column::Seat);
     }
+}
+
+/// Returns the name of a section on a level: `Circle Left`.
+pub(crate) fn section_in(level: &str, section: &str) -> String {
+    let is_named =
+        level.is_empty() || format!("{} ", normalised(section)).starts_with(&format!("{} ", normalised(level)));
+    if is_named { section.to_string() } else { format!("{level} {section}").trim_end().to_string() }
 }
 
 pub(super) fn is_kept_category(name: &str) -> bool {
@@ -107,6 +118,7 @@ pub(super) struct VenueColumns {
     blocked: Option<usize>,
     on_sale: Option<usize>,
     state: Option<usize>,
+    level: Option<usize>,
 }
 
 impl VenueColumns {
@@ -119,6 +131,7 @@ impl VenueColumns {
             blocked: find(BLOCKED),
             on_sale: find(ON_SALE),
             state: find(STATES),
+            level: find(LEVELS).filter(|_| columns.iter().any(|(_, column)| *column == Some(Column::Section))),
         }
     }
 
@@ -128,7 +141,13 @@ impl VenueColumns {
 
     pub fn reads(&self, at: usize) -> bool {
         self.coordinates.is_some_and(|both| both.contains(&at))
-            || [self.blocked, self.on_sale, self.state].contains(&Some(at))
+            || [self.blocked, self.on_sale, self.state, self.level].contains(&Some(at))
+    }
+
+    /// Returns the level that a line names.
+    pub fn level(&self, row: &Row) -> Option<String> {
+        let text = cells::place(&clipped(row.cell(self.level?).text(), 200));
+        Some(text).filter(|text| !text.is_empty() && !cells::is_nothing(text))
     }
 
     /// Ignores the columns x and y if they are empty, and finds out how they write thousands.

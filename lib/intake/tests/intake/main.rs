@@ -9,6 +9,7 @@ mod outcome;
 mod plans;
 mod quantities;
 mod reopened;
+mod sales;
 mod typed;
 mod variants;
 mod workbooks;

@@ -121,6 +121,27 @@ fn a_workbook_is_a_plan() {
 }
 
 #[test]
+fn a_sold_seat_is_kept_back_with_a_note() {
+    let plan = read("row,seat,status\nA,1,Available\nA,2,Sold - paid\nA,3,Available\n");
+    assert_eq!((seats(&plan).as_str(), plan.segments[0].kept, plan.questions.len()), ("1 2 3", 0b010, 0));
+    assert!(
+        plan.notes.iter().any(|note| note.starts_with("Sold seats are kept back, as on line 3")),
+        "{:?}",
+        plan.notes
+    );
+}
+
+#[test]
+fn a_level_begins_the_name_of_its_sections() {
+    let plan =
+        read("level,section,row,seats\nStalls,Left,A,1-4\n,Right,A,1-4\nCircle,Left,A,1-4\nCircle,Circle Box,A,1-2\n");
+    assert!(plan.faults.is_empty(), "{:?}", plan.faults);
+    let mut sections: Vec<&str> = plan.segments.iter().map(|segment| segment.section.as_str()).collect();
+    sections.sort_unstable();
+    assert_eq!(sections, ["Circle Box", "Circle Left", "Stalls Left", "Stalls Right"]);
+}
+
+#[test]
 fn a_fault_names_its_line() {
     for (line, code, words) in [
         ("stalls;a;4-9;;", "seat_twice", "Seat 4 of stalls, row a is also on line 2"),
@@ -130,7 +151,6 @@ fn a_fault_names_its_line() {
         ("Stalls;B;;;", "required", "names no seats"),
         ("Stalls;B;5-Jun;;", "invalid", "the spreadsheet has changed"),
         ("Stalls;B;1;20 €;", "currency", "the show sells in USD"),
-        ("Stalls;B;1;;Sold - paid", "sold", "is sold"),
         ("Total;;4;;", "total", "sums up"),
         (&format!("{};B;1;;", "x".repeat(61)), "too_long", "more than 60"),
     ] {
@@ -215,7 +235,7 @@ fn a_segment_finds_its_category_or_names_the_unknown_one() {
         ("Circle,,", false, "Circle"),
         ("A,,25", false, "Circle"),
         ("A,Box,90", true, "Box"),
-        ("A,,90", true, "90.00 USD"),
+        ("A,,90", true, "Category 1"),
         ("A,Box,90", false, "line 2 unknown_category"),
         ("A,Stals,", true, "line 2 unknown_category"),
         ("A,,", true, "line 2 required"),
