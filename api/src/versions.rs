@@ -25,6 +25,20 @@ pub fn require_box_office(version: Version) -> Result<(), Refusal> {
     require(Feature::BoxOffice, version)
 }
 
+pub fn require_imports(version: Version) -> Result<(), Refusal> {
+    require(Feature::ImportedOrders, version)
+}
+
+/// Without them, only a seat that is not sold can be kept back.
+pub fn has_sold_seats(version: Version) -> bool {
+    Feature::SoldSeats.enabled(version)
+}
+
+/// Without them, the beginning of a price follows the start if it is near it.
+pub fn has_stated_times(version: Version) -> bool {
+    Feature::StatedTimes.enabled(version)
+}
+
 /// Without it, tickets have no time zone, and stay on sale after their start.
 pub fn has_ticket_timing(version: Version) -> bool {
     Feature::TicketTiming.enabled(version)
@@ -127,6 +141,11 @@ pub fn has_named_cancellations(version: Version) -> bool {
 /// Without them, a seller's refund is paid whatever their balance is.
 pub fn has_guarded_balances(version: Version) -> bool {
     Feature::GuardedBalances.enabled(version)
+}
+
+/// Without them, a new order leaves the caller's unpaid ones as they are.
+pub fn has_replaced_orders(version: Version) -> bool {
+    Feature::ReplacedOrders.enabled(version)
 }
 
 /// Without them, a request's language is ignored.

@@ -139,6 +139,13 @@ pub struct OrderView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub from_waiting_list: bool,
+    /// Present and true if it was sold elsewhere and imported. It has no receipt, and is in no total.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub imported: bool,
+    /// The tickets that it has given up in exchanges, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exchanged: Vec<SeenTicket<'a>>,
     /// The language of its emails. Absent: the shop's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
@@ -161,6 +168,10 @@ pub struct OrderView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<EntityId>)]
     pub payment_id: Option<PaymentId>,
+    /// `true` if the order has ended, and its last payment may still take money, or has taken some that goes back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub may_be_charged: bool,
     /// Present if staff have issued or confirmed the order. It then has no payment.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<choices::IssueMethod>)]

@@ -1,7 +1,7 @@
 //! Organisers: their profile, their staff, and how buyers see them.
 
 use holdfast_events::wire::time::Rfc3339;
-use holdfast_ledger::entities::{Sellers, StaffRole};
+use holdfast_ledger::entities::{LogoInfo, Sellers, StaffRole};
 use holdfast_ledger::id::{RequestId, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -26,7 +26,7 @@ pub struct ProfileView {
     pub tax_number: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_note: Option<String>,
-    /// The language of receipts. Absent: the shop's default.
+    /// The language of receipts, of the box office's orders and of default names. Absent: the shop's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -37,6 +37,8 @@ pub struct ProfileView {
     pub terms_url: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logo: Option<LogoView>,
 }
 
 /// The seller of an organised show's tickets, from the organiser's profile.
@@ -56,6 +58,24 @@ pub struct SellerView {
     pub terms_url: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logo: Option<LogoView>,
+}
+
+/// A JPEG file with a white background, of at most 480 by 96 pixels.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = Logo)]
+pub struct LogoView {
+    pub url: String,
+    pub width: u32,
+    pub height: u32,
+}
+
+impl LogoView {
+    /// Returns the logo whose file is served at `path`.
+    pub fn new(path: &str, logo: LogoInfo) -> LogoView {
+        LogoView { url: format!("{path}?v={}", logo.version), width: logo.width, height: logo.height }
+    }
 }
 
 /// A `manager` can do everything except change the staff. `box_office` issues tickets, finds and resends orders, and

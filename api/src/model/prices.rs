@@ -29,6 +29,9 @@ pub struct NamedPriceView<'a> {
     /// With `until`: whether that moves with the show's start, or is a fixed time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub follows_start: Option<bool>,
+    /// With `from`: the same for that time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_follows_start: Option<bool>,
     /// Present and true if it is marked as a concession.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by_name_only: Option<bool>,

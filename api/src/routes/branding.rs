@@ -3,10 +3,11 @@
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_ledger::command::{BrandingEdit, Command, Edit};
-use holdfast_ledger::entities::{Branding, BrandingChange, Language};
+use holdfast_ledger::command::{BrandingEdit, Command, Edit, NewLogo};
+use holdfast_ledger::entities::{Branding, BrandingChange, Language, LogoInfo, Picture, ShopSetting};
 use holdfast_ledger::limits::{LANGUAGES_MAX, SHOP_NAME_CHARS_MAX};
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -19,7 +20,7 @@ use crate::extract::body::{self, JsonBody};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::roles::Operator;
 use crate::extract::{Fresh, QueryOf, ReadQuery, change, idempotency, language};
-use crate::model::organisers::SellersName;
+use crate::model::organisers::{LogoView, SellersName};
 use crate::wire::colour::Colour;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, changed, text};
@@ -58,6 +59,9 @@ struct BrandingView {
     /// The languages that are turned on, the default first. Absent: English.
     #[serde(skip_serializing_if = "Option::is_none")]
     languages: Option<Vec<String>>,
+    /// The page that names the shop's operator. Every footer links to it.
+    #[serde(rename = "legalNoticeUrl", skip_serializing_if = "Option::is_none")]
+    legal_notice_url: Option<String>,
     /// The key for Stripe's card form. Absent if the shop has none, and in the response to a change.
     #[serde(rename = "stripePublishableKey", skip_serializing_if = "Option::is_none")]
     stripe_publishable_key: Option<String>,
@@ -73,16 +77,7 @@ struct AccentView {
     dark: String,
 }
 
-/// A JPEG file with a white background, of at most 480 by 96 pixels.
-#[derive(Serialize, ToSchema)]
-#[schema(as = Logo)]
-struct LogoView {
-    url: String,
-    width: u32,
-    height: u32,
-}
-
-fn read(state: &Ledger) -> Result<(Branding, SellersName), holdfast_ledger::storage::store::StoreError> {
+fn read(state: &Ledger) -> Result<(Branding, SellersName), StoreError> {
     Ok((query::branding(state)?, state.sellers()?.into()))
 }
 
@@ -97,13 +92,10 @@ fn view((Branding { version, name, colour, logo, tagged }, sellers): (Branding, 
         version,
         colour: colour.map(|colour| colour.to_string()),
         accent: colour.map(|it| AccentView { light: it.on_light().to_string(), dark: it.on_dark().to_string() }),
-        logo: logo.map(|logo| LogoView {
-            url: format!("/api/branding/logo?v={}", logo.version),
-            width: logo.width,
-            height: logo.height,
-        }),
+        logo: logo.map(|logo| LogoView::new("/api/branding/logo", logo)),
         languages: tagged.languages.map(|all| all.into_iter().map(Into::into).collect()),
         sellers: Some(sellers).filter(|sellers| *sellers == SellersName::Approved),
+        legal_notice_url: tagged.legal_notice_url,
         stripe_publishable_key: None,
     }
 }
@@ -121,7 +113,7 @@ async fn show(State(app): State<App>, Fresh(freshness): Fresh) -> Result<Respons
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
-struct LogoQuery {
+pub struct LogoQuery {
     /// The version in the logo's `url`. With the current one, the response may be cached for a year.
     v: Option<u64>,
 }
@@ -135,25 +127,33 @@ struct LogoQuery {
     )
 )]
 async fn logo(State(app): State<App>, QueryOf(asked): QueryOf<LogoQuery>) -> Result<Response, ApiError> {
-    let read = |state: &Ledger| {
-        let is_current = query::branding(state)?.logo.is_some_and(|logo| Some(logo.version) == asked.v);
-        Ok((query::logo(state)?, is_current))
-    };
-    let (mut picture, mut is_current) = app.read(Consistency::Stale, read).await?.value;
+    respond_with_logo(&app, asked, |state| Ok(query::branding(state)?.logo.zip(query::logo(state)?))).await
+}
+
+/// Responds with the logo that `find` reads.
+pub(super) async fn respond_with_logo(
+    app: &App,
+    asked: LogoQuery,
+    find: impl Fn(&Ledger) -> Result<Option<(LogoInfo, Picture)>, StoreError> + Send + Sync,
+) -> Result<Response, ApiError> {
+    let is_current =
+        |logo: &Option<(LogoInfo, Picture)>| logo.as_ref().is_some_and(|(it, _)| Some(it.version) == asked.v);
+    let mut logo = app.read(Consistency::Stale, &find).await?.value;
     // A version of the logo is immutable, so only a node that lacks this version contacts the leader.
-    if !is_current {
-        (picture, is_current) = app.read(Consistency::Linearizable, read).await?.value;
+    if !is_current(&logo) {
+        logo = app.read(Consistency::Linearizable, &find).await?.value;
     }
     let headers = [
         (header::CONTENT_TYPE, "image/jpeg"),
-        (header::CACHE_CONTROL, if is_current { "public, max-age=31536000, immutable" } else { "no-cache" }),
+        (header::CACHE_CONTROL, if is_current(&logo) { "public, max-age=31536000, immutable" } else { "no-cache" }),
         // Emails show it on other sites.
         (RESOURCE_POLICY, "cross-origin"),
     ];
-    Ok((headers, picture.ok_or_else(|| ApiError::not_found("file_not_found"))?.0).into_response())
+    let (_, picture) = logo.ok_or_else(|| ApiError::not_found("file_not_found"))?;
+    Ok((headers, picture.0).into_response())
 }
 
-/// The shop's name, colour and languages. `null` restores a member's default.
+/// The shop's name, colour, languages and legal notice. `null` restores a member's default.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = BrandingChange)]
 struct BrandingBody<'a> {
@@ -168,11 +168,15 @@ struct BrandingBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Vec<String>>)]
     languages: Raw<'a>,
+    /// A page that begins with `https://`. Requires cluster version 9.
+    #[serde(borrow, default, rename = "legalNoticeUrl", deserialize_with = "fields::given")]
+    #[schema(value_type = Option<String>)]
+    legal_notice_url: Raw<'a>,
 }
 
 impl Members for BrandingBody<'_> {}
 
-/// `PUT /api/operator/branding`: sets the shop's name, colour and languages.
+/// `PUT /api/operator/branding`: sets the shop's name, colour, languages and legal notice.
 #[utoipa::path(
     put, path = "/api/operator/branding", tag = "operators", security(("session" = ["operator-admin"])),
     params(IdempotencyParam, VersionParam), request_body = BrandingBody,
@@ -194,7 +198,11 @@ async fn set(
     let expected = "Must be at most 32 languages that are built in or have a file in --languages, such as de or en";
     let languages =
         changed(given.languages, |raw| errors.optional(raw, read_languages, "languages", expected).unwrap_or_default());
-    let edit = errors.settle(Some(BrandingEdit { name, colour, languages }))?;
+    let read_url = |raw| holdfast_intake::shop::read(ShopSetting::TermsUrl, &text(raw)?).ok();
+    let legal_notice_url = changed(given.legal_notice_url, |raw| {
+        errors.optional(raw, read_url, "legalNoticeUrl", "Must be a page that begins with https://")
+    });
+    let edit = errors.settle(Some(BrandingEdit { name, colour, languages, legal_notice_url }))?;
     let command = change::command(&app, &operator.0, Edit::Branding(edit)).await?;
     propose(&app, operator, &headers, command).await
 }
@@ -227,7 +235,8 @@ async fn set_logo(
 ) -> Result<Response, ApiError> {
     let upload = body::read(upload, UPLOAD_BYTES_MAX).await?;
     let logo = app.file_workers.run(Some(operator.0.signed_in.user), move || transcode::logo(&upload)).await??;
-    propose(&app, operator, &headers, Command::SetBranding(logo)).await
+    let NewLogo { picture, width, height } = logo;
+    propose(&app, operator, &headers, Command::SetBranding(BrandingChange::Logo { picture, width, height })).await
 }
 
 /// `DELETE /api/operator/branding/logo`: removes the logo.

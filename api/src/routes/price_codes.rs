@@ -109,6 +109,7 @@ impl Audience<'_> {
             from: price.rules.from_ms.map(rfc3339),
             until: price.rules.until_ms.map(rfc3339),
             follows_start: price.rules.follows_start(show.details.starts_ms),
+            from_follows_start: price.rules.beginning_follows_start(show.details.starts_ms),
             by_name_only: price.rules.tagged.by_name_only.map(|()| true),
             automatic: category.is_step(price).then_some(true),
             limit: price.rules.limit,

@@ -40,7 +40,9 @@ choices! {
     StateAll = ["all"];
     StateOfPayments = ["open", "troubled"];
     StateTroubled = ["troubled"];
-    StockStatus = ["available", "locked", "sold", "withdrawn"];
+    StockStatus = ["available", "locked", "sold", "withdrawn", "kept_sold"];
+    DateOrder = ["day", "month"];
+    DecimalMark = ["point", "comma"];
 }
 
 pub struct EventTypeName;

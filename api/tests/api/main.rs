@@ -17,6 +17,7 @@ mod events;
 mod gates;
 mod guides;
 mod holds;
+mod imports;
 mod limits;
 mod line;
 mod live;

@@ -250,6 +250,7 @@ impl Things {
             ("POST", "/api/shows/{id}/plan") => {
                 json!({"text": "row,seats,category,price\nP,1-2,Plan,20", "createCategories": true})
             }
+            ("POST", "/api/shows/{id}/issue/file") => json!({"text": "name,category\nAda,Standing"}),
             ("POST", "/api/shows/{id}/seats/move") => json!({"categoryId": seated, "section": "Stalls"}),
             ("POST", "/api/shows/{id}/orders/{orderId}/exchange") => {
                 json!({"ticketIds": [NO_SUCH_ID], "to": {"showId": NO_SUCH_ID, "categoryId": seated}})
@@ -263,6 +264,7 @@ impl Things {
             ("PUT", "/api/shows/{id}/orders/{orderId}/email" | "/api/orders/{id}/email") => {
                 json!({"email": new_email()})
             }
+            ("PUT", "/api/orders/{id}/answers") => json!([]),
             ("PUT", "/api/orders/{id}/name") => json!({"name": "Ada Lovelace"}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/shows/{id}/room") => json!({"mode": "account"}),

@@ -16,15 +16,16 @@ use crate::matrix::{Cast, For, Route, Things, routes};
 /// Strings that have a form, such as an address or a time, or that name something in the ledger. Any other string of
 /// which a handler rejects some values must be an enumeration.
 const FORMS: &str = "after categoryId colour contactEmail corsOrigins country currency cursor email endsFrom feePercent \
-    from helpAddress language languages maxPrice min-index minPrice password privacyUrl publicUrl receipt returnUrl \
+    from helpAddress language languages legalNoticeUrl maxPrice methods min-index minPrice password privacyUrl publicUrl receipt returnUrl \
     rows seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
 /// Members that only some requests of a route need: those without an alternative, those of an account and not of a
 /// guest, and the first change of a profile.
-const SOMETIMES_NEEDED: [(&str, &str); 10] = [
+const SOMETIMES_NEEDED: [(&str, &str); 11] = [
     ("/api/orders", "ticketId"),
     ("/api/organisers/me", "name"),
     ("/api/payments", "token"),
     ("/api/shows/{id}/issue", "method quantity"),
+    ("/api/shows/{id}/issue/file", "text"),
     ("/api/shows/{id}/orders", "quantity"),
     ("/api/shows/{id}/plan", "text"),
     ("/api/shows/{id}/scans", "code"),

@@ -5,6 +5,7 @@ mod actions;
 mod buyer_name;
 mod exchange;
 mod group_seats;
+mod import;
 mod issue;
 mod orders;
 mod totals;
@@ -20,6 +21,10 @@ pub fn routes() -> ApiRoutes {
         .errors(&["outbox_full price_not_available sale_suspended seller_banned show_cancelled show_not_published"])
         .errors(&["sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold"])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
+        .route(routes!(import::import_sales), Need::Sell, Load::Begin)
+        .errors(&["all_held barcode_twice category_full category_not_found outbox_full sale_suspended seat_taken"])
+        .errors(&["seat_twice seller_banned seller_not_approved show_cancelled show_not_published shows_not_ready"])
+        .errors(&["sold_out ticket_not_found ticket_reserved ticket_sold unknown_category"])
         .route(routes!(group_seats::group_seats), Need::Sell, Load::Exempt)
         .errors(&["category_not_found no_adjacent_seats"])
         .route(routes!(totals::box_office_totals), Need::Sell, Load::Exempt)

@@ -29,8 +29,8 @@ use crate::wire::shapes::Problem;
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ShowOrdersQuery {
-    /// An order's number, its `externalId`, which also finds holds, or words. Each word must begin a word of the buyer's name, or be at least 3 characters of
-    /// their email address.
+    /// An order's number, its `externalId`, which also finds holds, a seat such as `C12` or `Stalls C 12`, or words.
+    /// Each word must begin a word of the buyer's name, or be at least 3 characters of their email address.
     q: Option<String>,
     /// `due`: only the orders whose buyers the box office has to repay, the oldest first.
     #[param(value_type = Option<choices::RepaymentDue>, inline)]
@@ -65,6 +65,13 @@ pub async fn show_orders(
     let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| -> Result<Page<ShowOrder>, StoreError> {
         if let Some(order) = number.map_or(Ok(None), |id| ShowOrder::find(state, reader, id))? {
             return Ok(Page { rows: vec![order], next: None });
+        }
+        let mut at_seat = Vec::new();
+        for id in query::orders_at_seat(state, show, typed)? {
+            at_seat.extend(ShowOrder::find(state, reader, id)?);
+        }
+        if !at_seat.is_empty() && !is_external_id(state, show, typed)? {
+            return Ok(Page { rows: at_seat, next: None });
         }
         let Page { rows, next } = if only_due {
             query::repayments_due(state, show, after, limit)?

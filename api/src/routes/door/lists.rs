@@ -1,10 +1,11 @@
 //! Reads for door staff: the counts, the list for offline scanning, and the guest list.
 
+use std::collections::BTreeSet;
+
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::order_number::order_id;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::Door;
 use holdfast_ledger::id::{OrderId, ShowId, UserId};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{EMAIL_BYTES_MAX, PAGE_ROWS_MAX};
@@ -16,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::entry_window;
-use super::staff::Credentials;
+use super::staff::{Credentials, Staff};
 use super::view::{DoorTicket, DoorTickets};
 use crate::app::signing_key::base64url_encode;
 use crate::app::{App, Ledger, Reading};
@@ -161,7 +162,8 @@ pub async fn door_list(
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct GuestsQuery {
-    /// An order's number, or parts of the holder's name and email address. A gate must send at least 3 characters.
+    /// An order's number or external id, a seat such as `C12`, or parts of the holder's name and email address.
+    /// A gate must send at least 3 characters.
     q: Option<String>,
 }
 
@@ -181,8 +183,8 @@ struct GuestView {
     reason: Option<Rejection>,
 }
 
-fn guest_views(state: &Ledger, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>, StoreError> {
-    let mut tickets = DoorTickets::new(state);
+fn guest_views(state: &Ledger, staff: &Staff, guests: Vec<DoorGuest>) -> Result<Vec<GuestView>, StoreError> {
+    let mut tickets = DoorTickets::new(state).with_all_answers(staff.finds_orders);
     let view = |guest: DoorGuest| {
         Ok(GuestView {
             holder: guest.holder,
@@ -200,8 +202,17 @@ pub fn named_order(search: &str) -> Option<OrderId> {
     number.parse().ok().or_else(|| order_id(number)?.parse().ok())
 }
 
-fn of_order(state: &Ledger, door: Door, order: OrderId) -> Result<Page<GuestView>, StoreError> {
-    Ok(Page { rows: guest_views(state, query::guests_of_order(state, door, order)?)?, next: None })
+/// Returns the guests of the orders that a search names exactly: by their number, their external id or a seat.
+fn of_named_orders(state: &Ledger, staff: &Staff, search: &str) -> Result<Page<GuestView>, StoreError> {
+    let door = staff.door;
+    let by_external_id = query::orders_by_external_id(state, door.show, search, None, LOOKUP_HOLDERS_MAX)?.rows;
+    let mut orders = BTreeSet::from_iter(named_order(search));
+    orders.extend(by_external_id.into_iter().map(|(id, _)| id).chain(query::orders_at_seat(state, door.show, search)?));
+    let mut guests = Vec::new();
+    for order in orders {
+        guests.extend(query::guests_of_order(state, door, order)?);
+    }
+    Ok(Page { rows: guest_views(state, staff, guests)?, next: None })
 }
 
 /// `GET /api/shows/:id/guests`: returns the sold tickets with their holders, those of one holder together. Without
@@ -232,15 +243,15 @@ pub async fn guests(
             format!("Type at least {LOOKUP_CHARACTERS_MIN} characters of the name or address, or the order number");
         return Err(ApiError::bad_field("q", "invalid", message));
     }
-    if let Some(order) = named_order(search) {
-        let seen = app.read(Consistency::Stale, |state| of_order(state, door, order)).await?;
+    if !search.is_empty() {
+        let seen = app.read(Consistency::Stale, |state| of_named_orders(state, &staff, search)).await?;
         if !seen.value.rows.is_empty() {
             return Ok(listing.respond(&seen, |row| row));
         }
     }
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
         let Page { rows, next } = query::guests(state, door, search, after, limit)?;
-        Ok(Page { rows: guest_views(state, rows)?, next })
+        Ok(Page { rows: guest_views(state, &staff, rows)?, next })
     };
     if staff.gate.is_some() && listing.after.is_some() {
         return Err(ApiError::bad_field("cursor", "invalid", "A gate's search has no next page"));

@@ -3,6 +3,7 @@
 //! A door covers one seller's tickets of one show. That seller uses it with their session, and staff with the token of
 //! a gate, which allows nothing else.
 
+mod barcodes;
 pub mod entry_window;
 mod gates;
 mod lists;

@@ -17,9 +17,9 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::entry_window;
 use super::staff::{Credentials, Staff};
 use super::view::{DoorTicket, DoorTickets};
+use super::{barcodes, entry_window};
 use crate::app::{App, Ledger};
 use crate::extract::PathText;
 use crate::extract::body::JsonBody;
@@ -54,7 +54,7 @@ pub struct ScanBody<'a> {
     #[serde(borrow)]
     #[schema(value_type = String)]
     scan_id: Raw<'a>,
-    /// The text of the QR code, the code, or the signed ticket.
+    /// The text of the QR code, the code, the signed ticket, or the barcode of an imported ticket.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// With `orderId` and `issue`, in place of `code`: a row of the guest list.
@@ -185,7 +185,10 @@ pub async fn scan(
     let (shown, scan, any_day) = body.parse_known::<ScanBody>()?.read()?;
     let staff = credentials.check(&app, &id).await?;
     let code = match &shown {
-        Shown::Text(text) => check::signed_code(&app, text).await?,
+        Shown::Text(text) => match check::signed_code(&app, text).await? {
+            Err(reason) => barcodes::code_of(&app, &staff, text).await?.ok_or(reason),
+            signed => signed,
+        },
         Shown::Listed(code) => Ok(*code),
     };
     // Staff need the order of a code with a lost key, to look its holder up.

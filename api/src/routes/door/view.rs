@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 
 use holdfast_events::order_number::order_number;
 use holdfast_events::wire::time::{Rfc3339, rfc3339};
-use holdfast_ledger::entities::{Admission, Category, Ticket};
+use holdfast_ledger::entities::{Admission, Category, Question, Ticket};
 use holdfast_ledger::id::{CategoryId, OrderId, TicketId};
 use holdfast_ledger::query::{self, DoorGuest};
 use holdfast_ledger::storage::store::StoreError;
@@ -14,6 +14,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::app::Ledger;
+use crate::model::questions::{AnswerValue, GuestAnswer};
 use crate::routes::admission;
 use crate::wire::shapes::{EntityId, Time};
 
@@ -28,6 +29,10 @@ pub struct DoorTicket {
     order_number: String,
     /// Increases with each transfer. Only the code with the current issue is valid.
     issue: u32,
+    /// For an imported ticket with a barcode: the first 32 hex digits of the SHA-256 of the show's id, a colon and the
+    /// barcode.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    barcode_hash: Option<String>,
     title: String,
     /// The name of its category, in an organised show.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -35,9 +40,13 @@ pub struct DoorTicket {
     /// The name of its price, such as "Reduced", for which staff may ask for proof.
     #[serde(skip_serializing_if = "Option::is_none")]
     price_name: Option<String>,
-    /// The name in its order, while the buyer holds it.
+    /// The ticket's own name, or else the name in its order while the buyer holds it.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
+    /// Its holder's answers to the questions with `atDoor`. On the guest list, staff who may find orders get all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    answers: Vec<GuestAnswer>,
     #[serde(skip_serializing_if = "Option::is_none")]
     section: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -57,16 +66,46 @@ pub struct DoorTicket {
 pub struct DoorTickets<'a> {
     state: &'a Ledger,
     categories: BTreeMap<CategoryId, Option<Category>>,
+    /// The questions of the one show that the tickets are for, once they are read.
+    questions: Option<Vec<Question>>,
+    has_all_answers: bool,
 }
 
 impl<'a> DoorTickets<'a> {
     pub fn new(state: &'a Ledger) -> DoorTickets<'a> {
-        DoorTickets { state, categories: BTreeMap::new() }
+        DoorTickets { state, categories: BTreeMap::new(), questions: None, has_all_answers: false }
+    }
+
+    pub fn with_all_answers(self, has_all_answers: bool) -> DoorTickets<'a> {
+        DoorTickets { has_all_answers, ..self }
+    }
+
+    fn answers(&mut self, guest: &DoorGuest) -> Result<Vec<GuestAnswer>, StoreError> {
+        if self.questions.is_none() {
+            let show = guest.ticket.show.map_or(Ok(None), |show| query::show(self.state, show))?;
+            let show = show.filter(|show| show.tagged.questions.is_some());
+            self.questions = Some(show.map(|show| show.all_questions().into_owned()).unwrap_or_default());
+        }
+        let questions = self.questions.as_deref().unwrap_or_default();
+        let buyer_name = questions.iter().find(|question| question.asks_buyer_name());
+        let is_shown = |it: &&Question| self.has_all_answers || (it.is_at_door && !it.is_hidden);
+        let answer = |question: &Question| {
+            let value = match buyer_name == Some(question) {
+                true => guest.name.clone()?,
+                false => guest.answers.iter().find(|answer| answer.question == question.id)?.value.clone(),
+            };
+            let value = AnswerValue::new(question, value);
+            Some(GuestAnswer { question_id: question.id.clone(), label: question.label.clone(), value })
+        };
+        Ok(questions.iter().filter(is_shown).filter_map(answer).collect())
     }
 
     pub fn of_guest(&mut self, guest: DoorGuest) -> Result<DoorTicket, StoreError> {
-        let ticket = self.of(guest.code, guest.ticket, guest.admission.as_ref())?;
-        Ok(DoorTicket { name: guest.name, ..ticket })
+        let answers = self.answers(&guest)?;
+        let barcode = query::barcode_of(self.state, guest.code)?;
+        let mut ticket = self.of(guest.code, guest.ticket, guest.admission.as_ref())?;
+        ticket.barcode_hash = barcode.map(|digest| format!("{:032x}", u128::from_be_bytes(digest)));
+        Ok(DoorTicket { name: guest.ticket_name.or(guest.name), answers, ..ticket })
     }
 
     /// Returns a ticket without a name.
@@ -102,10 +141,12 @@ impl DoorTicket {
             order_id: code.order,
             order_number: order_number(&code.order.to_string()),
             issue: code.issue,
+            barcode_hash: None,
             title: ticket.title,
             category: None,
             price_name: None,
             name: None,
+            answers: Vec::new(),
             section: ticket.details.section,
             row: ticket.details.row,
             seat: ticket.details.seat,

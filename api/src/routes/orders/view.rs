@@ -59,6 +59,8 @@ impl<'a> OrderView<'a> {
             charged_back: false,
             awaits_capture: false,
             from_waiting_list: false,
+            imported: order.is_imported(),
+            exchanged: exchanged(order),
             language: order.tagged.language.map(Into::into),
             refunds: Vec::new(),
             refund_request: None,
@@ -73,6 +75,7 @@ impl<'a> OrderView<'a> {
                 _ => None,
             },
             payment_id: order.payments.last().copied(),
+            may_be_charged: false,
             method: order.issued.map(|issued| issued.method.into()),
             hold: order.is_hold(),
             external_id: order.tagged.external_id.as_deref().map(Cow::from),
@@ -118,6 +121,19 @@ impl<'a> OrderView<'a> {
         self.from_waiting_list = details.from_waiting_list.contains(&self.id);
         self.name = details.names.get(&self.id).map(Cow::from);
         self.charged_back = details.is_charged_back(self.id);
+        self.may_be_charged = details.may_be_charged.contains(&self.id);
         self
     }
+}
+
+/// Returns the tickets that an order has exchanged and not got back, each once.
+fn exchanged(order: &Order) -> Vec<SeenTicket<'_>> {
+    let mut seen: std::collections::BTreeSet<_> = order.lines.iter().map(|line| line.ticket).collect();
+    let sales = order.exchanged().iter().filter(|old| seen.insert(old.ticket)).map(|old| &old.sale);
+    sales
+        .map(|sale| SeenTicket {
+            title: Cow::from(&sale.title),
+            seat: SeatView::of(sale.show, &sale.details, sale.zone.as_deref()),
+        })
+        .collect()
 }

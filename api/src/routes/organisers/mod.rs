@@ -3,7 +3,9 @@
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 
 pub mod links;
+mod logo;
 mod profile;
+mod public;
 mod staff;
 pub mod views;
 mod workplace;
@@ -15,6 +17,13 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(profile::show_profile), Need::SellOrRead, Load::Exempt)
         .route(routes!(profile::put_profile), Need::Sell, Load::Exempt)
         .errors(&["too_many_invitations"])
+        .route(routes!(logo::set_own_logo), Need::Sell, Load::Exempt)
+        .errors(&["seller_not_approved"])
+        .route(routes!(logo::remove_own_logo), Need::Sell, Load::Exempt)
+        .route(routes!(logo::organiser_logo), Need::SignIn, Load::Exempt)
+        .errors(&["file_not_found"])
+        .route(routes!(public::show_organiser), Need::SignIn, Load::Look)
+        .errors(&["user_not_found"])
         .route(routes!(profile::confirm_contact), Need::SignIn, Load::Exempt)
         .errors(&["link_invalid request_not_found"])
         .route(routes!(staff::list_staff), Need::SignIn, Load::Exempt)

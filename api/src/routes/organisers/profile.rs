@@ -9,13 +9,14 @@ use holdfast_ledger::entities::{Permission, Profile};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::links::{Claims, TokenBody};
-use super::views::given;
+use super::views::{given, logo_of};
 use crate::app::token::Purpose;
 use crate::app::{App, Ledger, Reading};
 use crate::extract::api_version::VersionParam;
@@ -51,7 +52,8 @@ struct ProfileBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     tax_note: Raw<'a>,
-    /// The language of receipts, such as `de`. Requires cluster version 8.
+    /// The language of receipts, of the box office's orders and of default names, such as `de`.
+    /// Requires cluster version 8.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<String>)]
     language: Raw<'a>,
@@ -117,14 +119,15 @@ fn tidy_lines(text: &str) -> String {
     text.lines().map(tidy).filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
-fn respond(seen: Reading<(UserId, Option<Profile>)>) -> Response {
-    json(StatusCode::OK, &view(seen.value), seen.index)
+pub(super) fn respond(seen: Reading<ProfileView>) -> Response {
+    json(StatusCode::OK, &seen.value, seen.index)
 }
 
-fn view((id, profile): (UserId, Option<Profile>)) -> ProfileView {
+pub(super) fn view(state: &Ledger, id: UserId) -> Result<ProfileView, StoreError> {
+    let profile = query::profile(state, id)?;
     let contact_confirmed = profile.as_ref().is_some_and(|profile| profile.confirmed_contact().is_some());
     let (details, tagged) = profile.map(|profile| (profile.details, profile.tagged)).unwrap_or_default();
-    ProfileView {
+    Ok(ProfileView {
         id,
         name: given(details.name),
         legal_name: given(details.legal_name),
@@ -136,7 +139,8 @@ fn view((id, profile): (UserId, Option<Profile>)) -> ProfileView {
         contact_confirmed,
         terms_url: given(details.terms_url),
         privacy_url: given(details.privacy_url),
-    }
+        logo: logo_of(state, id)?,
+    })
 }
 
 /// `GET /api/organisers/me`: returns the profile of the organiser for whom the caller works. Without one it has no
@@ -151,7 +155,7 @@ pub async fn show_profile(
     Fresh(freshness): Fresh,
 ) -> Result<Response, ApiError> {
     let organiser = acting::workplace(&app, &caller, Permission::View, freshness).await?;
-    app.read(freshness, |state| Ok((organiser, query::profile(state, organiser)?))).await.map(respond)
+    app.read(freshness, |state| view(state, organiser)).await.map(respond)
 }
 
 /// `PUT /api/organisers/me`: changes the profile of the organiser for whom the caller works. While the contact address
@@ -183,7 +187,7 @@ pub async fn put_profile(
             Reply::Organiser { organiser } => organiser,
             _ => query::workplace(state, caller.principal())?,
         };
-        Ok((organiser, query::profile(state, organiser)?))
+        view(state, organiser)
     };
     Ok(marked(respond(app.read_own(done.index, read).await?), done.replayed))
 }

@@ -1,12 +1,13 @@
 //! Organisers as other routes name them: in a show, in the caller's account, and in emails.
 
+use holdfast_language::Locale;
 use holdfast_ledger::entities::{Membership, Principal, Show, User};
 use holdfast_ledger::id::UserId;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 
 use crate::app::Ledger;
-use crate::model::organisers::{MembershipView, SellerView, StandingView};
+use crate::model::organisers::{LogoView, MembershipView, SellerView, StandingView};
 
 pub(super) fn given(text: String) -> Option<String> {
     Some(text).filter(|text| !text.is_empty())
@@ -14,7 +15,24 @@ pub(super) fn given(text: String) -> Option<String> {
 
 /// Returns the seller of a show's tickets, if its organiser has a profile.
 pub fn seller_of(state: &Ledger, show: &Show) -> Result<Option<SellerView>, StoreError> {
-    let Some(organiser) = show.organiser else { return Ok(None) };
+    show.organiser.map_or(Ok(None), |organiser| public_profile(state, organiser))
+}
+
+/// Returns the language of a show's organiser, or else the shop's default.
+pub fn organiser_locale(state: &Ledger, show: &Show) -> Result<Locale, StoreError> {
+    let profile = show.organiser.map_or(Ok(None), |organiser| query::profile(state, organiser))?;
+    let language = profile.and_then(|it| it.tagged.language).or(query::branding(state)?.languages().first().copied());
+    Ok(language.map_or_else(Locale::english, |language| Locale::of(language.as_str())))
+}
+
+pub(super) fn logo_of(state: &Ledger, organiser: UserId) -> Result<Option<LogoView>, StoreError> {
+    let logo = query::organiser_logo(state, organiser)?;
+    Ok(logo.map(|logo| LogoView::new(&format!("/api/organisers/{organiser}/logo"), logo)))
+}
+
+/// Returns the part of an organiser's profile that buyers see.
+pub(super) fn public_profile(state: &Ledger, organiser: UserId) -> Result<Option<SellerView>, StoreError> {
+    let logo = logo_of(state, organiser)?;
     Ok(query::profile(state, organiser)?.map(|profile| {
         let contact_email = profile.confirmed_contact().map(String::from);
         let details = profile.details;
@@ -25,6 +43,7 @@ pub fn seller_of(state: &Ledger, show: &Show) -> Result<Option<SellerView>, Stor
             contact_email,
             terms_url: given(details.terms_url),
             privacy_url: given(details.privacy_url),
+            logo,
         }
     }))
 }

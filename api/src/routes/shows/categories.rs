@@ -100,6 +100,11 @@ struct NamedPriceBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     follows_start: Raw<'a>,
+    /// The same for `from`. By default, it follows the start from two days before it, unless `until` is fixed. A time that
+    /// is said to be fixed is the same on all dates. Below cluster version 9 it is ignored.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<bool>)]
+    from_follows_start: Raw<'a>,
     /// `true`: a concession, which only a buyer who chooses it gets. Requires cluster version 8.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
@@ -143,6 +148,10 @@ impl NamedPriceBody<'_> {
             from_ms: changed(self.from, |raw| errors.time_ms(raw, "from", zone.as_ref())),
             until_ms: changed(self.until, |raw| errors.time_ms(raw, "until", zone.as_ref())),
             follows_start: changed(self.follows_start, |raw| raw.map(|_| errors.flag(raw, "followsStart"))),
+            from_follows_start: changed(self.from_follows_start, |raw| {
+                raw.map(|_| errors.flag(raw, "fromFollowsStart"))
+            })
+            .filter(|_| versions::has_stated_times(app.cluster_version())),
             by_name_only: changed(self.by_name_only, |raw| errors.flag(raw, "byNameOnly")),
             limit: changed(self.limit, |raw| raw.and_then(|_| errors.number(raw, "limit", 0..=CAPACITY_MAX))),
             code: changed(self.code, |raw| new_code(raw, errors)),

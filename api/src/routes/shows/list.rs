@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::time::parse_rfc3339;
 use holdfast_intake::moment;
-use holdfast_ledger::entities::{Permission, Show};
+use holdfast_ledger::entities::{Permission, Show, ShowDetails};
 use holdfast_ledger::id::{ShowId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, Cursor, Page, ShowFilter};
@@ -28,16 +28,19 @@ use crate::model::shows::ShowView;
 use crate::routes::tickets::PriceRange;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
-use crate::wire::shapes::Problem;
+use crate::wire::fields::path_id;
+use crate::wire::shapes::{EntityId, Problem};
 
 /// Maximum number of pages of an index that one request reads.
 const PAGES_MAX: usize = 120;
+/// An organiser's list has the shows that began up to this long ago, if they still last.
+const RUNNING_MS_MAX: u64 = 366 * 24 * 60 * 60 * 1_000;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase")]
 pub struct ShowsQuery {
-    /// Words of the name or the venue, with at most one typo each; their initials; parts of the date; or words of the
+    /// Words of the name, the venue or the organiser, with at most one typo each; their initials; parts of the date; or words of the
     /// categories, or of the sections of an open show's tickets.
     q: Option<String>,
     /// An exact name, case-insensitive. Returns all its dates and venues, including past ones.
@@ -47,6 +50,9 @@ pub struct ShowsQuery {
     /// `me`: the shows that the caller organises or has tickets in, drafts and past ones too.
     #[param(value_type = Option<choices::OwnSeller>, inline)]
     seller: Option<String>,
+    /// The id of an organiser: only their published shows that are not over.
+    #[param(value_type = Option<EntityId>)]
+    organiser: Option<String>,
     /// The earliest start (inclusive).
     from: Option<String>,
     /// The latest start (exclusive).
@@ -70,6 +76,8 @@ enum Source {
     BySection(ShowFilter),
     Named(String, Option<u64>),
     OfSeller(UserId),
+    /// The published shows of an organiser that are not over.
+    OfOrganiser(UserId),
 }
 
 /// The filter of a request.
@@ -108,6 +116,12 @@ impl ShowsQuery {
         caller: Result<Caller, ApiError>,
         freshness: Consistency,
     ) -> Result<Option<Source>, ApiError> {
+        if let Some(id) = given(&self.organiser) {
+            return match given(&self.seller).or(given(&self.name)) {
+                None => Ok(Some(Source::OfOrganiser(path_id(id, "organiser")?))),
+                Some(_) => Err(ApiError::bad_field("organiser", "invalid", "organiser goes without seller and name")),
+            };
+        }
         match (given(&self.seller), given(&self.name), time_ms(&self.starts_at, "startsAt")?) {
             (None, None, None) => Ok(None),
             (Some("me"), None, None) => {
@@ -146,6 +160,12 @@ impl Wanted {
         }
         let Some(search) = &self.search else { return Ok(true) };
         if search.finds(&show.details, &[], zones) {
+            return Ok(true);
+        }
+        let unnamed = show.organiser.filter(|_| show.details.organiser_name.is_empty());
+        if let Some(profile) = unnamed.map_or(Ok(None), |organiser| query::profile(state, organiser))?
+            && search.finds(&ShowDetails { organiser_name: profile.details.name, ..show.details.clone() }, &[], zones)
+        {
             return Ok(true);
         }
         let mut in_sections = Vec::new();
@@ -197,6 +217,10 @@ impl Scan<'_> {
             Source::Listed(filter) => query::shows(state, filter, after, limit),
             Source::BySection(filter) => query::shows_by_section(state, filter, after, limit),
             Source::Named(name, starts_ms) => query::shows_named(state, name, *starts_ms, after, limit),
+            Source::OfOrganiser(user) => {
+                let from_ms = self.now_ms.saturating_sub(RUNNING_MS_MAX).max(self.wanted.from_ms.unwrap_or(0));
+                query::shows_of_seller(state, *user, from_ms, after, limit)
+            }
             Source::OfSeller(user) => {
                 query::shows_of_seller(state, *user, self.wanted.from_ms.unwrap_or(0), after, limit)
             }
@@ -208,7 +232,9 @@ impl Scan<'_> {
         let page = self.rows(state, source, after, if self.wanted.is_filtered() { PAGE_ROWS_MAX } else { limit })?;
         let (mut rows, count) = (Vec::new(), page.rows.len());
         for (at, (id, show)) in page.rows.into_iter().enumerate() {
-            if !self.wanted.has(state, id, &show, &mut self.zones)? {
+            let is_coming = show.organiser.is_some() && show.is_listed() && self.now_ms < show.lasts_until_ms();
+            let is_hidden = matches!(source, Source::OfOrganiser(_)) && !is_coming;
+            if is_hidden || !self.wanted.has(state, id, &show, &mut self.zones)? {
                 continue;
             }
             let mut stocked = StockedShow::read(self.app, state, id, show)?;

@@ -1,6 +1,6 @@
 //! A search for shows as people type it: `cubs june 26`, `Cubs vs Dodgers`, `LA`, `dogers`, `6/26`.
 //!
-//! Each word must begin a word of the name, the venue or the city, differ from one by a typo, be the initials of some, or be a
+//! Each word must begin a word of the name, the venue, the city or the organiser, differ from one by a typo, be the initials of some, or be a
 //! part of the date at the venue. The name of a section or a category counts too: `dodgers loge`.
 
 use std::collections::BTreeMap;
@@ -75,7 +75,7 @@ impl Search {
     /// Returns whether every word matches the show, or is one of `in_sections`, which the caller has found in the
     /// show's sections or categories.
     pub fn finds(&self, show: &ShowDetails, in_sections: &[&str], zones: &mut Zones) -> bool {
-        let names = [words(&show.name), words(&show.venue), words(&show.city)].concat();
+        let names = [words(&show.name), words(&show.venue), words(&show.city), words(&show.organiser_name)].concat();
         let initials: String = names.iter().filter_map(|name| name.chars().next()).collect();
         let is_named = |word: &&String| {
             names.iter().any(|name| name.starts_with(word.as_str()) || is_almost(word, name))

@@ -15,8 +15,9 @@ mod moved_seats;
 pub mod offers;
 mod orders;
 mod picture;
-mod plan;
+pub mod plan;
 mod productions;
+mod questions;
 mod resale;
 mod seat_map;
 mod seats;
@@ -44,10 +45,11 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(details::revise), Need::Sell, Load::Exempt)
         .takes_if_match()
         .errors(&["concurrent_change currency_differs show_cancelled show_exists too_many_moves too_many_names"])
+        .errors(&["too_many_questions"])
         .errors(&[ALL_DATES, PRODUCTIONS])
         .route(routes!(productions::delete_draft), Need::Sell, Load::Exempt)
         .takes_if_match()
-        .errors(&["show_not_draft"])
+        .errors(&["category_in_use show_not_draft"])
         .route(routes!(productions::dates), Need::SellOrRead, Load::Exempt)
         .long_pages()
         .route(routes!(resale::resale_offers), Need::SellOrRead, Load::Look)
@@ -97,6 +99,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["above_max_price all_held category_not_found no_adjacent_seats price_not_available sold_out"])
         .errors(&[LOCKS, PASSES])
         .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
+        .errors(&["no_adjacent_seats"])
         .errors(&["buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])
         .errors(&["seller_banned show_cancelled show_not_published stock_available too_many_locks_from_address"])
         .errors(&["too_many_places too_many_tickets verified_account_required", PASSES])

@@ -22,7 +22,8 @@ use crate::wire::shapes::Problem;
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct TicketsQuery {
-    /// `available` (default), `locked` (with those offered to the next in line), `sold` or `withdrawn`.
+    /// `available` (default), `locked` (with those offered to the next in line), `sold`, `withdrawn`, or
+    /// `kept_sold` for the sold seats that are kept back.
     #[param(value_type = Option<choices::StockStatus>, inline)]
     status: Option<String>,
     /// `me`: only the caller's own. A page may then be short, and still have a next one.
@@ -52,13 +53,13 @@ pub async fn list(
     let class = match query.status.as_deref() {
         None | Some("available") => StockClass::Free,
         Some("locked") => StockClass::Locked,
-        Some("sold") => StockClass::Sold,
+        Some("sold" | "kept_sold") => StockClass::Sold,
         Some("withdrawn") => StockClass::Withdrawn,
         Some(_) => {
             return Err(ApiError::bad_field(
                 "status",
                 "invalid",
-                "status must be available, locked, sold or withdrawn",
+                "status must be available, locked, sold, withdrawn or kept_sold",
             ));
         }
     };
@@ -69,7 +70,10 @@ pub async fn list(
     };
     let now_ms = found(listing.read_first(&app, |state| visible(state, id, reader.as_ref())).await?)?.now_ms;
     let find = |state: &Ledger, after: Option<&Cursor>, limit| {
-        let Page { mut rows, next } = query::tickets_of_show(state, id, class, now_ms, after, limit)?;
+        let Page { mut rows, next } = match query.status.as_deref() {
+            Some("kept_sold") => query::kept_sold_seats(state, id, after, limit)?,
+            _ => query::tickets_of_show(state, id, class, now_ms, after, limit)?,
+        };
         rows.retain(|(_, ticket)| seller.is_none_or(|seller| seller == ticket.seller));
         let rows = rows.into_iter().map(|row| Ok((row.0, as_seen_by(state, row, reader.as_ref())?)));
         Ok(Page { rows: rows.collect::<Result<_, _>>()?, next })

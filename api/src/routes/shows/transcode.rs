@@ -4,8 +4,8 @@
 
 use std::io::Cursor;
 
-use holdfast_ledger::command::NewPicture;
-use holdfast_ledger::entities::{BrandingChange, Picture, VenuePicture};
+use holdfast_ledger::command::{NewLogo, NewPicture};
+use holdfast_ledger::entities::{Picture, VenuePicture};
 use holdfast_ledger::limits::{PICTURE_LARGE_BYTES_MAX, PICTURE_SMALL_BYTES_MAX};
 use image::codecs::jpeg::JpegEncoder;
 use image::metadata::Orientation;
@@ -52,14 +52,10 @@ pub fn venue_picture(upload: &[u8]) -> Result<VenuePicture, ApiError> {
     Ok(VenuePicture { picture: encode(&venue, PICTURE_LARGE_BYTES_MAX)?, width: venue.width(), height: venue.height() })
 }
 
-/// Returns the whole of a JPEG, PNG or WebP picture as the shop's logo.
-pub fn logo(upload: &[u8]) -> Result<BrandingChange, ApiError> {
+/// Returns the whole of a JPEG, PNG or WebP picture as a logo.
+pub fn logo(upload: &[u8]) -> Result<NewLogo, ApiError> {
     let logo = fitted(decode(upload, LOGO_SIDE_MIN)?, LOGO_SIZE_MAX.0, LOGO_SIZE_MAX.1);
-    Ok(BrandingChange::Logo {
-        picture: encode(&logo, PICTURE_SMALL_BYTES_MAX)?,
-        width: logo.width(),
-        height: logo.height(),
-    })
+    Ok(NewLogo { picture: encode(&logo, PICTURE_SMALL_BYTES_MAX)?, width: logo.width(), height: logo.height() })
 }
 
 fn decode(upload: &[u8], side_min: u32) -> Result<DynamicImage, ApiError> {

@@ -42,7 +42,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
-use crate::extract::{Fresh, PathText, ReadQuery, change, idempotency};
+use crate::extract::{Fresh, PathText, QueryOf, ReadQuery, change, idempotency};
 use crate::model::payouts::DeliveryName;
 use crate::model::tickets::TicketView;
 use crate::versions;
@@ -224,20 +224,34 @@ pub async fn schedule_price(
     ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
 }
 
+#[derive(serde::Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(rename_all = "camelCase")]
+pub struct WithdrawQuery {
+    /// `true`: also keeps back a sold seat of an organised show. Its ticket stays valid, and the seat does not go on sale
+    /// after an exchange or a refund. Below cluster version 9 it is ignored.
+    even_if_sold: Option<bool>,
+}
+
 /// `DELETE /api/tickets/:id`: takes the ticket off sale. If a buyer holds it, this happens at its release. Returns the
 /// ticket.
 #[utoipa::path(
-    delete, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])), params(IdempotencyParam),
+    delete, path = "/api/tickets/{id}", tag = "tickets", security(("session" = [])),
+    params(WithdrawQuery, IdempotencyParam),
     responses((status = 200, description = "The ticket", body = TicketView))
 )]
 pub async fn withdraw(
     State(app): State<App>,
     caller: Caller,
     PathText(id): PathText,
+    QueryOf(query): QueryOf<WithdrawQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let ticket = path_id(&id, "id")?;
-    let command = Command::WithdrawTicket { ticket };
+    let command = match query.even_if_sold == Some(true) && versions::has_sold_seats(app.cluster_version()) {
+        true => Command::KeepSeat { ticket, tagged: Default::default() },
+        false => Command::WithdrawTicket { ticket },
+    };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     ticket_response(&app, &caller, StatusCode::OK, ticket, &done).await
 }

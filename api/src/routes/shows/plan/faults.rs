@@ -1,4 +1,4 @@
-//! Converts the errors in a seating plan to API errors.
+//! Converts the errors in a seating plan or a list of sales to API errors.
 
 use holdfast_intake::file::report::{Wrong, shared};
 use http::StatusCode;
@@ -8,7 +8,9 @@ use crate::wire::error::{ApiError, FieldError};
 /// The maximum number of errors or questions in a response. One that many lines share counts once.
 const LISTED_MAX: usize = 50;
 /// Errors that keep their code in a response, or its beginning. All others are `invalid`.
-const CODES: [&str; 7] = [
+const CODES: [&str; 9] = [
+    "barcode_twice",
+    "category_full",
     "seat_twice",
     "seat_taken",
     "unknown_category",

@@ -4,8 +4,8 @@
 //! itself records the progress, so a client repeats the same request, on any node and at any time, until nothing is
 //! left.
 
-mod faults;
-mod source;
+pub mod faults;
+pub mod source;
 pub(super) mod stock;
 
 use axum::extract::State;
@@ -34,6 +34,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, precondition};
 use crate::model::plans::{CategorySeats, PreviewSegment, Progress, RowSeats};
+use crate::routes::organisers::views::organiser_locale;
 use crate::routes::tickets::chargeable;
 use crate::versions;
 use crate::wire::error::{ApiError, FieldError};
@@ -101,7 +102,9 @@ pub async fn import(
     let ShowStock { stock, existing, copied, index, .. } = target;
     let ids: Vec<CategoryId> = existing.into_iter().map(|(id, _)| id).collect();
     let (own, may_create, is_file) = (ids.len(), request.create_categories, copied.is_none());
-    let compare = move || compare(plan, &stock, own, may_create, (is_check, is_file));
+    // A category without a name gets one in the organiser's language.
+    let locale = app.read(Consistency::Stale, |state| organiser_locale(state, &show)).await?.value;
+    let compare = locale.bind(move || compare(plan, &stock, own, may_create, (is_check, is_file)));
     let (changes, moved, mut progress) = app.file_workers.run(user, compare).await??;
     check_chargeable(&app, &changes.categories[own..], show.currency)?;
     let step = if is_check { 0 } else { progress.left.min(STEP_SEATS) };

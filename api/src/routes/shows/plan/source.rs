@@ -136,7 +136,7 @@ fn columns(raw: Raw<'_>) -> Option<Vec<(Column, String)>> {
 }
 
 /// Decodes base64 in either alphabet, with or without padding and line breaks.
-fn decoded(text: &str) -> Option<Vec<u8>> {
+pub fn decoded(text: &str) -> Option<Vec<u8>> {
     let url_safe = text.bytes().filter_map(|byte| match byte {
         b'=' | b'\r' | b'\n' => None,
         b'+' => Some(b'-'),

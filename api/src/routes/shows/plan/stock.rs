@@ -45,26 +45,30 @@ impl ShowStock {
         Ok(ShowStock { stock, existing, copied: None, show: show.clone(), index: seen.index })
     }
 
-    /// Marks the seats that the organiser keeps back. A seat that is off sale after a refund is not one of them.
+    /// Marks the seats that the organiser keeps back, whoever holds them.
     pub async fn mark_kept(&mut self, app: &App, id: ShowId) -> Result<(), ApiError> {
-        let mut after = None;
-        loop {
-            let read = |state: &Ledger| {
-                query::tickets_of_show(state, id, StockClass::Withdrawn, 0, after.as_ref(), PAGE_ROWS_MAX)
-            };
-            let page = app.read(Consistency::Stale, read).await?.value;
-            let kept = page.rows.iter().filter(|(_, ticket)| ticket.refunded.is_none());
-            for seat in kept.filter_map(|(_, ticket)| ticket.allocation?.seat) {
-                if let Ok(at) = self.stock.segments.binary_search_by_key(&seat.segment, number_of) {
-                    self.stock.segments[at].kept |= 1 << seat.position;
+        for class in [StockClass::Withdrawn, StockClass::Locked, StockClass::Sold] {
+            let mut after = None;
+            loop {
+                let read = |state: &Ledger| match class {
+                    StockClass::Sold => query::kept_sold_seats(state, id, after.as_ref(), PAGE_ROWS_MAX),
+                    _ => query::tickets_of_show(state, id, class, 0, after.as_ref(), PAGE_ROWS_MAX),
+                };
+                let page = app.read(Consistency::Stale, read).await?.value;
+                let kept = page.rows.iter().filter(|(_, ticket)| ticket.is_kept_back());
+                for seat in kept.filter_map(|(_, ticket)| ticket.allocation?.seat) {
+                    if let Ok(at) = self.stock.segments.binary_search_by_key(&seat.segment, number_of) {
+                        self.stock.segments[at].kept |= 1 << seat.position;
+                    }
                 }
+                after = page.next;
+                if after.is_none() {
+                    break;
+                }
+                tokio::task::yield_now().await;
             }
-            after = page.next;
-            if after.is_none() {
-                return Ok(());
-            }
-            tokio::task::yield_now().await;
         }
+        Ok(())
     }
 
     pub fn seats(&self) -> usize {

@@ -1,0 +1,63 @@
+//! Groups the changes of one date into orders, and these into the commands that make them.
+
+use std::collections::HashMap;
+
+use holdfast_ledger::command::{Import, ImportStock, ImportedOrder, ImportedTicket};
+use holdfast_ledger::limits::ORDER_TICKETS_MAX;
+
+use super::compare::{Changes, NewTicket};
+
+/// A command has about this many tickets. It is below the ledger's limit, so that a buyer's command waits less for one.
+const BATCH_TICKETS: usize = 200;
+
+/// Returns the number of tickets that a command issues or voids.
+pub fn size(import: &Import) -> usize {
+    import.voided.len() + import.orders.iter().map(|order| order.tickets.len()).sum::<usize>()
+}
+
+/// Returns the orders. Tickets with different names get different orders, so that the door finds each. Assigned seats
+/// come last, so that none of them is one that a later line names.
+fn orders(mut tickets: Vec<NewTicket>) -> Vec<ImportedOrder> {
+    tickets.sort_by_key(|ticket| (ticket.is_assigned, ticket.sale.line));
+    let (mut orders, mut open) = (Vec::<ImportedOrder>::new(), HashMap::new());
+    for NewTicket { sale, key, stock, is_assigned, .. } in tickets {
+        let is_nameless = sale.order.is_none() && sale.name.is_empty() && sale.email.is_none();
+        let buyer = (sale.order.clone(), sale.name.clone(), sale.email.clone());
+        let at = open.entry((buyer, is_nameless.then_some(sale.line), is_assigned)).or_insert(usize::MAX);
+        if orders.get(*at).is_none_or(|order| order.tickets.len() == ORDER_TICKETS_MAX) {
+            *at = orders.len();
+            orders.push(ImportedOrder {
+                external_id: sale.order,
+                name: sale.name,
+                email: sale.email,
+                tickets: Vec::new(),
+            });
+        }
+        orders[*at].tickets.push(ImportedTicket { key, stock, price_minor: sale.price_minor });
+    }
+    orders
+}
+
+/// Returns the commands' arguments. A seat that is cancelled and sold again changes hands in one command, so that it is
+/// never on sale. Other cancelled tickets end first.
+pub fn of(Changes { new, mut voided, .. }: Changes, notify: bool) -> Vec<Import> {
+    let mut batches: Vec<Import> = Vec::new();
+    for order in orders(new) {
+        let seats = order.tickets.iter().filter_map(|ticket| match ticket.stock {
+            ImportStock::Seat(seat) => voided.remove(&seat),
+            ImportStock::Category(_) => None,
+        });
+        let ended: Vec<_> = seats.collect();
+        match batches.last_mut().filter(|batch| size(batch) < BATCH_TICKETS) {
+            Some(batch) => {
+                batch.voided.extend(ended);
+                batch.orders.push(order);
+            }
+            None => batches.push(Import { voided: ended, orders: vec![order], notify }),
+        }
+    }
+    let mut others: Vec<_> = voided.into_values().collect();
+    others.sort_unstable();
+    let voids = others.chunks(BATCH_TICKETS).map(|keys| Import { voided: keys.to_vec(), ..Import::default() });
+    voids.chain(batches).collect()
+}
