@@ -15,7 +15,8 @@ pub(super) struct Attachments {
     /// The PNG of each code.
     pub(super) pictures: Vec<(TicketId, Vec<u8>)>,
     pub(super) pdf: Option<Vec<u8>>,
-    pub(super) calendar: Option<calendar::File>,
+    /// The file of the tickets, and then one for each cancelled entry.
+    pub(super) calendars: Vec<calendar::File>,
     /// The name and the PDF of the receipts and credit notes.
     pub(super) receipts: Option<(String, Vec<u8>)>,
 }
@@ -53,7 +54,9 @@ impl Attachments {
         }
         let publisher = calendar::Publisher { name: &brand.name, site: &content.site, email: Some(sender) };
         let entries = entries(content);
-        files.calendar = (!entries.is_empty()).then(|| calendar::file(publisher, content.time_ms, &entries));
+        let cancelled = content.cancelled_entries.iter().filter_map(|it| cancellation(content, it));
+        let all = (!entries.is_empty()).then_some(entries).into_iter().chain(cancelled.map(|entry| vec![entry]));
+        files.calendars = all.map(|entries| calendar::file(publisher, content.time_ms, &entries)).collect();
         files
     }
 }
@@ -79,6 +82,7 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
         doors,
         venue,
         kind: details.kind().into(),
+        holder_name: text(&pass.holder_name),
         section: text(&details.section),
         row: text(&details.row),
         seat: text(&details.seat),
@@ -91,12 +95,13 @@ fn page(content: &EmailContent, pass: &Pass, code: Code) -> pdf::Ticket {
     }
 }
 
+fn cancellation(content: &EmailContent, CancelledEntry { key, details }: &CancelledEntry) -> Option<calendar::Entry> {
+    let page = details.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
+    let cancelled = |entry| calendar::Entry { is_cancelled: true, notes: Vec::new(), ..entry };
+    entry(content, key, details, page).map(cancelled)
+}
+
 fn entries(content: &EmailContent) -> Vec<calendar::Entry> {
-    if let Some(CancelledEntry { key, details }) = &content.cancelled_entry {
-        let page = details.show_id.map(|show| format!("/shows/{show}")).unwrap_or_default();
-        let cancelled = |entry| calendar::Entry { is_cancelled: true, notes: Vec::new(), ..entry };
-        return entry(content, key, details, page).map(cancelled).into_iter().collect();
-    }
     let own = content.passes.as_deref().unwrap_or_default();
     let others = content.other_passes.iter().filter(|other| own.iter().any(|pass| pass.calendar == other.calendar));
     let of_pass =

@@ -170,7 +170,7 @@ pub(super) struct EmailContent {
     pub(super) passes: Option<Vec<Pass>>,
     /// The recipient's further tickets for the same shows. A calendar has one entry for a show, so it lists them too.
     pub(super) other_passes: Vec<Pass>,
-    pub(super) cancelled_entry: Option<CancelledEntry>,
+    pub(super) cancelled_entries: Vec<CancelledEntry>,
     /// The order whose new receipts and credit notes the email carries.
     pub(super) receipts_of: Option<OrderId>,
     /// Those documents, once they have been read.
@@ -221,7 +221,7 @@ impl EmailContent {
             lines: Vec::new(),
             passes: None,
             other_passes: Vec::new(),
-            cancelled_entry: None,
+            cancelled_entries: Vec::new(),
             receipts_of: None,
             receipts: Vec::new(),
             shows: BTreeMap::new(),

@@ -146,7 +146,8 @@ impl Delivery {
             }
         };
         let content = &receipts::added(&self.api, shows::described(&self.api, content.clone()).await?).await?;
-        let Ok(email) = Email::write(content, self.brand.get(&self.api).await?, &self.sender, address).await else {
+        let brand = self.brand.with_logo(&self.api, shows::logo(content)).await?;
+        let Ok(email) = Email::write(content, brand, &self.sender, address).await else {
             count(content, "no_reader");
             return Ok(());
         };

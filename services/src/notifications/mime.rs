@@ -133,7 +133,7 @@ impl Rendering<'_> {
 
     /// Returns the sentence about the attachments.
     fn attached(&self) -> Option<&'static str> {
-        self.files.pdf.as_ref().map(|_| match self.files.calendar {
+        self.files.pdf.as_ref().map(|_| match self.files.calendars.first() {
             Some(_) => t!("email-pdf-print-calendar-file"),
             None => t!("email-pdf-print-attached"),
         })
@@ -145,7 +145,7 @@ impl Rendering<'_> {
         let html = with_references(Html { view: self }.render().expect("an email has an HTML form"));
         let (plain, html) = (text_part(plain, ContentType::TEXT_PLAIN), text_part(html, ContentType::TEXT_HTML));
         let text = MultiPart::alternative().boundary(boundary("text")).singlepart(plain);
-        let Attachments { pictures, pdf, calendar, receipts } = self.files;
+        let Attachments { pictures, pdf, calendars, receipts } = self.files;
         let text = if pictures.is_empty() {
             text.singlepart(html)
         } else {
@@ -160,9 +160,12 @@ impl Rendering<'_> {
         };
         let named = |name: &str| Attachment::new(name.into());
         let pdf = pdf.as_ref().map(|bytes| file(named("tickets.pdf"), bytes, pdf::CONTENT_TYPE));
-        let calendar = calendar.as_ref().map(|it| file(named("event.ics"), it.text.as_bytes(), &it.content_type));
+        let calendar = calendars.iter().enumerate().map(|(index, it)| {
+            let name = if index == 0 { "event.ics".into() } else { format!("cancelled-{index}.ics") };
+            file(named(&name), it.text.as_bytes(), &it.content_type)
+        });
         let receipts = receipts.as_ref().map(|(name, bytes)| file(named(name), bytes, pdf::CONTENT_TYPE));
-        if pdf.is_none() && calendar.is_none() && receipts.is_none() {
+        if pdf.is_none() && calendars.is_empty() && receipts.is_none() {
             return text;
         }
         let mixed = MultiPart::mixed().boundary(boundary("all")).multipart(text);
@@ -228,7 +231,7 @@ impl Email {
         let to = Mailbox::new(None, in_ascii(address).parse().map_err(|_| NoAddress)?);
         let mut files = Attachments::default();
         let has_passes = content.passes.as_ref().is_some_and(|passes| !passes.is_empty());
-        if content.cancelled_entry.is_some() || has_passes || !content.receipts.is_empty() {
+        if !content.cancelled_entries.is_empty() || has_passes || !content.receipts.is_empty() {
             let _permit = PRINTING.acquire().await.expect("the semaphore is never closed");
             let (own_content, own_brand, from) = (content.clone(), brand.clone(), sender.mailbox.email.to_string());
             // After a panic of the PDF library, which is logged, the email still links to the tickets.

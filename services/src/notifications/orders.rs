@@ -29,6 +29,8 @@ struct OrderView {
     #[serde(default)]
     from_waiting_list: bool,
     method: Option<String>,
+    #[serde(default)]
+    exchanged: Vec<Details>,
     language: Option<String>,
 }
 
@@ -84,6 +86,8 @@ pub(super) struct Order {
     tickets: Vec<Ticket>,
     /// Why the buyer does not get a refund, in the operator's words.
     pub(super) refusal: Option<String>,
+    /// The tickets that it has given up in exchanges, oldest first.
+    pub(super) exchanged: Vec<Details>,
 }
 
 /// A ticket of an order.
@@ -194,6 +198,10 @@ impl Order {
         sold.into_iter().map(|(seller, tickets)| (seller, self.purchase_of(&tickets))).collect()
     }
 
+    pub(super) fn has_date(&self) -> bool {
+        self.tickets.iter().any(|ticket| ticket.details.starts_at.is_some())
+    }
+
     pub(super) fn ticket_ids(&self) -> Vec<TicketId> {
         self.tickets.iter().map(|ticket| ticket.id).collect()
     }
@@ -264,6 +272,7 @@ impl Order {
             id,
             buyer,
             language: view.language,
+            exchanged: view.exchanged,
             is_from_waiting_list,
             is_issued,
             currency,

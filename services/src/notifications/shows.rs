@@ -6,6 +6,7 @@ use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_ledger::id::{ShowId, UserId};
 use serde::Deserialize;
 
+use super::brand::LogoView;
 use super::content::EmailContent;
 use super::format::Details;
 use super::lookup::found;
@@ -57,6 +58,7 @@ struct Seller {
     name: String,
     /// Present once it is confirmed.
     contact_email: Option<String>,
+    logo: Option<LogoView>,
 }
 
 impl ShowFacts {
@@ -140,4 +142,12 @@ fn contact(content: &EmailContent) -> Option<String> {
     let of_show = |show: Option<ShowId>| content.shows.get(&show?)?.seller.as_ref()?.contact_email.as_ref();
     let first = of_show(content.groups.first()?.show)?;
     content.groups.iter().all(|group| of_show(group.show) == Some(first)).then(|| first.clone())
+}
+
+/// Returns the name and the logo of the organiser, if all shows in an email have the same.
+pub(super) fn logo(content: &EmailContent) -> Option<(&str, &LogoView)> {
+    let of_show = |show: Option<ShowId>| content.shows.get(&show?)?.seller.as_ref();
+    let first = of_show(content.groups.first()?.show)?;
+    let is_shared = content.groups.iter().all(|group| of_show(group.show) == Some(first));
+    Some((&first.name, first.logo.as_ref().filter(|_| is_shared)?))
 }

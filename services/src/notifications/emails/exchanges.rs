@@ -1,8 +1,16 @@
 //! The email with the tickets of an order, after staff have exchanged some.
 
 use holdfast_events::order_number::order_number;
+use holdfast_intake::display;
 
 use super::prelude::*;
+use crate::notifications::content::CancelledEntry;
+use crate::notifications::format::Details;
+use crate::notifications::passes::{CalendarKey, Pass};
+use crate::notifications::shows::ShowFacts;
+
+/// The most dates whose calendar entries one email cancels.
+const CANCELLED_MAX: usize = 3;
 
 const EXCHANGED: Template = Template::limited_if_free("tickets-exchanged", "free-exchanges");
 pub(super) const TEMPLATES: &[Template] = &[EXCHANGED];
@@ -20,10 +28,34 @@ async fn send_tickets(mailer: &Mailer, about: About<'_>, order: Order) -> Result
     let Some(tickets) = mailer.tickets(&held).await? else { return Ok(()) };
     let content =
         EmailContent::new(EXCHANGED, about, t!("email-your-new-tickets-event", event = tickets.event), t!(BUYER))
-            .says(t!("email-box-office-exchanged-tickets"))
-            .says(t!("email-tickets-order-now-nothing"))
-            .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
-            .line(t!("order-number-order-number"), order_number(&order.id.to_string()))
-            .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
+            .says(t!("email-box-office-exchanged-tickets"));
+    let content = order.exchanged.iter().map(no_longer_valid).fold(content, EmailContent::says);
+    let content = EmailContent { cancelled_entries: left_dates(mailer, about, &order).await?, ..content }
+        .says(t!("email-tickets-order-now-nothing"))
+        .lists(Purchase { is_free: order.purchase().is_free, ..tickets })
+        .line(t!("order-number-order-number"), order_number(&order.id.to_string()))
+        .leads_in(about, t!("email-show-your-tickets"), "/my/tickets");
     mailer.send_with_tickets(order.buyer, content, &held, None).await
+}
+
+fn no_longer_valid(old: &Details) -> String {
+    t!("email-no-longer-valid", event = old.event_and_day(), ticket = old.short_name())
+}
+
+/// Returns the calendar entries of the coming dates that the order has left, and for which its buyer has no ticket.
+async fn left_dates(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<Vec<CancelledEntry>, HandlerError> {
+    let path = format!("/api/services/users/{}/tickets?upcoming=true", order.buyer);
+    let Some(held) = found(mailer.api.get::<Vec<Pass>>(&path).await)? else { return Ok(Vec::new()) };
+    let mut seen: Vec<_> = held.iter().filter_map(|pass| pass.details.show_id).collect();
+    let mut entries = Vec::new();
+    for old in order.exchanged.iter().rev().filter(|old| old.starts_at.is_some_and(|at| at.ms > about.time_ms)) {
+        let Some(id) = old.show_id.filter(|id| !seen.contains(id) && entries.len() < CANCELLED_MAX) else { continue };
+        seen.push(id);
+        if let Some(show) = ShowFacts::read(&mailer.api, id).await? {
+            // With the same sequence, the later file wins, so a ticket that they buy later restores the entry.
+            let key = CalendarKey { id: display::calendar_id_of_show(id), sequence: show.version };
+            entries.push(CancelledEntry { key, details: Details { show_id: Some(id), ..show.details() } });
+        }
+    }
+    Ok(entries)
 }

@@ -21,7 +21,16 @@ mod transfers;
 mod waiting;
 mod watching;
 
-use prelude::{HandlerError, Mailer, Received, Template};
+use prelude::{Body, HandlerError, Mailer, Received, Template};
+
+/// Returns whether an import has caused the event, and its organiser has not asked for emails.
+fn is_silent(body: &Body) -> bool {
+    match body {
+        Body::Order(order) => order.silent == Some(true),
+        Body::Refund(refund) => refund.silent == Some(true),
+        _ => false,
+    }
+}
 
 macro_rules! features {
     ($($feature:ident,)+) => {
@@ -32,6 +41,9 @@ macro_rules! features {
 
         /// Writes an event's emails. If one fails temporarily, the event is redelivered, and sent ones are skipped.
         pub(super) async fn handle(mailer: &Mailer, received: &Received) -> Result<(), HandlerError> {
+            if is_silent(&received.message.body) {
+                return Ok(());
+            }
             let about = mailer.about(received);
             [$($feature::handle(mailer, received, about).await),+].into_iter().collect()
         }

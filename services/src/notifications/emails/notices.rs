@@ -125,8 +125,11 @@ impl Notices {
             }
             NoticeKind::Cancellation => {
                 let key = calendar_key(mailer, notice, &facts).await?;
-                let cancelled_entry = key.map(|key| CancelledEntry { key, details: show.details(notice.show_id) });
-                EmailContent { cancelled_entry, ..cancelled(about, notice, &show, listed) }
+                let entry = key.map(|key| CancelledEntry { key, details: show.details(notice.show_id) });
+                EmailContent {
+                    cancelled_entries: entry.into_iter().collect(),
+                    ..cancelled(about, notice, &show, listed)
+                }
             }
             NoticeKind::Move => moved(about, notice, &show, &facts, listed, now_ms),
             NoticeKind::Message => message(about, notice, &show, listed),

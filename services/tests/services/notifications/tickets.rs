@@ -223,6 +223,21 @@ async fn the_logo_is_in_the_confirmation_and_its_pdf() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_organisers_logo_replaces_the_shops() {
+    let (routes, show) = (Routes::with_buyer("Floor"), holdfast_ledger::id::ShowId(id(20)));
+    super::transfers::holds(&routes, buyer());
+    routes.change_ticket(json!({ "showId": show }));
+    let logo = json!({ "url": "/api/organisers/1/logo?v=2", "width": 192, "height": 96 });
+    routes.set(format!("GET /api/shows/{show}"), 200, json!({ "seller": { "name": "Forum", "logo": logo } }));
+    routes.set("GET /api/organisers/1/logo", 200, json!("the organiser's bytes"));
+    let email = only(&sent_for(&routes, &confirmed()).await);
+    assert!(
+        text(&email, "text/html").contains("/api/organisers/1/logo?v=2\" width=\"96\" height=\"48\" alt=\"Forum\"")
+    );
+    assert!(String::from_utf8_lossy(&parts(&email, "application/pdf")[0].1).contains("the organiser's bytes"));
+}
+
+#[tokio::test(start_paused = true)]
 async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
     let (later, past) = ("2027-02-12T18:30:00.000Z", "2020-01-01T00:00:00.000Z");
     for (user, news, send_by, sent_at, sentence) in [

@@ -1,0 +1,34 @@
+//! The email after an exchange, and the silence of an import.
+
+use holdfast_ledger::event::More;
+use holdfast_ledger::id::ShowId;
+
+use super::transfers::{holds, only, sent};
+use super::*;
+
+#[tokio::test(start_paused = true)]
+async fn an_exchange_names_the_old_ticket_and_cancels_a_date_that_the_buyer_has_left() {
+    let (routes, show, start) = (Routes::with_buyer("Floor"), ShowId(id(20)), "2099-02-03T19:30:00.000Z");
+    let old =
+        json!({ "title": "Hamlet", "showId": show, "row": "C", "seat": "5", "startsAt": start, "timeZone": "UTC" });
+    routes.change(format!("GET /api/services/orders/{}", order()), json!({ "exchanged": [old] }));
+    routes.set(format!("GET /api/shows/{show}"), 200, json!({ "name": "Hamlet", "startsAt": start }));
+    holds(&routes, buyer());
+    let exchanged = [order_event(EventType::OrderExchanged, 3, OrderStatus::Complete)];
+    let parts = ["No longer valid: Hamlet, Tue 3 Feb 2099", "method=PUBLISH", "method=CANCEL"];
+    only(&sent(&routes, &exchanged).await, "tickets-exchanged", &parts);
+
+    let pass = json!({
+        "ticketId": ticket(), "orderId": order(), "title": "Hamlet", "showId": show, "currency": "USD", "code": "NEWCODE",
+        "startsAt": start, "calendar": { "id": "show", "sequence": 0 },
+    });
+    routes.set(format!("GET /api/services/users/{}/tickets", buyer()), 200, json!([pass]));
+    assert!(!sent(&routes, &exchanged).await.texts("tickets-exchanged")[0].contains("method=CANCEL"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_silent_import_sends_nothing() {
+    let routes = Routes::with_buyer("Floor");
+    assert!(!sent(&routes, &[confirmed()]).await.names().is_empty());
+    assert!(sent(&routes, &[Event { more: More::Silent(Box::default()), ..confirmed() }]).await.names().is_empty());
+}
