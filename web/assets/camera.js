@@ -1,4 +1,4 @@
-// The camera at the door. It uses the browser's own reader of QR codes, or else a library, which is loaded only then.
+// The camera at the door. It uses the browser's own reader of codes, or else a library for QR codes, which is loaded only then.
 
 /** The pause between two frames that are read, in milliseconds. */
 const FRAME_MS = 120;
@@ -6,6 +6,8 @@ const FRAME_MS = 120;
 const ABSENT_FRAMES = 25;
 /** The longer side of the frame that the library reads, in pixels. */
 const SIDE_MAX = 1_280;
+/** Our own format, and those in which other systems print the barcodes of imported tickets. */
+const FORMATS = ["qr_code", "aztec", "data_matrix", "pdf417", "code_128", "code_39", "ean_13", "ean_8", "itf"];
 
 /** @typedef {(video: HTMLVideoElement) => Promise<string | undefined>} Reader Rejects or returns nothing without a code. */
 
@@ -13,8 +15,9 @@ const SIDE_MAX = 1_280;
 async function reader() {
   const Detector = /** @type {any} */ (window).BarcodeDetector;
   // Some phones have the interface, and no formats.
-  if (Detector && (await Detector.getSupportedFormats?.())?.includes("qr_code") !== false) {
-    const detector = new Detector({ formats: ["qr_code"] });
+  const supported = (await Detector?.getSupportedFormats?.()) ?? ["qr_code"];
+  if (Detector && supported.includes("qr_code")) {
+    const detector = new Detector({ formats: FORMATS.filter((format) => supported.includes(format)) });
     return async (video) => (await detector.detect(video))[0]?.rawValue;
   }
   const { decodeQR } = await import("./vendor/qr/decode.js");

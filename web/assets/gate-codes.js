@@ -96,3 +96,13 @@ export function readCode(text) {
     return undefined;
   }
 }
+
+/**
+ * Returns the hash by which the list knows the barcode of an imported ticket.
+ * @param {string} showId
+ * @param {string} text
+ */
+export async function barcodeHash(showId, text) {
+  const digest = await crypto.subtle.digest("SHA-256", new Uint8Array(utf8(`${showId}:${text.trim()}`)));
+  return hex([...new Uint8Array(digest, 0, 16)]);
+}

@@ -5,9 +5,10 @@ import { canCheckSignatures } from "./gate-codes.js";
 /**
  * @typedef {{ ticketId: string, orderId: string, issue: number }} Code
  * @typedef {Code & { orderNumber: string, title: string, category?: string, priceName?: string, name?: string,
- *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string }} Ticket
+ *   section?: string, row?: string, seat?: string, admittedAt?: string, gate?: string, barcodeHash?: string,
+ *   answers?: { label: string, value: string | true }[] }} Ticket
  * @typedef {{ kid: string, x: string }} Key
- * @typedef {{ gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,
+ * @typedef {{ showId: string, gate: string, startsAt: string, timeZone: string, cancelled: boolean, admitted: number, expected: number, conflicts: number,
  *   now: string, admitsFrom: string, admitsUntil: string, issuer: string, keys: Key[] }} Door
  * @typedef {Partial<Code> & { ticketId: string, scanId?: string, scannedAt?: string }} Action A scan, or without `scannedAt` an undo.
  * @typedef {{ id: string, action: Action, sentMs?: number }} Entry `sentMs`: when the ledger had it, by this phone's clock.

@@ -3,7 +3,7 @@
 // A scan keeps its id from the request to the upload. So if only the response was lost, it is no double entry.
 
 import { hasCamera, readCodes } from "./camera.js";
-import { readCode } from "./gate-codes.js";
+import { barcodeHash, readCode } from "./gate-codes.js";
 import { allowSound, clock, dismiss, place, price, screenOf, show } from "./gate-result.js";
 import { canWorkOffline, door, list, listed, newId, openList, record, saveDoor, unsent } from "./gate-store.js";
 import { connection, fetchPage, prepareForOffline, readDoor, request, SCAN_TIMEOUT_MS, upload } from "./gate-sync.js";
@@ -29,7 +29,8 @@ const REVOKED = { tone: "bad", heading: t("door-this-link-was-revoked"), explana
 const element = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 /** @param {string} message Of the API, which speaks only English. */
 const rejection = (message) => (document.documentElement.lang.startsWith("en") ? message : t("failure-not-possible-at-moment"));
-const nowMs = () => Date.now() + (door()?.aheadMs ?? 0);
+/** The ledger's time. If the phone's clock was set back since the last response, it is the time of that response. */
+const nowMs = () => Math.max(Date.now() + (door()?.aheadMs ?? 0), Date.parse(door()?.now ?? "") || 0);
 
 /** Returns the tone and the words of the status line. */
 function status() {
@@ -104,6 +105,17 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
 }
 
 /**
+ * Returns the ticket of the list that was imported with this barcode.
+ * @param {string} text
+ * @returns {Promise<Code | undefined>}
+ */
+async function importedTicket(text) {
+  if (!list.loadedMs) return;
+  const hash = await barcodeHash(door()?.showId ?? "", text);
+  return [...list.tickets.values()].find((ticket) => ticket.barcodeHash === hash);
+}
+
+/**
  * Returns the result of a scan, or the screen that says why there is none.
  * @param {Shown} shown
  * @param {string} scanId
@@ -111,7 +123,8 @@ function admitOffline({ ticketId, orderId, issue }, scanId, anyDay) {
  * @returns {Promise<Result | Screen>}
  */
 async function decide(shown, scanId, anyDay) {
-  const code = "code" in shown ? readCode(shown.code) : { ...shown, isSigned: async () => true, names: undefined };
+  const vouched = "code" in shown ? await importedTicket(shown.code) : shown;
+  const code = vouched ? { ...vouched, isSigned: async () => true, names: undefined } : readCode("code" in shown ? shown.code : "");
   // The ledger does not know a queued scan yet, and would admit its ticket again.
   const isQueued = unsent().some((entry) => entry.action.ticketId === code?.ticketId);
   if (!list.loadedMs || (connection.isOnline && !isQueued)) {

@@ -1,4 +1,4 @@
-// Imports: a picked file is previewed at once, and a seating plan is added in steps, whose page sends the form for the next one.
+// Imports: a picked file is previewed at once, and a seating plan or a list of sales is added in steps, whose page sends the form for the next one.
 
 /** @type {HTMLInputElement | null} */
 const pickedFile = document.querySelector("input[data-sends]");

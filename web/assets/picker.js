@@ -108,7 +108,8 @@ function totalWords(form) {
     const key = `${seatData(input, "category") || seatData(input, "offer")}|${steps}`;
     counts.set(key, (counts.get(key) ?? 0) + count);
   };
-  const ticked = seatInputs(":checked");
+  // At the box office, a seat counts like a number, so that another price can replace its own.
+  const ticked = form.matches(".counter") ? [] : seatInputs(":checked");
   for (const [at, steps] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1);
   let tickets = ticked.length;
   for (const input of tickets ? [] : numberInputs(form)) {
@@ -161,22 +162,8 @@ export function describeChoice() {
   if (document.activeElement?.matches("[name=seat]")) document.activeElement.scrollIntoView({ block: "nearest" });
 }
 
-/**
- * Follows a change. The first number that a buyer sets replaces the suggestion in another category.
- * @param {Event} event
- */
-function followChoice({ target }) {
-  const offer = /** @type {Element} */ (target).closest("form:not([data-chosen]) [data-offer]");
-  const form = offer?.closest("form");
-  if (offer && form && !document.querySelector(".offers [role=alert]:not([hidden])")) {
-    for (const other of numberInputs(form)) if (!offer.contains(other) && other.value === other.defaultValue) other.value = "0";
-    form.toggleAttribute("data-chosen", true);
-  }
-  describeChoice();
-}
-
-document.addEventListener("input", followChoice);
-document.addEventListener("change", followChoice);
+document.addEventListener("input", describeChoice);
+document.addEventListener("change", describeChoice);
 addEventListener("pageshow", describeChoice);
 document.addEventListener("click", ({ target }) => {
   const button = /** @type {Element} */ (target).closest("[data-step]");

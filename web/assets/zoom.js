@@ -1,4 +1,4 @@
-// Maps open whole, and zoom by tap, pinch, wheel, buttons and the keys + and −.
+// Maps open whole, and zoom by tap, pinch, the wheel with Ctrl, buttons and the keys + and −.
 //
 //   .map-scroll     scrolls its one SVG, whose attribute `width` is its full size
 //   [data-zoom=N]   a button that zooms the map of its .map by this factor
@@ -6,6 +6,8 @@
 /** Below this part of their full size, seats are too small to hit. A tap then zooms in, and ticks nothing. */
 const TICKABLE = 24 / 36;
 const ZOOM_MAX = 1.5;
+/** A mouse that moves further than this with its button down drags the map, in pixels. */
+const DRAG_MIN = 5;
 
 /** @param {Element} map */
 const drawingOf = (map) => /** @type {SVGSVGElement} */ (map.firstElementChild);
@@ -30,6 +32,7 @@ function zoomMap(map, factor, point) {
   const after = drawing.getBoundingClientRect();
   map.scrollBy(after.x + ((x - before.x) * after.width) / before.width - x, after.y + ((y - before.y) * after.height) / before.height - y);
   map.classList.toggle("far", map.matches(".seats") && scale < TICKABLE);
+  keepRowNames(map);
   return Math.abs(after.width - before.width) >= 1;
 }
 
@@ -38,6 +41,28 @@ function zoomMap(map, factor, point) {
  * @param {MouseEvent} [point]
  */
 const zoomToSeats = (map, point) => map.matches(".far") && zoomMap(map, 1 / scaleOf(map), point);
+
+/**
+ * Moves each row's name that has left the view to the left edge, over the first of its seats that is visible.
+ * @param {Element} map
+ */
+function keepRowNames(map) {
+  const left = (map.getBoundingClientRect().x - drawingOf(map).getBoundingClientRect().x) / scaleOf(map) + drawingOf(map).viewBox.baseVal.x + 12;
+  const cornerOf = (/** @type {Element} */ seat) => /** @type {SVGGElement} */ (seat).transform.baseVal[0].matrix;
+  for (const row of map.querySelectorAll("[data-row]")) {
+    const [name] = [...row.querySelectorAll(".row-name")].sort((one, other) => Number(one.getAttribute("x")) - Number(other.getAttribute("x")));
+    if (!name) continue;
+    const [x, y] = ["x", "y"].map((axis) => Number(name.getAttribute(axis)));
+    const seat = x < left && [...row.querySelectorAll(".place-mark")].map(cornerOf).find((corner) => corner.e + 36 > left);
+    if (!seat) {
+      name.removeAttribute("transform");
+      continue;
+    }
+    name.setAttribute("transform", `translate(${left - x} ${seat.f + 23 - y})`);
+    // SVG paints the last element on top.
+    if (row.lastChild !== name) row.append(name);
+  }
+}
 
 /** @param {HTMLElement} map */
 function followGestures(map) {
@@ -53,10 +78,25 @@ function followGestures(map) {
   };
   map.addEventListener("touchstart", pinch, { passive: false });
   map.addEventListener("touchmove", pinch, { passive: false });
-  // At either limit, the wheel scrolls the page again.
-  map.addEventListener("wheel", (event) => zoomMap(map, 1.002 ** -event.deltaY, event) && event.preventDefault(), { passive: false });
-  map.addEventListener("mousemove", (event) => event.buttons === 1 && map.scrollBy(-event.movementX, -event.movementY));
-  map.addEventListener("click", (event) => zoomToSeats(map, event));
+  // Browsers report a pinch on a touchpad as the wheel with Ctrl.
+  const wheel = (/** @type {WheelEvent} */ event) => {
+    if (!event.ctrlKey && !event.metaKey) return;
+    zoomMap(map, 1.002 ** -event.deltaY, event);
+    event.preventDefault();
+  };
+  map.addEventListener("wheel", wheel, { passive: false });
+  let dragged = 0;
+  map.addEventListener("mousedown", () => {
+    dragged = 0;
+  });
+  map.addEventListener("mousemove", (event) => {
+    if (event.buttons !== 1) return;
+    dragged += Math.abs(event.movementX) + Math.abs(event.movementY);
+    map.scrollBy(-event.movementX, -event.movementY);
+  });
+  // A click by keyboard has no count.
+  map.addEventListener("click", (event) => (event.detail > 0 && dragged > DRAG_MIN ? event.preventDefault() : zoomToSeats(map, event)));
+  map.addEventListener("scroll", () => keepRowNames(map), { passive: true });
   map.addEventListener("focusin", () => map.matches(":focus-visible") && zoomToSeats(map));
   map.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => {
     if ("+=-".includes(key) && !ctrlKey && !metaKey) zoomMap(map, key === "-" ? 0.8 : 1.25);

@@ -1,5 +1,6 @@
 //! The buyers' pages: finding a show, choosing tickets, waiting, and paying.
 
+mod answers;
 mod buyer_name;
 pub mod calendar;
 mod catalogue;
@@ -13,6 +14,10 @@ mod nearest;
 mod order_changes;
 mod order_list;
 mod orders;
+mod organiser;
+mod paying;
+mod placing;
+mod questions;
 pub mod refund_form;
 mod resale;
 pub mod room;
@@ -25,6 +30,7 @@ use crate::ui::routes::{Load, PageRoutes};
 pub fn routes() -> PageRoutes {
     PageRoutes::default()
         .page("/", Load::Look, home::show)
+        .page("/organisers/{id}", Load::Look, organiser::show)
         .page("/shows/{id}", Load::Look, shows::page::show)
         .page("/shows/{id}/dates", Load::Exempt, shows::dates::show)
         .form("/shows/{id}", "/best", Load::Begin, shows::organised::hold)
@@ -46,7 +52,10 @@ pub fn routes() -> PageRoutes {
         .form("/tickets/{id}", "/unwatch", Load::Exempt, tickets::unwatch)
         .page("/orders", Load::Exempt, order_list::show)
         .page("/orders/{id}", Load::Exempt, orders::show)
-        .form("/orders/{id}", "/pay", Load::Exempt, orders::pay)
+        .form("/orders/{id}", "/pay", Load::Exempt, paying::pay)
+        .form("/orders/{id}", "/another-way", Load::Exempt, paying::another_way)
+        .page("/orders/{id}/answers", Load::Exempt, answers::show)
+        .form("/orders/{id}/answers", "", Load::Exempt, answers::save)
         .form("/orders/{id}", "/address", Load::Exempt, orders::correct_address)
         .form("/orders/{id}", "/name", Load::Exempt, buyer_name::change)
         .form("/orders/{id}", "/extend", Load::Exempt, orders::extend)

@@ -185,7 +185,7 @@ pub async fn finish(State(pages): State<Pages>, mut request: Request, next: Next
     let offered = if pages.is_back_office(request.extensions()) { &[][..] } else { &brand.languages };
     let url = request.uri().path_and_query().filter(|_| request.method().is_safe());
     if let Some((page, cookie)) = url.and_then(|url| locale::picked(url.as_str(), offered)) {
-        return ([(header::SET_COOKIE, cookie)], go(safe_next(page))).into_response();
+        return ([(header::SET_COOKIE, cookie)], go(safe_next(&page))).into_response();
     }
     let (language, locale) = locale::choose(request.headers(), offered, &pages.cache());
     // The API gets this header, and the ledger remembers it for emails.

@@ -98,8 +98,11 @@ impl<'a> LanguageLink<'a> {
 }
 
 /// If a URL is such a link, returns its page and the cookie to set.
-pub fn picked<'a>(url: &'a str, offered: &[String]) -> Option<(&'a str, HeaderValue)> {
-    let (page, last) = url.rsplit_once(['?', '&'])?;
-    let tag = offered.iter().find(|tag| last.strip_prefix(PARAMETER) == Some(tag))?;
+pub fn picked(url: &str, offered: &[String]) -> Option<(String, HeaderValue)> {
+    let (path, query) = url.split_once('?')?;
+    let (picks, others): (Vec<&str>, Vec<&str>) = query.split('&').partition(|pair| pair.starts_with(PARAMETER));
+    let pick = picks.last()?.strip_prefix(PARAMETER)?;
+    let tag = offered.iter().find(|tag| *tag == pick)?;
+    let page = if others.is_empty() { path.into() } else { format!("{path}?{}", others.join("&")) };
     Some((page, format!("{COOKIE}={tag}; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax").try_into().ok()?))
 }

@@ -115,6 +115,30 @@ impl ClusterVersion {
         Feature::ApiVersions.enabled(self.0)
     }
 
+    pub fn has_sold_seats(self) -> bool {
+        Feature::SoldSeats.enabled(self.0)
+    }
+
+    pub fn has_stated_times(self) -> bool {
+        Feature::StatedTimes.enabled(self.0)
+    }
+
+    pub fn has_imported_orders(self) -> bool {
+        Feature::ImportedOrders.enabled(self.0)
+    }
+
+    pub fn has_organiser_logos(self) -> bool {
+        Feature::OrganiserLogos.enabled(self.0)
+    }
+
+    pub fn has_payment_methods(self) -> bool {
+        Feature::PaymentMethods.enabled(self.0)
+    }
+
+    pub fn has_questions(self) -> bool {
+        Feature::Questions.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

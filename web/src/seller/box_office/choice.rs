@@ -15,8 +15,8 @@ use crate::ui::when::{Moment, MomentExt};
 /// A key is `CATEGORY:NAME`. The current price has an empty name, and the standard price, if it differs, only `CATEGORY`.
 const COUNT: &str = "count:";
 const PRICE: &str = "price:";
-/// The field of the ticked seats. Its values are `TICKET:CATEGORY`.
-const SEAT: &str = "ticket";
+/// The fields of the seats that are ticked on the map, and of the proposed ones. Their values are `TICKET:CATEGORY`.
+const SEATS: [&str; 2] = ["seat", "ticket"];
 
 /// One price of one category.
 pub struct Offer {
@@ -149,11 +149,16 @@ fn priced(form: &Form, key: &str, count: usize, seats: Option<&[&str]>) -> Vec<V
     prices.into_iter().map(part).collect()
 }
 
+/// Returns the ticket and the category of each seat that a form names.
+pub fn chosen_seats(form: &Form) -> impl Iterator<Item = (&str, &str)> {
+    let chosen = form.fields().iter().filter(|(field, _)| SEATS.contains(&field.as_str()));
+    chosen.filter_map(|(_, value)| value.split_once(':'))
+}
+
 /// Returns the `parts` of the form's order. With ticked seats, a count says how many of them have that price.
 fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
     let mut seats: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    let ticked = form.fields().iter().filter(|(field, _)| field == SEAT);
-    for (seat, category) in ticked.filter_map(|(_, value)| value.split_once(':')) {
+    for (seat, category) in chosen_seats(form) {
         seats.entry(category).or_default().push(seat);
     }
     let (names_seats, mut parts) = (!form.get("seats").is_empty(), Vec::new());

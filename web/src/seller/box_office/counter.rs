@@ -12,9 +12,12 @@ use serde_json::json;
 use super::choice::{self, Offer};
 use super::proposal::{self, Proposed};
 use super::read_show;
-use super::seats::Section;
+
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
+use crate::shop::shows::map::SeatMap;
+use crate::shop::shows::staff_seats::{self, StaffSeats};
+use crate::shop::shows::view::View;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::{Group, Held};
@@ -59,7 +62,7 @@ struct CounterPage {
     chrome: Chrome,
     show: Show,
     /// Present if staff choose seats, and not a number of tickets.
-    section: Option<Section>,
+    map: Option<SeatMap>,
     offers: Vec<Offer>,
     /// The seats for the numbers that were sent. With them, the page only asks for the method.
     proposed: Option<Vec<Proposed>>,
@@ -71,24 +74,27 @@ struct CounterPage {
 }
 
 impl CounterPage {
-    async fn read(visit: &Visit, id: &str, section: Option<&str>, issued: &str) -> Result<CounterPage, PageError> {
+    async fn read(visit: &Visit, id: &str, view: Option<View>, issued: &str) -> Result<CounterPage, PageError> {
         let show = read_show(visit, id).await?;
         // The totals have the same readers as this page, and those from now on cost nothing.
         let now = moment::rfc3339(visit.now_ms()).unwrap_or_default();
         visit.api.get(format!("/api{}/box-office{}", show.path(), query(&[("from", &now)]))).uncounted().send().await?;
-        let section = match section {
-            Some(name) => Some(Section::read(&visit.api, &show, name).await?),
+        let map = match view {
+            Some(view) => {
+                let staff = StaffSeats::read(visit, &show, Vec::new()).await?;
+                Some(SeatMap::for_staff(visit, &show, format!("/sell{}/box-office", show.path()), view, staff).await?)
+            }
             None => None,
         };
         let sale = if issued.is_empty() { None } else { Some(Sale::read(visit, &show, issued).await?) };
-        let categories = show.categories.iter().filter(|it| section.as_ref().is_none_or(|section| section.has(it)));
+        let categories = show.categories.iter().filter(|it| map.as_ref().is_none_or(|map| map.has_category(&it.id)));
         let offers = Offer::all(&show, categories, visit.now_ms());
         let (chrome, form_state, key) =
             (Chrome::new(visit, back_office::BOX_OFFICE), FormState::default(), fresh_key());
         Ok(CounterPage {
             chrome,
             show,
-            section,
+            map,
             offers,
             sale,
             proposed: None,
@@ -111,15 +117,16 @@ impl CounterPage {
 
     /// Returns whether the seats are still to be seen.
     fn continues(&self) -> bool {
-        self.show.seats() > 0 && self.section.is_none() && self.proposed.is_none()
+        self.show.seats() > 0 && self.map.is_none() && self.proposed.is_none()
     }
 
     fn money_pattern(&self) -> String {
         money::pattern(&self.show.currency)
     }
 
-    fn is_section(&self, name: &str) -> bool {
-        self.section.as_ref().is_some_and(|section| section.name == name)
+    /// Returns whether the page has only the sections of a large plan.
+    fn is_overview(&self) -> bool {
+        self.map.as_ref().is_some_and(|map| !map.has_choice())
     }
 
     fn count_of(&self, offer: &Offer) -> &str {
@@ -130,7 +137,6 @@ impl CounterPage {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Position {
-    section: Option<String>,
     issued: String,
     /// The form was sent twice.
     again: bool,
@@ -140,7 +146,8 @@ struct Position {
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Query(at) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
     let notice = if at.again { "This form was sent twice. Its tickets were issued once." } else { "" };
-    ok(&CounterPage { notice, ..CounterPage::read(&visit, &id, at.section.as_deref(), &at.issued).await? })
+    let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&uri).unwrap_or_default();
+    ok(&CounterPage { notice, ..CounterPage::read(&visit, &id, staff_seats::view_of(&pairs), &at.issued).await? })
 }
 
 /// Returns the reason of a rejection, with the seat that it is about.
@@ -180,9 +187,12 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
                 .await
         }
         Err(error) if error.is_correctable() => {
-            let section = (!form.get("seats").is_empty()).then(|| form.raw("section"));
+            let mut shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
+            if let Some(map) = &mut shown.map {
+                map.ticked = choice::chosen_seats(&form).map(|(ticket, _)| ticket.into()).collect();
+            }
             let (form_state, alert) = (form.refused(&error), reason(&visit, &error).await);
-            page(error.status, &CounterPage { form_state, alert, ..CounterPage::read(&visit, &id, section, "").await? })
+            page(error.status, &CounterPage { form_state, alert, ..shown })
         }
         Err(error) => Err(error),
     }

@@ -4,14 +4,17 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use http::Uri;
-use serde::Deserialize;
+
 use serde_json::json;
 
+use super::choice::chosen_seats;
 use super::order::{Ids, path};
 use super::read_show;
-use super::seats::Section;
 use crate::client::error::PageError;
 use crate::seller::selling::all_dates::coming_dates;
+use crate::shop::shows::map::SeatMap;
+use crate::shop::shows::staff_seats::{self, StaffSeats};
+use crate::shop::shows::view::View;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
@@ -19,13 +22,19 @@ use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{Category, Line, Order, OrderExt, OrderRefundsExt, Show};
 use crate::ui::visit::{Visit, go};
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
 struct Target {
     /// The id of the new date. Empty for the order's own.
     to: String,
     /// Without it, the page offers the best seats of each category.
-    section: Option<String>,
+    view: Option<View>,
+}
+
+impl Target {
+    /// Reads a query or a form.
+    fn of(fields: &[(String, String)]) -> Target {
+        let to = fields.iter().find(|(name, _)| name == "to").map(|(_, to)| to.clone()).unwrap_or_default();
+        Target { to, view: staff_seats::view_of(fields) }
+    }
 }
 
 #[derive(Template)]
@@ -37,25 +46,30 @@ struct ExchangePage {
     /// The other dates that can be chosen.
     dates: Vec<Show>,
     target: Show,
-    section: Option<Section>,
+    map: Option<SeatMap>,
     form_state: FormState,
     key: String,
     alert: String,
 }
 
 impl ExchangePage {
-    async fn read(visit: &Visit, ids: &Ids, Target { to, section }: Target) -> Result<ExchangePage, PageError> {
+    async fn read(visit: &Visit, ids: &Ids, Target { to, view }: Target) -> Result<ExchangePage, PageError> {
         let show = read_show(visit, &ids.0).await?;
-        let order = visit.api.get(format!("/api{}", path(ids))).json().await?;
+        let order: Order = visit.api.get(format!("/api{}", path(ids))).json().await?;
         let mut dates = coming_dates(visit, &show).await?;
         dates.retain(|date| !date.is_draft());
         let target = if dates.iter().any(|date| date.id == to) { read_show(visit, &to).await? } else { show.clone() };
-        let section = match section {
-            Some(name) => Some(Section::read(&visit.api, &target, &name).await?),
+        let map = match view {
+            Some(mut view) => {
+                view.choice.push(("to".into(), target.id.clone()));
+                let own = order.unrefunded_tickets().iter().map(|line| line.id.to_string()).collect();
+                let staff = StaffSeats::read(visit, &target, own).await?;
+                Some(SeatMap::for_staff(visit, &target, format!("/sell{}/exchange", path(ids)), view, staff).await?)
+            }
             None => None,
         };
         let (chrome, form_state, key) = (Chrome::new(visit, back_office::ORDERS), FormState::default(), fresh_key());
-        Ok(ExchangePage { chrome, show, order, dates, target, section, form_state, key, alert: String::new() })
+        Ok(ExchangePage { chrome, show, order, dates, target, map, form_state, key, alert: String::new() })
     }
 
     /// A new form has all tickets ticked.
@@ -67,32 +81,36 @@ impl ExchangePage {
         self.target.categories.len() == 1 || self.form_state.is("category", &category.id)
     }
 
-    fn is_section(&self, name: &str) -> bool {
-        self.section.as_ref().is_some_and(|section| section.name == name)
+    /// Returns whether the page has only the sections of a large plan.
+    fn is_overview(&self) -> bool {
+        self.map.as_ref().is_some_and(|map| !map.has_choice())
     }
 }
 
 /// `GET /sell/shows/{id}/orders/{order}/exchange`
 pub async fn show(visit: Visit, Path(ids): Path<Ids>, uri: Uri) -> Result<Response, PageError> {
-    let Query(target) = Query::try_from_uri(&uri).unwrap_or_default();
-    ok(&ExchangePage::read(&visit, &ids, target).await?)
+    let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(&uri).unwrap_or_default();
+    ok(&ExchangePage::read(&visit, &ids, Target::of(&pairs)).await?)
 }
 
 /// `POST /sell/shows/{id}/orders/{order}/exchange`: leads to the order's page under the new date.
 pub async fn save(visit: Visit, Path(ids): Path<Ids>, form: Form) -> Result<Response, PageError> {
     let sent = form.form_state();
-    let target = Target { to: form.get("to").into(), section: sent.all("section").next().map(String::from) };
-    let seats: Vec<&str> = sent.all("ticket").filter_map(|seat| seat.split(':').next()).collect();
-    let to = match target.section {
+    let target = Target::of(form.fields());
+    let seats: Vec<String> = chosen_seats(&form).map(|(ticket, _)| ticket.into()).collect();
+    let to = match target.view {
         Some(_) => json!({ "showId": target.to, "ticketIds": seats }),
         None => json!({ "showId": target.to, "categoryId": sent.all("category").next() }),
     };
     let body = json!({ "ticketIds": Vec::from_iter(sent.all("old")), "to": to });
-    let key = form.key_for(&["old", "ticket", "category"]);
+    let key = form.key_for(&["old", "seat", "ticket", "category"]);
     match visit.api.post(format!("/api{}/exchange", path(&ids)), body).once(&key).send().await {
         Ok(_) => Ok(go(&format!("/sell{}?done=exchange", path(&(target.to, ids.1))))),
         Err(error) if error.is_correctable() => {
-            let shown = ExchangePage::read(&visit, &ids, target).await?;
+            let mut shown = ExchangePage::read(&visit, &ids, target).await?;
+            if let Some(map) = &mut shown.map {
+                map.ticked = seats;
+            }
             page(error.status, &ExchangePage { form_state: sent, alert: refusal_message(&error), ..shown })
         }
         Err(error) => Err(error),

@@ -3,10 +3,10 @@
 mod choice;
 mod counter;
 mod exchange;
+mod import;
 mod order;
 mod orders;
 mod proposal;
-mod seats;
 mod totals;
 
 use crate::client::error::PageError;
@@ -23,6 +23,8 @@ pub fn routes() -> PageRoutes {
         .form("/sell/shows/{id}/box-office", "/issue", Load::Exempt, counter::issue)
         .form("/sell/shows/{id}/box-office", "/admit", Load::Exempt, counter::admit)
         .page("/sell/shows/{id}/box-office/totals", Load::Exempt, totals::show)
+        .page("/sell/shows/{id}/import", Load::Exempt, import::ask)
+        .form("/sell/shows/{id}/import", "", Load::Exempt, import::send)
         .page("/sell/shows/{id}/orders", Load::Exempt, orders::show)
         .page("/sell/shows/{id}/orders/{order}", Load::Exempt, order::show)
         .page("/sell/shows/{id}/orders/{order}/tickets.pdf", Load::Exempt, order::pdf)

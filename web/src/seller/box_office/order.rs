@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use holdfast_intake::price::{self, Expected};
+use holdfast_language::Locale;
 use holdfast_ledger::id::TicketId;
 use holdfast_ledger::money::Currency;
 use http::Uri;
@@ -103,12 +104,14 @@ pub async fn show(visit: Visit, Path(ids): Path<Ids>, uri: Uri) -> Result<Respon
     ok(&OrderPage { notice: order.notice_of(done), ..order })
 }
 
-/// `GET /sell/shows/{id}/orders/{order}/tickets.pdf`
+/// `GET /sell/shows/{id}/orders/{order}/tickets.pdf`: the tickets in their order's language.
 pub async fn pdf(visit: Visit, Path(ids): Path<Ids>) -> Result<Response, PageError> {
     visit.signed_in()?;
     let mut tickets: Vec<Held> = visit.api.get(format!("/api{}/tickets", path(&ids))).json().await?;
     tickets.retain(|ticket| ticket.token.is_some());
-    pdf_of(&visit, tickets).await
+    let order: Order = visit.api.get(format!("/api{}", path(&ids))).uncounted().json().await?;
+    let language = order.language.as_ref().or(visit.brand.languages.first());
+    Locale::of(language.map_or("en", String::as_str)).scope(pdf_of(&visit, tickets)).await
 }
 
 /// Leads to the order's page, which reports what was `done`, or shows it with the reason why it was not.

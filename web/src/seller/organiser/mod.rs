@@ -18,6 +18,7 @@ pub fn routes() -> PageRoutes {
     PageRoutes::default()
         .page("/sell/profile", Load::Exempt, profile::show)
         .form("/sell/profile", "/save", Load::Exempt, profile::save)
+        .form("/sell/profile", "/logo", Load::Exempt, profile::change_logo)
         .page("/sell/staff", Load::Exempt, staff::show)
         .form("/sell/staff", "/invite", Load::Exempt, staff::invite)
         .form("/sell/staff", "/remove", Load::Exempt, staff::remove)

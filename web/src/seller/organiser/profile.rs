@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::organisers::ProfileView;
+use holdfast_api::model::organisers::{LogoView, ProfileView};
 use holdfast_ledger::entities::Permission;
 use http::{StatusCode, Uri};
 use serde_json::{Map, Value, json};
@@ -11,6 +11,7 @@ use crate::client::error::PageError;
 use crate::ui::back_office;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::upload::{PictureForm, picked};
 use crate::ui::visit::{Visit, go};
 
 const PATH: &str = "/api/organisers/me";
@@ -25,6 +26,9 @@ struct ProfilePage {
     /// The saved contact address, while it is not confirmed.
     unconfirmed: Option<String>,
     notice: &'static str,
+    /// The path of the organiser's own page. `None` until the profile is saved.
+    own_page: Option<String>,
+    logo: Option<LogoView>,
 }
 
 impl ProfilePage {
@@ -35,9 +39,18 @@ impl ProfilePage {
         }
         let saved: ProfileView = visit.api.get(PATH).json().await?;
         let unconfirmed = saved.contact_email.clone().filter(|_| !saved.contact_confirmed);
+        let has_profile = saved.name.is_some();
+        let (own_page, logo) = (has_profile.then(|| format!("/organisers/{}", saved.id)), saved.logo.clone());
         let saved = json!(saved);
         let form_state = FormState::of(&FIELDS.map(|field| (field, saved[field].as_str().unwrap_or_default())));
-        Ok(ProfilePage { chrome: Chrome::new(visit, back_office::SETTINGS), form_state, unconfirmed, notice })
+        Ok(ProfilePage {
+            chrome: Chrome::new(visit, back_office::SETTINGS),
+            form_state,
+            unconfirmed,
+            notice,
+            own_page,
+            logo,
+        })
     }
 
     /// Returns the errors about no field of the form.
@@ -64,6 +77,26 @@ pub async fn save(visit: Visit, form: Form) -> Result<Response, PageError> {
             error.status,
             &ProfilePage { form_state: form.refused(&error), ..ProfilePage::read(&visit, "").await? },
         ),
+        Err(error) => Err(error),
+    }
+}
+
+/// `POST /sell/profile/logo`: sets the logo, or removes it.
+pub async fn change_logo(visit: Visit, form: PictureForm) -> Result<Response, PageError> {
+    visit.signed_in()?;
+    let path = format!("{PATH}/logo");
+    let changed = match picked(&form) {
+        _ if !form.get("remove").is_empty() => visit.api.delete(path).send().await,
+        Some(file) => visit.api.put_file(path, file).send().await,
+        None => Err(PageError::bad("required", "Choose a picture first")),
+    };
+    match changed {
+        Ok(_) => Ok(go(&visit.named("/sell/profile?done=saved"))),
+        Err(error) if error.is_correctable() => {
+            let mut shown = ProfilePage::read(&visit, "").await?;
+            shown.form_state.add_error(&error);
+            page(error.status, &shown)
+        }
         Err(error) => Err(error),
     }
 }

@@ -22,9 +22,12 @@ use crate::ui::visit::Visit;
 
 /// Empty rows for additional named prices.
 const SPARE_PRICES: usize = 3;
-/// The meanings of the end of a period, with their labels.
-const ENDS: [(&str, &str); 3] =
-    [("", "Moves if within two days of the start"), ("true", "Moves with the start"), ("false", "Is a fixed time")];
+/// The meanings of a time of a period, with their labels.
+const ENDS: [(&str, &str); 3] = [
+    ("", "Is fixed, unless it is the doors or the start"),
+    ("true", "Moves with the start"),
+    ("false", "Is a fixed time"),
+];
 
 #[derive(Template)]
 #[template(path = "sell_category.html")]
@@ -78,8 +81,8 @@ impl CategoryPage {
     fn limit_hint(&self, row: &PriceRow) -> String {
         let saved = row.saved(&self.form_state, self.category.as_ref());
         match saved.and_then(|named| named.limit.zip(named.left)) {
-            Some((limit, left)) => format!("{} held or sold so far.", limit - left),
-            None => "The most tickets at this price.".into(),
+            Some((limit, left)) => format!("{} held or sold so far. Each date has its own count.", limit - left),
+            None => "The most tickets at this price, on each date.".into(),
         }
     }
 

@@ -4,10 +4,11 @@ use askama::Template;
 use axum::extract::Path;
 use axum::response::Response;
 use http::Uri;
+use serde_json::Value;
 
 use super::all_dates::{self, AllDates};
 use super::details::{CORRECTION, Details, fields};
-use super::show::{own, saved_for};
+use super::show::{own, saved_for, saved_with_start};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
@@ -72,6 +73,9 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Err(error) => Err(error),
     };
     match result {
+        Ok(response) if response.json::<Value>()?["startsAt"] != details.0["startsAt"] => {
+            Ok(saved_with_start(&id, &form, response))
+        }
         Ok(response) => Ok(saved_for(&id, &form, &[response])),
         Err(error) if error.is_correctable() => {
             let form_state = form.refused(&error);

@@ -1,4 +1,4 @@
-//! Seats that the organiser keeps back, as for the press or a camera. They are withdrawn tickets of the show.
+//! Seats that the organiser keeps back, as for the press or a camera. A seat stays so whoever holds it.
 
 use std::collections::BTreeSet;
 
@@ -12,6 +12,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::all_dates::{self, AllDates};
+use super::kept_seats;
 use super::show::own;
 use crate::client::api::Api;
 use crate::client::error::PageError;
@@ -63,9 +64,11 @@ impl KeptPage {
         let show = own(visit, id).await?;
         let (all_dates, form_state) =
             (AllDates::read(visit, &show, sent).await?, sent.map(Form::form_state).unwrap_or_default());
-        let path = format!("/api{}/tickets", show.path());
-        let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
-        let place = |ticket: &Ticket| seat_label(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
+        let (kept, is_whole) = kept_seats::read::<Ticket>(visit, &show, KEPT_PAGES_MAX).await?;
+        let place = |ticket: &Ticket| {
+            let row = seat_label(ticket.seat.section.as_deref(), ticket.seat.row.as_deref(), None);
+            if ticket.is_sold() { format!("{row} (sold)") } else { row }
+        };
         let row = |row: &[Ticket]| {
             let seats: Vec<&str> = row.iter().filter_map(|ticket| ticket.seat.seat.as_deref()).collect();
             (!seats.is_empty()).then(|| (place(&row[0]), seats.join(", ")))
@@ -130,15 +133,19 @@ async fn named_on_dates(visit: &Visit, show: &Show, form: &Form) -> Result<(Vec<
 }
 
 /// Keeps the seats back or puts them on sale. Returns the result in words.
-async fn apply(api: &Api, seats: &[PlanSeat], keeps: bool) -> Result<String, PageError> {
-    // Only a free seat is kept back, and only a seat that is not free can be a kept one.
-    let wanted: Vec<&PlanSeat> = seats.iter().filter(|seat| seat.free == keeps).collect();
+async fn apply(visit: &Visit, seats: &[PlanSeat], keeps: bool) -> Result<String, PageError> {
+    let (api, keeps_all) = (&visit.api, keeps && visit.version.has_sold_seats());
+    // A free seat is not a kept one, and an older cluster keeps back no other.
+    let wanted: Vec<&PlanSeat> = seats.iter().filter(|seat| keeps_all || seat.free == keeps).collect();
     let mut changed = 0;
     for some in wanted.chunks(AT_ONCE) {
         let mut requests = Vec::new();
         for PlanSeat { ticket_id, .. } in some {
             let path = format!("/api/tickets/{ticket_id}");
-            let request = if keeps { api.delete(path) } else { api.post(format!("{path}/relist"), json!({})) };
+            let request = match keeps {
+                true => api.delete(format!("{path}?evenIfSold=true")),
+                false => api.post(format!("{path}/relist"), json!({})),
+            };
             requests.push(request.uncounted().send());
         }
         for result in join_all(requests).await {
@@ -162,7 +169,7 @@ pub async fn change(visit: Visit, Path(id): Path<String>, form: Form) -> Result<
     let show = own(&visit, &id).await?;
     let changed = async {
         let (seats, dates) = named_on_dates(&visit, &show, &form).await?;
-        let notice = apply(&visit.api, &seats, form.get("do") != "sell").await?;
+        let notice = apply(&visit, &seats, form.get("do") != "sell").await?;
         Ok::<_, PageError>(if dates == 1 { notice } else { format!("On {dates} dates together. {notice}") })
     };
     match changed.await {

@@ -47,6 +47,8 @@ pub struct ListedEvent {
     /// That of its next date.
     pub card: Card,
     pub dates: usize,
+    /// How many of its dates are not published.
+    pub drafts: usize,
     pub counts: Counts,
     pub path: String,
     pub earned: Option<String>,
@@ -63,6 +65,7 @@ impl ListedEvent {
         Ok(ListedEvent {
             card: Card::of(first),
             dates: dates.len(),
+            drafts: dates.iter().filter(|date| date.is_draft()).count(),
             counts: stats::counts(dates),
             path: format!("/sell{}{page}", first.path()),
             earned: stats::earned(takings.iter().flatten()),
@@ -71,7 +74,14 @@ impl ListedEvent {
 
     fn derived(event: &Overview) -> Option<ListedEvent> {
         let card = Card::of_seat(&event.seat, event.price())?;
-        Some(ListedEvent { path: format!("/sell{}", card.path), card, dates: 1, counts: event.counts, earned: None })
+        Some(ListedEvent {
+            path: format!("/sell{}", card.path),
+            card,
+            dates: 1,
+            drafts: 0,
+            counts: event.counts,
+            earned: None,
+        })
     }
 }
 

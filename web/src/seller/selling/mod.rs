@@ -5,10 +5,12 @@ mod category;
 mod change;
 mod chart;
 mod deadline;
+mod default_names;
 pub mod details;
 mod edit_show;
 mod event;
 mod kept;
+mod kept_seats;
 mod known_events;
 pub mod listed;
 mod moved_seats;
@@ -16,6 +18,7 @@ mod new_show;
 mod price_rows;
 mod prices;
 mod production;
+mod questions;
 pub mod sale_actions;
 mod sales;
 mod sales_totals;
@@ -73,6 +76,8 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/{id}/categories/{category}/edit", "", Load::Exempt, category::save)
         .page("/sell/shows/{id}/prices", Load::Exempt, prices::show)
         .form("/sell/shows/{id}/prices", "/save", Load::Exempt, prices::save)
+        .page("/sell/shows/{id}/questions", Load::Exempt, questions::show)
+        .form("/sell/shows/{id}/questions", "", Load::Exempt, questions::save)
         .page("/sell/shows/{id}/move-seats", Load::Exempt, moved_seats::show)
         .form("/sell/shows/{id}/move-seats", "", Load::Exempt, moved_seats::save)
         .page("/sell/shows/{id}/kept", Load::Exempt, kept::show)

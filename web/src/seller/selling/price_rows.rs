@@ -17,8 +17,10 @@ pub struct PriceRow {
     pub price: String,
     pub from: String,
     pub until: String,
-    /// `true`, `false`, or empty for the default.
+    /// Whether the end moves with the start: `true`, `false`, or empty for only if it is the doors or the start.
     pub follows: String,
+    /// The same for the beginning.
+    pub from_follows: String,
     pub concession: String,
     pub limit: String,
     pub code: String,
@@ -38,6 +40,7 @@ impl PriceRow {
             from: format!("priceFrom{number}"),
             until: format!("priceUntil{number}"),
             follows: format!("priceFollows{number}"),
+            from_follows: format!("priceFromFollows{number}"),
             concession: format!("priceByNameOnly{number}"),
             limit: format!("priceLimit{number}"),
             code: format!("priceCode{number}"),
@@ -67,7 +70,7 @@ impl PriceRow {
     }
 
     /// Returns the values of the fields for a saved price.
-    pub fn values(self, show: &Show, named: &NamedPrice) -> [(String, String); 9] {
+    pub fn values(self, show: &Show, named: &NamedPrice) -> [(String, String); 10] {
         let zone = zone_of(show);
         let time = |moment: Option<Moment>| moment.and_then(|moment| zone.field(moment.ms()?)).unwrap_or_default();
         [
@@ -78,6 +81,7 @@ impl PriceRow {
             (self.limit, named.limit.map(|limit| limit.to_string()).unwrap_or_default()),
             (self.code, named.code.clone().unwrap_or_default()),
             (self.follows, named.follows_start.map(|follows| follows.to_string()).unwrap_or_default()),
+            (self.from_follows, named.from_follows_start.map(|follows| follows.to_string()).unwrap_or_default()),
             (self.concession, if named.is_concession() { "yes" } else { "" }.into()),
             (self.previous, named.name.clone()),
         ]
@@ -98,18 +102,25 @@ impl PriceRow {
     ) -> Result<Value, PageError> {
         let (zone, saved) = (zone_of(show), self.saved(&form.form_state(), category));
         let time = |field: &str, saved: Option<Moment>| {
-            let ms = time_field::read(form, field, Some(&zone), saved.and_then(|moment| moment.ms()))?;
-            Ok::<_, PageError>(ms.and_then(moment::rfc3339))
+            time_field::read(form, field, Some(&zone), saved.and_then(|moment| moment.ms()))
         };
         let from = time(&self.from, saved.and_then(|named| named.from))?;
         let until = time(&self.until, saved.and_then(|named| named.until))?;
         Ok(json!({
-            "name": form.get(&self.name), "price": amount, "from": from, "until": until, "limit": limit,
+            "name": form.get(&self.name), "price": amount, "from": from.and_then(moment::rfc3339), "until": until.and_then(moment::rfc3339), "limit": limit,
             "code": form.raw(&self.code), "previousName": saved.map(|named| &named.name),
-            "followsStart": form.get(&self.follows).parse::<bool>().ok(),
+            "followsStart": follows_start(form, &self.follows, until, show),
+            "fromFollowsStart": follows_start(form, &self.from_follows, from, show),
             "byNameOnly": !form.get(&self.concession).is_empty() && self.has_rules(&form.form_state()),
         }))
     }
+}
+
+/// Returns whether a time of a period moves with the start. A cluster that cannot store that has no such `field`.
+fn follows_start(form: &Form, field: &str, time_ms: Option<u64>, show: &Show) -> Option<bool> {
+    time_ms.and(form.fields().iter().find(|(name, _)| name == field))?;
+    let is_doors_or_start = [show.doors_at, Some(show.starts_at)].into_iter().flatten().any(|at| at.ms() == time_ms);
+    Some(form.get(field).parse().unwrap_or(is_doors_or_start))
 }
 
 /// Moves the errors about `prices[1].limit` and the like to the fields of their rows.

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::all_dates::{self, AllDates};
 use super::category::price_in;
 use super::change::Change;
+use super::default_names::DefaultNames;
 use super::show::{back, own, saved_for, with_alert};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
@@ -99,7 +100,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
 }
 
 /// Returns a category with the form's prices. A price that the form does not have stays.
-fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageError> {
+fn body_of(form: &Form, show: &Show, category: &Category, names: DefaultNames) -> Result<Value, PageError> {
     let currency: Currency = show.currency.parse().map_err(|_| PageError::ours())?;
     let price = |name: Option<&str>, saved: &Amount| match field_name(category, name) {
         field if form.fields().iter().any(|(sent, _)| *sent == field) => Ok(price_in(form, &field, currency)?.plain()),
@@ -111,7 +112,7 @@ fn body_of(form: &Form, show: &Show, category: &Category) -> Result<Value, PageE
     }
     let reduced = format!("reduced-{}", category.id);
     if prices.is_empty() && !form.get(&reduced).is_empty() {
-        prices.push(json!({ "name": "Reduced", "price": price_in(form, &reduced, currency)?.plain() }));
+        prices.push(json!({ "name": names.reduced, "price": price_in(form, &reduced, currency)?.plain() }));
     }
     Ok(json!({ "name": category.name, "price": price(None, &category.price)?, "prices": prices }))
 }
@@ -125,7 +126,8 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         if is_step && all_dates::is_chosen(&form) {
             super::new_show::stock_step::fill_other_drafts(&visit, &show).await?;
         }
-        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it)).collect();
+        let names = DefaultNames::read(&visit).await;
+        let bodies: Result<Vec<Value>, _> = show.categories.iter().map(|it| body_of(&form, &show, it, names)).collect();
         for (category, body) in show.categories.iter().zip(bodies?) {
             let path = format!("/api{}/categories/{}{}", show.path(), category.id, all_dates::query(&form));
             responses.push(visit.api.put(path, body).uncounted().send().await.inspect_err(|error| {

@@ -10,6 +10,7 @@ use http::{StatusCode, Uri};
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates, other_dates};
+use super::kept_seats;
 use super::stats::SalesStats;
 use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
@@ -27,6 +28,8 @@ use crate::ui::when::MomentExt;
 const KEPT_PAGES_MAX: usize = 10;
 /// The most dates that are named as having kept their own values. The URL has their ids.
 const KEPT_DATES_MAX: usize = 100;
+/// Begins what was done, if a change of all dates has changed the start of one.
+const OWN_START: &str = "start-";
 
 #[derive(Template)]
 #[template(path = "sell_show.html")]
@@ -61,9 +64,7 @@ fn has_tickets(show: &Show) -> bool {
 }
 
 async fn count_kept(visit: &Visit, show: &Show) -> String {
-    let path = format!("/api{}/tickets", show.path());
-    let kept = visit.api.rows::<serde::de::IgnoredAny>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await;
-    match kept {
+    match kept_seats::read::<serde::de::IgnoredAny>(visit, show, KEPT_PAGES_MAX).await {
         Ok((seats, true)) if !seats.is_empty() => seats.len().to_string(),
         Ok((seats, false)) => format!("more than {}", seats.len()),
         _ => String::new(),
@@ -184,11 +185,21 @@ pub fn back(id: &str, done: &str) -> Response {
 
 /// Leads to the organiser's page of a show, which reports for which dates a form was saved.
 pub fn saved_for(id: &str, form: &Form, responses: &[ApiResponse]) -> Response {
+    back(id, &done_for(form, responses))
+}
+
+/// Like [`saved_for`], for a form that has changed the start. Other dates keep theirs.
+pub fn saved_with_start(id: &str, form: &Form, response: ApiResponse) -> Response {
+    let start = if all_dates::is_chosen(form) { OWN_START } else { "" };
+    back(id, &format!("{start}{}", done_for(form, &[response])))
+}
+
+fn done_for(form: &Form, responses: &[ApiResponse]) -> String {
     let bodies: Vec<Value> = responses.iter().filter_map(|response| response.json().ok()).collect();
     let kept = bodies.iter().filter_map(|body| body["keptDates"].as_array()).flatten().filter_map(Value::as_str);
     match BTreeSet::from_iter(kept).into_iter().take(KEPT_DATES_MAX).collect::<Vec<_>>().join(".").as_str() {
-        "" => back(id, done_by(form)),
-        dates => back(id, &format!("kept-{dates}")),
+        "" => done_by(form).into(),
+        dates => format!("kept-{dates}"),
     }
 }
 
@@ -198,7 +209,11 @@ fn done_by<const MAX: usize>(form: &Form<MAX>) -> &'static str {
 
 /// `GET /sell/shows/{id}`
 pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let done = uri.query().and_then(|query| query.strip_prefix("done=")).unwrap_or_default();
     let notice = match uri.query() {
+        _ if done.starts_with(OWN_START) => {
+            "The start has changed on this date only. Change that of each other date on its own page."
+        }
         Some("done=created") => "The draft is saved.",
         Some("done=saved") => "Your changes are saved.",
         Some("done=saved-all") => "Your changes are saved for all coming dates.",
@@ -207,7 +222,7 @@ pub async fn overview(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<
         Some("done=published") => "The event is published.",
         _ => "",
     };
-    let kept_dates = uri.query().and_then(|query| query.strip_prefix("done=kept-")).unwrap_or_default().into();
+    let kept_dates = done.trim_start_matches(OWN_START).strip_prefix("kept-").unwrap_or_default().into();
     match ShowPage::read(&visit, &id, notice, String::new()).await {
         Err(error) if error.code() == "forbidden" => super::production::show(visit, Path(id)).await,
         shown => ok(&ShowPage { kept_dates, is_review: uri.query() == Some("step=review"), ..shown? }),

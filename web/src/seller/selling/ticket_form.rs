@@ -7,11 +7,12 @@ use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_intake::price::Price;
 use holdfast_intake::{moment, seats};
-use http::{StatusCode, Uri};
+use http::{HeaderMap, StatusCode, Uri};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::known_events::{self, KnownEvents};
+use super::new_show::presets::usual_currency;
 use crate::client::api::encoded;
 use crate::client::error::{FieldError, PageError};
 use crate::shop::listing_link::FOR_EVENT;
@@ -139,9 +140,12 @@ struct Search {
 
 /// `GET /tickets/new`: returns an empty form, one for a known event, or the typed values if the visitor had to sign in
 /// after typing them.
-pub async fn new(visit: Visit, uri: Uri) -> Result<Response, PageError> {
+pub async fn new(visit: Visit, uri: Uri, headers: HeaderMap) -> Result<Response, PageError> {
     visit.signed_in()?;
-    let form_state = FormState::carried(&uri).unwrap_or_else(|| FormState::of(&[("currency", "USD")]));
+    let form_state = match FormState::carried(&uri) {
+        Some(typed) => typed,
+        None => FormState::of(&[("currency", &usual_currency(&visit, &headers).await)]),
+    };
     let kept = form_state.is(KEPT, TYPED);
     let Query(Search { q }) = Query::try_from_uri(&uri).unwrap_or_default();
     // The form works without the events.

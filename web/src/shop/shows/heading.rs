@@ -1,6 +1,8 @@
 //! What every show's page says about the show: picture, name, date, venue, description, other dates and
 //! resale offers.
 
+use holdfast_api::model::organisers::LogoView;
+
 use super::dates;
 use crate::client::api::encoded;
 use crate::shop::resale::{ResaleOffers, resale_offers};
@@ -26,7 +28,12 @@ pub struct Heading {
     pub refund_rule: String,
     /// The organiser's name; may be empty.
     pub organiser: String,
+    /// The path of the organiser's own page, if they have one.
+    pub organiser_page: Option<String>,
+    pub logo: Option<LogoView>,
     pub is_cancelled: bool,
+    /// An organiser's page gives the venue's own time, which needs no zone.
+    pub is_organised: bool,
     pub resale: ResaleOffers,
 }
 
@@ -41,7 +48,14 @@ impl Heading {
             description: show.description.clone(),
             refund_rule: if show.is_organised() { show.refund_label(visit.now_ms()) } else { String::new() },
             organiser: show.seller_name().into(),
+            organiser_page: show
+                .organiser_id
+                .as_ref()
+                .filter(|_| show.seller.is_some() && !show.is_draft())
+                .map(|id| format!("/organisers/{id}")),
+            logo: show.seller.as_ref().and_then(|seller| seller.logo.clone()),
             is_cancelled: show.is_cancelled(),
+            is_organised: show.is_organised(),
             // Without them, the page still sells the show's own tickets.
             resale: resale_offers(visit, show).await.unwrap_or_default(),
             ..Heading::of_card(Card::of(show))
@@ -68,7 +82,10 @@ impl Heading {
             description: String::new(),
             refund_rule: String::new(),
             organiser: String::new(),
+            organiser_page: None,
+            logo: None,
             is_cancelled: false,
+            is_organised: false,
             resale: ResaleOffers::default(),
         }
     }

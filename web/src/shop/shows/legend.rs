@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use crate::ui::money;
 use crate::ui::money::AmountExt;
-use crate::ui::views::Show;
+use crate::ui::views::{Category, Show};
 
 /// The price colours in the stylesheet.
 const COLOURS: usize = 7;
@@ -52,8 +52,18 @@ pub struct Legend {
 impl Legend {
     /// Returns the legend of an organised show. The keys are the ids of its seated categories.
     pub fn of_categories(show: &Show) -> Legend {
+        Legend::of(show, show.categories.iter().filter(|category| category.capacity.0 > 0))
+    }
+
+    /// Returns the same with the categories whose seats are all kept back. They come last, so the colours stay.
+    pub fn for_staff(show: &Show) -> Legend {
+        let with = |has_seats: bool| show.categories.iter().filter(move |it| (it.capacity.0 > 0) == has_seats);
+        Legend::of(show, with(true).chain(with(false)))
+    }
+
+    fn of<'a>(show: &Show, categories: impl Iterator<Item = &'a Category>) -> Legend {
         let mut legend = Legend::default();
-        for category in show.categories.iter().filter(|category| category.seated && category.capacity.0 > 0) {
+        for category in categories.filter(|category| category.seated) {
             let minor = category.current_amount().minor_in(&show.currency).unwrap_or_default();
             legend.add_class(category.id.clone(), minor, &show.currency);
             legend.add_swatch(&category.name, show.price(category.current_amount()));

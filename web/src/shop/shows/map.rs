@@ -16,6 +16,7 @@ use super::open_plan::NumberedSeats;
 use super::overview::{Overview, SECTIONS_MAX, in_list_order};
 use super::plan::{Part, Plan, Seat, Segment};
 use super::plan_cache::{PlanCache, SectionStock, WHOLE_SEATS_MAX, read_plan, read_sections, read_venue};
+use super::staff_seats::StaffSeats;
 use super::view::View;
 use crate::client::api::encoded;
 use crate::client::error::PageError;
@@ -73,6 +74,8 @@ pub struct SeatMap {
     elsewhere: Vec<SeatElsewhere>,
     /// The seats do not exist yet.
     is_preview: bool,
+    /// Present at the box office. The map is then part of its form.
+    staff: Option<StaffSeats>,
 }
 
 impl SeatMap {
@@ -101,6 +104,33 @@ impl SeatMap {
             is_open: show.closed.is_none(),
             ..map
         })
+    }
+
+    /// Returns the map for the box office's page at `path`. Its seats are not cached, and do not change by themselves.
+    pub async fn for_staff(
+        visit: &Visit,
+        show: &Show,
+        path: String,
+        mut view: View,
+        staff: StaffSeats,
+    ) -> Result<SeatMap, PageError> {
+        let (sections, venue) = (read_sections(&visit.api, &show.id).await?, read_venue(&visit.api, &show.id).await?);
+        let plan = match has_seats(&mut view, show.seats(), &sections)? {
+            true => Some(Arc::new(read_plan(&visit.api, &show.id, view.section.as_deref()).await?)),
+            false => None,
+        };
+        let map = SeatMap::new(show.path(), view, Legend::for_staff(show), &sections, plan, Arc::new(venue))?;
+        Ok(SeatMap { path, is_large: show.seats() > WHOLE_SEATS_MAX, is_open: true, staff: Some(staff), ..map })
+    }
+
+    /// Returns whether this page draws seats of a category.
+    pub fn has_category(&self, id: &str) -> bool {
+        self.part().into_iter().flat_map(Part::blocks).any(|block| block.segment.category_id == id)
+    }
+
+    /// Returns why staff can tick a seat that is not free.
+    fn staff_note(&self, seat: &Seat) -> Option<&'static str> {
+        self.staff.as_ref().filter(|_| !seat.free)?.note(&seat.ticket_id)
     }
 
     /// Returns the map of an open show, with the numbered seats among its `tickets`.
@@ -148,6 +178,7 @@ impl SeatMap {
             ticked: Vec::new(),
             elsewhere: Vec::new(),
             is_preview: false,
+            staff: None,
         })
     }
 
@@ -224,7 +255,7 @@ impl SeatMap {
     }
 
     fn is_ticked(&self, seat: &Seat) -> bool {
-        seat.free && self.ticked.contains(&seat.ticket_id)
+        self.ticked.contains(&seat.ticket_id)
     }
 
     /// Returns whether the front is above the seats on this page.
@@ -259,7 +290,7 @@ impl SeatMap {
 
     /// Returns whether the way to another part sends the order form, so that the ticked seats come along.
     fn posts_choice(&self) -> bool {
-        self.is_open && self.has_choice()
+        self.is_open && self.has_choice() && self.staff.is_none()
     }
 
     pub fn next_part(&self) -> Option<usize> {

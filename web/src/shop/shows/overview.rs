@@ -1,5 +1,7 @@
 //! The overview of a seat map: a list of its sections. A drawing is added only if the plan says where they are.
 
+use std::collections::BTreeMap;
+
 use holdfast_api::model::seat_maps::OutlineView;
 use holdfast_intake::plan::layout::Bounds;
 use holdfast_language::t;
@@ -20,6 +22,9 @@ const STAGE_HEIGHT: i32 = 90;
 /// The sizes of a section's name in the drawing. A name that does not fit at the smallest is left to the list.
 const FONT_SIZE_MIN: i32 = 14;
 const FONT_SIZE_MAX: i32 = 44;
+/// The room around an arena's field, and its least size, in percent of the drawing.
+const FIELD_MARGIN: i32 = 3;
+const FIELD_SIZE_MIN: i32 = 20;
 
 /// A section in the list.
 pub struct Tile {
@@ -51,6 +56,45 @@ pub struct Drawing {
     pub width: i32,
     pub height: i32,
     pub has_stage: bool,
+    pub field: Option<Field>,
+}
+
+/// The free middle of an arena.
+pub struct Field {
+    pub corner: Point,
+    pub width: i32,
+    pub height: i32,
+    /// The name of each stand, at the edge that is nearest to it.
+    pub stands: Vec<(String, Point)>,
+}
+
+impl Field {
+    /// Returns the largest rectangle in the middle of a drawing that has none of the sections' `corners`, unless it is small.
+    fn between(corners: impl Iterator<Item = Point>, shapes: &[Shape], centre: Point) -> Option<Field> {
+        // A point's distance from the centre, where the drawing's edges are at 100.
+        let reach = |at: Point| {
+            ((at.x - centre.x).abs() * 100 / centre.x.max(1)).max((at.y - centre.y).abs() * 100 / centre.y.max(1))
+        };
+        let size = corners.chain(shapes.iter().map(|shape| shape.centre)).map(reach).min()? - FIELD_MARGIN;
+        let mut stands = BTreeMap::<&str, Vec<Point>>::new();
+        for shape in shapes.iter().filter(|shape| shape.label != shape.name) {
+            stands.entry(split_number(&shape.name).0.trim_end_matches([' ', '-'])).or_default().push(shape.centre);
+        }
+        let named = stands.into_iter().filter_map(|(name, centres)| {
+            let middle = Bounds::of(centres.into_iter()).centre();
+            // A tier that goes all the way round has no side.
+            let far = Some(reach(middle)).filter(|far| *far > size.max(0))?;
+            let inside = |at: i32, centre: i32| centre + (at - centre) * size * 7 / (far * 10);
+            Some((name.to_string(), Point { x: inside(middle.x, centre.x), y: inside(middle.y, centre.y) }))
+        });
+        let half = Point { x: centre.x * size / 100, y: centre.y * size / 100 };
+        (size >= FIELD_SIZE_MIN).then(|| Field {
+            corner: Point { x: centre.x - half.x, y: centre.y - half.y },
+            width: 2 * half.x,
+            height: 2 * half.y,
+            stands: named.take(UNSORTED_MAX).collect(),
+        })
+    }
 }
 
 pub struct Overview {
@@ -128,7 +172,13 @@ impl Drawing {
             }
         };
         let (width, height) = (scaled(max.x - min.x), scaled(max.y - min.y) + top);
-        Drawing { shapes: outlines.iter().map(shape).collect(), width, height, has_stage }
+        let shapes: Vec<Shape> = outlines.iter().map(shape).collect();
+        let corners = outlines
+            .iter()
+            .flat_map(|it| &it.corners)
+            .map(|it| Point { x: scaled(it.x - min.x), y: scaled(it.y - min.y) });
+        let field = Field::between(corners, &shapes, Point { x: width / 2, y: height / 2 }).filter(|_| !has_stage);
+        Drawing { shapes, width, height, has_stage, field }
     }
 }
 

@@ -38,6 +38,9 @@ impl IssuedExt for Order {
         if self.is_unconfirmed() {
             return "Not confirmed";
         }
+        if self.imported {
+            return "Imported";
+        }
         self.method.map_or(if self.is_free() { t!("free") } else { t!("card-online") }, method_label)
     }
 

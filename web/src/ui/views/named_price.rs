@@ -13,6 +13,8 @@ pub struct NamedPrice {
     pub until: Option<Moment>,
     /// Whether `until` moves with the show's start.
     pub follows_start: Option<bool>,
+    /// The same for `from`.
+    pub from_follows_start: Option<bool>,
     pub by_name_only: bool,
     /// Tickets get it without naming it, when its turn has come.
     pub is_step: bool,
@@ -34,6 +36,7 @@ impl From<NamedPriceView<'_>> for NamedPrice {
             from: view.from,
             until: view.until,
             follows_start: view.follows_start,
+            from_follows_start: view.from_follows_start,
             by_name_only: view.by_name_only == Some(true),
             is_step: view.automatic == Some(true),
             limit: view.limit,

@@ -12,6 +12,7 @@ use super::{Seat, SeatExt, in_one_line, order_number, seats_label};
 use crate::ui::money::{self, Amount, AmountExt};
 use crate::ui::when;
 use crate::ui::when::MomentExt;
+use std::collections::BTreeMap;
 
 /// The usual maximum duration of an authorisation, in seconds.
 const AUTHORISATION_USUAL_S: u64 = 30;
@@ -108,6 +109,8 @@ pub trait OrderExt {
     fn has_seats(&self) -> bool;
     /// Returns the places of all tickets, with the seats of one row together.
     fn places(&self) -> String;
+    /// Returns each date with its tickets, if an exchange has given it several dates of a production.
+    fn dates(&self) -> Vec<String>;
     /// Returns whether its tickets are locked, and no payment is in progress.
     fn is_open(&self) -> bool;
     /// Returns whether an authorisation is pending.
@@ -219,6 +222,19 @@ impl OrderExt for Order {
         self.tickets.chunk_by(|one, other| row(one) == row(other)).map(row_label).collect::<Vec<_>>().join("; ")
     }
 
+    fn dates(&self) -> Vec<String> {
+        let mut dates = BTreeMap::<_, Vec<&Line>>::new();
+        for line in self.tickets.iter().filter(|line| line.category.category_name.is_some()) {
+            dates.entry(line.seat.starts_at.and_then(|at| at.ms())).or_default().push(line);
+        }
+        let label = |lines: &Vec<&Line>| {
+            let starts = lines[0].seat.starts().map(|starts| starts.local).unwrap_or_default();
+            let names: Vec<String> = lines.iter().map(|line| line.short_name()).collect();
+            in_one_line(&[starts, names.join("; ")])
+        };
+        if dates.len() > 1 { dates.values().map(label).collect() } else { Vec::new() }
+    }
+
     fn is_open(&self) -> bool {
         self.status == OrderStatus::Created
     }
@@ -318,11 +334,17 @@ pub type Payment = PaymentView<'static>;
 pub trait PaymentExt {
     /// Returns the reason for a decline, as text for the buyer.
     fn reason(&self) -> &'static str;
+    /// Returns whether its money came when the order could no longer be completed.
+    fn is_late(&self) -> bool;
 }
 
 impl PaymentExt for Payment {
     fn reason(&self) -> &'static str {
         decline_message(self.failure.as_deref().unwrap_or_default())
+    }
+
+    fn is_late(&self) -> bool {
+        self.failure.as_deref() == Some("arrived_late")
     }
 }
 

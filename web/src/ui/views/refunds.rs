@@ -136,7 +136,10 @@ pub trait OrderRefundsExt {
 impl OrderRefundsExt for Order {
     fn ticket_name(&self, line: &Line) -> String {
         let short = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty());
-        short.unwrap_or_else(|| super::in_one_line(&[line.title.to_string(), line.seat.place_beside(&line.title)]))
+        let date =
+            line.seat.starts().filter(|_| !self.dates().is_empty()).map(|starts| starts.local).unwrap_or_default();
+        short
+            .unwrap_or_else(|| super::in_one_line(&[line.title.to_string(), line.seat.place_beside(&line.title), date]))
     }
 
     fn is_all_refunding(&self) -> bool {

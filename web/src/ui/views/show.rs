@@ -3,9 +3,11 @@
 use std::borrow::Cow;
 
 use holdfast_api::model::prices::CurrentPriceView;
+use holdfast_api::model::questions::QuestionView;
 use holdfast_api::model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
 use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_language::t;
+use holdfast_ledger::entities::BUYER_NAME_ID;
 use serde::Deserialize;
 
 use super::named_price::NamedPrice;
@@ -130,6 +132,10 @@ pub struct Show {
     pub production_id: Option<String>,
     pub ends_at: Option<Moment>,
     pub asks_name: bool,
+    /// Lists do not have them.
+    pub questions: Vec<QuestionView>,
+    /// Removed questions that may have answers. Only staff get them.
+    pub hidden_questions: Vec<QuestionView>,
     /// That of new categories. Empty for none.
     pub tax_rate: String,
     /// The show before its last move.
@@ -206,6 +212,8 @@ impl From<ShowView<'static>> for Show {
             production_id: view.production_id.map(|id| id.to_string()),
             ends_at: view.ends_at,
             asks_name: view.asks_name,
+            questions: view.questions,
+            hidden_questions: view.hidden_questions,
             was: view.moved.map(|was| FormerDate {
                 name: was.name.into_owned(),
                 venue: was.venue.into_owned(),
@@ -243,6 +251,11 @@ impl From<ShowView<'static>> for Show {
 }
 
 impl Show {
+    /// Returns whether it has, or had, a question apart from the one of `asks_name`.
+    pub fn has_own_questions(&self) -> bool {
+        self.questions.iter().chain(&self.hidden_questions).any(|question| question.id != BUYER_NAME_ID)
+    }
+
     /// Returns the name under which the show is presented: its own, or that of the organiser's profile. May be empty.
     pub fn seller_name(&self) -> &str {
         let profile = self.seller.as_ref().filter(|_| self.organiser_name.is_empty());
@@ -384,7 +397,7 @@ impl Show {
     }
 
     /// Returns the rules of a named price for its organiser: `until Sun 1 Dec, 18:00 · 12 of 50 left · code FANS`.
-    pub fn rule_label(&self, named: &NamedPrice) -> String {
+    pub fn rule_label(&self, category: &Category, named: &NamedPrice) -> String {
         let at = |word: &str, moment: Option<Moment>| {
             let time = self.at_venue(&moment?);
             Some(format!("{word} {}, {}", time.day, time.clock))
@@ -393,7 +406,10 @@ impl Show {
         let code = named.code.as_ref().map(|code| format!("code {code}"));
         let end = named.follows_start.map(|follows| if follows { "moves with the start" } else { "a fixed time" });
         let until = at("until", named.until).zip(end).map(|(until, end)| format!("{until} ({end})"));
-        [named.by_name_only.then(|| "concession".into()), at("from", named.from), until, limit, code]
+        let is_dearer = named.price.minor_in(&self.currency) > category.price.minor_in(&self.currency);
+        let warning = (is_dearer && !named.is_concession() && !named.needs_code)
+            .then(|| "buyers still get the standard price, which is lower".into());
+        [named.by_name_only.then(|| "concession".into()), at("from", named.from), until, limit, code, warning]
             .into_iter()
             .flatten()
             .collect::<Vec<_>>()

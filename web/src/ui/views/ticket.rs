@@ -105,6 +105,12 @@ impl Ticket {
         Some(self.place()).filter(|place| !place.is_empty()).unwrap_or_else(|| self.title.clone())
     }
 
+    /// Like [`Ticket::short_name`], with what the title adds to the seat, such as `Child`.
+    pub fn place_and_kind(&self) -> String {
+        let kind = self.seat.kind_in(&self.title, &Default::default());
+        if self.place().is_empty() { self.title.clone() } else { super::in_one_line(&[self.place(), kind]) }
+    }
+
     /// Returns event and venue in one line, without parts that the title already contains. Empty if neither is given.
     pub fn event(&self) -> String {
         self.seat.event_beside(&self.title)

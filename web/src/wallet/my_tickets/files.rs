@@ -68,15 +68,20 @@ pub async fn pdf_of(visit: &Visit, tickets: Vec<Held>) -> Result<Response, PageE
         (ticket, starts, price)
     };
     let shows = Shows::of(visit, &tickets).await?;
-    let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
     let (site, brand) = (visit.pages.app.shop().public_url.clone(), visit.brand.clone());
-    let logo = match &brand.logo {
+    // A file has one logo: that of its tickets' organiser, or else the shop's.
+    let own = |ticket: &Held| {
+        shows.get(ticket)?.seller.as_ref()?.logo.as_ref().map(|it| (it.url.clone(), it.width, it.height))
+    };
+    let logo = own(&tickets[0]).filter(|first| tickets.iter().all(|ticket| own(ticket).as_ref() == Some(first)));
+    let logo = logo.or_else(|| brand.logo.as_ref().map(|it| (it.url.clone(), it.width, it.height)));
+    let tickets: Vec<_> = tickets.into_iter().map(shown).collect();
+    let logo = match logo {
         // The codes do not wait for a logo.
-        Some(logo) => visit.api.get(&logo.url).uncounted().send().await.ok().map(|file| pdf::Logo {
-            jpeg: file.bytes()[..].into(),
-            width: logo.width,
-            height: logo.height,
-        }),
+        Some((url, width, height)) => {
+            let file = visit.api.get(url).uncounted().send().await.ok();
+            file.map(|file| pdf::Logo { jpeg: file.bytes()[..].into(), width, height })
+        }
         None => None,
     };
     let workers = if tickets.len() <= SMALL_PAGES_MAX { &*PRINTING } else { &visit.pages.app.file_workers };
@@ -105,6 +110,7 @@ fn pdf_page(ticket: Held, shows: &Shows, starts: String, price: String, code: ho
     pdf::Ticket {
         show: ticket.name().into(),
         kind: ticket.kind(),
+        holder_name: ticket.holder_name.as_deref().unwrap_or_default().into(),
         starts,
         doors,
         venue: shows.venue(&ticket),

@@ -95,11 +95,13 @@ async fn a_seat_that_was_locked_meanwhile_is_named_and_a_kept_one_is_issued() {
     theatre.show.organiser.delete(&format!("/api/tickets/{}", theatre.seats[0])).await.is(200);
     let (issue, child) = (theatre.page("/box-office/issue"), format!("count:{}:Child", theatre.stalls));
     let [kept, locked, free] = [0, 1, 2].map(|at| format!("{}:{}", theatre.seats[at], theatre.stalls));
-    let counter = theatre.get("/box-office?section=Stalls").await.has("1<span class=\"unseen\">, kept back");
+    let counter = theatre.get("/box-office?section=Stalls").await.has("Seat 1, Stalls, $40.00, kept back\">");
     Client::new().await.order(&theatre.seats[1]).await;
-    let chosen = |other| [("ticket", kept.as_str()), ("ticket", other), (child.as_str(), "1"), ("method", "terminal")];
+    let chosen = |other| [("seat", kept.as_str()), ("seat", other), (child.as_str(), "1"), ("method", "terminal")];
     let again = theatre.organiser.answer(counter, &issue, &chosen(locked.as_str())).await;
-    let again = again.has("Stalls, row A, seat 2 is held by a buyer in the shop. Nothing was issued");
+    let again = again
+        .has("Stalls, row A, seat 2 is held by a buyer in the shop. Nothing was issued")
+        .has("kept back\" checked>");
     let issued = theatre.organiser.answer(again, &issue, &chosen(free.as_str())).await;
     theatre.follow(issued).await.has("Issued: 2 tickets · $50.00 · Card terminal");
 }
@@ -133,13 +135,22 @@ async fn a_hold_is_found_by_its_external_id_and_is_no_sale() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_counter_shows_the_aisles_of_a_row() {
+async fn a_pair_moves_along_by_one_seat_on_the_buyers_map() {
     let mut theatre = Theatre::open().await;
-    theatre.get("/box-office?section=Stalls").await.has_not("Aisle");
-    let beyond = json!({"categoryId": theatre.stalls, "section": "Stalls", "row": "A", "seats": ["5", "6"]});
-    theatre.show.send("POST", "/seats", json!({"segments": [beyond]})).await.is(200);
-    let counter = theatre.get("/box-office?section=Stalls").await.has(">4</label><span class=\"aisle\">");
-    assert_eq!(counter.html.matches("Aisle").count(), 1);
+    let order = theatre.issue(json!({"ticketIds": theatre.seats[..2], "method": "cash"})).await;
+    let exchange = format!("/orders/{order}/exchange");
+    let places = |page: &Page| {
+        Vec::from_iter(page.html.split("transform=\"").skip(1).map(|it| it[..it.find('"').unwrap()].to_string()))
+    };
+    let buyers = Browser::new().get(&format!("/shows/{}/seats", theatre.show.id)).await.is(200);
+    let counter = theatre.get("/box-office?seats=yes").await.has("Seat 2, Stalls, $40.00\" disabled");
+    let map = theatre.get(&format!("{exchange}?seats=yes")).await.has("Seat 2, Stalls, $40.00, in this order\">");
+    assert!(places(&buyers).len() > 4 && places(&counter) == places(&buyers) && places(&map) == places(&buyers));
+
+    let [second, third] = [1, 2].map(|at| format!("{}:{}", theatre.seats[at], theatre.stalls));
+    let fields = [("old", &*theatre.seats[0]), ("old", &*theatre.seats[1]), ("seat", &*second), ("seat", &*third)];
+    let sent = theatre.organiser.answer(map, &theatre.page(&exchange), &fields).await;
+    theatre.follow(sent).await.has("The tickets are exchanged").has("seat 3").has_not("seat 1");
 }
 
 #[tokio::test(start_paused = true)]

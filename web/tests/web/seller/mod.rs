@@ -8,6 +8,7 @@ mod closed_shop;
 mod deliveries;
 mod import;
 mod maps;
+mod moving_in;
 mod organising;
 mod payouts;
 mod productions;

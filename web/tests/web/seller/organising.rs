@@ -51,7 +51,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
         .has(">Reduced</bdi> <span class=\"tabular\">£20.00")
         .has("Doors open at 19:00")
         .has_not("Stalls");
-    buyer.hold(public, "best").await;
+    buyer.hold_two(public).await;
     organiser.get(&manage).await.is(200).has("<dt>Held</dt><dd>2</dd>").has("<dt>Left</dt><dd>1,998</dd>");
     organiser.get(public).await.is(200).has("You organise this event").has_not("id=\"hold\"");
 
@@ -60,7 +60,7 @@ async fn a_show_is_created_stocked_published_and_moved() {
     organiser.submit(&edit, &edit, &smaller).await.is(409).has("id=\"capacity-error\"");
     let change = format!("{manage}/edit");
     organiser.submit(&change, &change, &details("Hamlet", "2031-04-11T20:00")).await.is(303);
-    buyer.get(public).await.is(200).has("Fri 11 Apr 2031, 20:00 London time").has("Doors open at 19:30");
+    buyer.get(public).await.is(200).has("Fri 11 Apr 2031, 20:00<").has("Doors open at 19:30");
     buyer.get("/events/Hamlet/2031-04-10T18:30Z").await.is(200).has(&format!("href=\"{public}\""));
     let another = organiser.get(&format!("{NEW}?like={}", &public["/shows/".len()..])).await.is(200);
     another.has("value=\"Old Vic, London\"").has("name=\"startsAt\" value=\"\"").has_not("value=\"2031-04-11");
@@ -224,8 +224,8 @@ async fn seats_are_kept_back_and_put_on_sale_again() {
     let row = buyer.get(&format!("{api}/seats?limit=1")).await.is(200).body[0]["seats"].clone();
     buyer.post("/api/orders", json!({"ticketId": row[0]["ticketId"]})).await.is(410);
     buyer.order(row[3]["ticketId"].as_str().unwrap()).await;
-    send("keep", "A", "").await.is(200).has("Seats kept back: 21. Held, sold or kept back already: 4.");
-    send("sell", "A", "").await.is(200).has("Seats put on sale: 24. Not kept back: 1.");
+    send("keep", "A", "").await.is(200).has("Seats kept back: 25.");
+    send("sell", "A", "").await.is(200).has("Seats put on sale: 25.");
     buyer.order(row[0]["ticketId"].as_str().unwrap()).await;
     organiser.get(&manage).await.is(200).has("Seats kept back: 3<");
 }

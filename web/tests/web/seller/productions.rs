@@ -86,7 +86,7 @@ async fn one_card_has_the_dates_of_one_production_with_the_prices_of_the_first_f
     let page = visitor.get(&public).await.is(200).has("Other dates").has_not(&theirs.id).has_not("id=\"moved\"");
     page.has("Corn Exchange, Market Place, Newbury").has("Ends 22:00");
     let buyer = Browser::at(&world.url);
-    buyer.get(&buyer.hold(&public, "best").await).await.is(200).has(">Corn Exchange, Newbury</bdi>");
+    buyer.get(&buyer.hold_two(&public).await).await.is(200).has(">Corn Exchange, Newbury</bdi>");
     visitor.get(&format!("/shows/{}", theirs.id)).await.is(200).has_not("Other dates");
 
     let (edit, mut typed) = (format!("{manage}/edit"), play("Earnest"));
@@ -267,4 +267,64 @@ async fn a_buyer_becomes_an_organiser_and_imports_one_plan_for_all_dates() {
     organiser.get(&review.location).await.has("Publish all 3 dates");
     let stalls = &dates(&organiser, &manage).await[2]["categories"][0];
     assert_eq!(json!([stalls["free"], stalls["taxRate"], stalls["prices"][0]["price"]]), json!([12, "7", 12]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_time_of_an_offer_is_fixed_on_all_dates_unless_it_is_the_start() {
+    let (organiser, _) = Browser::signed_up().await;
+    let manage = create(&organiser, &play("Offers")).await;
+    let id = dates(&organiser, &manage).await[0]["categories"][1]["id"].as_str().unwrap().to_string();
+    let edit = format!("{manage}/categories/{id}/edit");
+    let category = [("name", "Box"), ("price", "12"), ALL];
+    let week = [
+        ("priceName0", "Week"),
+        ("price0", "6"),
+        ("priceFrom0", "2031-02-06T10:00"),
+        ("priceUntil0", "2031-02-07T12:00"),
+    ];
+    let advance = [("priceName1", "Advance"), ("price1", "9"), ("priceUntil1", "2031-02-07T19:30")];
+    let meanings = ["priceFollows0", "priceFromFollows0", "priceFollows1"].map(|field| (field, ""));
+    organiser.submit(&edit, &edit, &[&category[..], &week, &advance, &meanings].concat()).await.is(303);
+    let prices = &dates(&organiser, &manage).await[2]["categories"][1]["prices"];
+    let times =
+        [&prices[0]["from"], &prices[0]["until"], &prices[1]["until"]].map(|time| &time.as_str().unwrap()[..16]);
+    assert_eq!(times, ["2031-02-06T10:00", "2031-02-07T12:00", "2031-02-08T19:30"]);
+
+    let dearer = [("priceName0", "On the day"), ("price0", "15"), ("priceFrom0", "2031-02-07T00:00")];
+    organiser.submit(&edit, &edit, &[&category[..], &dearer].concat()).await.is(303);
+    organiser.get(&manage).await.is(200).has("buyers still get the standard price");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_start_is_not_claimed_for_all_dates() {
+    let (organiser, _) = Browser::signed_up().await;
+    let manage = create(&organiser, &play("Earlier")).await;
+    organiser.get("/sell").await.is(200).has(">Draft<");
+    let edit = format!("{manage}/edit");
+    for (start, notice) in
+        [("2031-02-07T19:30", "saved for all coming dates"), ("2031-02-07T19:00", "on this date only")]
+    {
+        let typed = [vec![("startsAt", start), ALL], play("Earlier")].concat();
+        let page =
+            organiser.get(&organiser.submit(&edit, &edit, &typed).await.is(303).location).await.is(200).has(notice);
+        assert_eq!(page.html.contains("saved for all coming dates"), start.ends_with("30"));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sold_seat_that_is_kept_back_is_so_in_a_copy() {
+    let (organiser, mut client) = Browser::with_client().await;
+    let manage = create(&organiser, &play("Camera")).await;
+    publish_all(&organiser, &manage).await;
+    let (api, kept) = (manage.replace("/sell", "/api"), format!("{manage}/kept"));
+    let seats = json_of(&organiser, &format!("{api}/seats?section=Box")).await;
+    let sale = json!({"ticketIds": [seats[0]["seats"][0]["ticketId"]], "method": "cash"});
+    client.post(&format!("{api}/issue"), sale).await.is(201);
+    let keep = [("do", "keep"), ("section", "Box"), ("seats", "1")];
+    organiser.submit(&kept, &format!("{kept}/change"), &keep).await.is(200).has("Box, row A (sold)");
+
+    let copy = Show::draft(&client, json!({"currency": "GBP"})).await;
+    let plan = json!({"fromShowId": api.rsplit('/').next()});
+    client.post(&copy.path("/plan"), plan).await.is(200);
+    assert_eq!(each(&client.get(&copy.path("/tickets?status=withdrawn")).await.is(200).body, "seat"), ["1"]);
 }

@@ -199,7 +199,7 @@ async fn dates_and_numbers_follow_the_visitor() {
         let page =
             browser.send(request).await.is(200).has(&format!("<html lang=\"{language}\"")).has(starts).has(price);
         let body = page.html.split_once("<body").unwrap().1;
-        assert_eq!(body.matches("Los Angeles time").count(), 1, "the zone is named once");
+        assert_eq!(body.matches("Los Angeles time").count(), 0, "a venue's own time needs no zone");
         assert!(body.contains("=1250.00\""), "forms are the same for all");
     }
 }

@@ -113,7 +113,7 @@ impl Case {
                 let ticked: Vec<String> = seats.iter().map(|seat| format!("{seat}:{stalls}")).collect();
                 let (form, mut fields) = match way {
                     Way::Counter => (counter.clone(), vec![(&*count, &*quantity)]),
-                    _ => (format!("{counter}?section=Front"), ticked.iter().map(|seat| ("ticket", &**seat)).collect()),
+                    _ => (format!("{counter}?section=Front"), ticked.iter().map(|seat| ("seat", &**seat)).collect()),
                 };
                 fields.push(("method", "cash"));
                 staff.submit(&form, &format!("{counter}/issue"), &fields).await.is(303);

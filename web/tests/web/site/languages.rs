@@ -34,6 +34,7 @@ async fn the_link_overrides_the_browser_which_overrides_the_default() {
     }
     let english = accepting(&browser, "en").await.has("href=\"/?q=x&#38;lang=de\"");
     assert_eq!(browser.get("/?q=x&lang=de").await.is(303).location, "/?q=x");
+    assert_eq!(browser.get("/?lang=de&q=x").await.is(303).location, "/?q=x");
     assert_eq!(browser.get("//elsewhere.example/?lang=de").await.location.matches("//").count(), 0);
     let german = accepting(&browser, "en").await.has("Nichts gefunden");
     assert!(german.headers.get_all("vary").iter().any(|it| it == "accept-language, cookie"));

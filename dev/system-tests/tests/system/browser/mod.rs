@@ -5,10 +5,12 @@ mod alive;
 mod buying;
 mod card;
 mod changes;
+mod checkout;
 mod club_night;
 mod devices;
 mod example;
 pub mod gates;
+mod moving_in;
 mod office_jobs;
 mod prices;
 mod productions;
@@ -181,7 +183,7 @@ pub async fn pay(browser: &Browser, card: &str) {
 }
 
 /// The operators' pages.
-const OPERATOR: [&str; 16] = [
+const OPERATOR: [&str; 17] = [
     "/operator",
     "/operator/go-live",
     "/operator/sellers",
@@ -189,6 +191,7 @@ const OPERATOR: [&str; 16] = [
     "/operator/system",
     "/operator/branding",
     "/operator/settings",
+    "/operator/payment-methods",
     "/operator/locks",
     "/operator/orders",
     "/operator/refunds",

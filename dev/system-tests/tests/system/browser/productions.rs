@@ -196,8 +196,8 @@ async fn a_fortnight_has_a_matinee_a_rise_a_postponement_an_exchange_two_cancell
     let mut taps = Taps::from_page(&browser, &format!("{manage}/orders/{order}")).await;
     taps.press("Exchange tickets", "Another date").await;
     taps.tap(&format!("a[href$='to={}']", ids[5]), "New tickets for Sat 8 Feb").await;
-    taps.press("Seats in Circle", "Row C").await;
-    taps.tap(".counter-seats label", "Row C").await;
+    taps.press("Choose seats", "A hollow seat").await;
+    super::moving_in::tick(&browser, "[data-section=Circle] [data-row=C] [name=seat]:enabled").await;
     assert_eq!(browser.violations().await, Vec::<String>::new());
     taps.press("Exchange the ticked tickets", "The tickets are exchanged").await;
     has_email("tickets-exchanged").await;

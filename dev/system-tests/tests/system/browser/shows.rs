@@ -5,7 +5,7 @@ use holdfast_cli::client::ApiRequest;
 use holdfast_cli::testbed::showcase::{CONCERT, GAME, Production};
 use serde_json::json;
 
-use super::taps::{SCREENS, Taps};
+use super::taps::{SCREENS, Taps, choose};
 use super::{Storefront, pay};
 use crate::support::browser::{Browser, DARK, DESK, Device, NO_SCRIPTS};
 
@@ -62,7 +62,7 @@ async fn a_new_buyer_gets_two_adjacent_seats_under_60_dollars_in_eight_taps() {
         assert!(browser.run("return document.querySelector('.show-card').offsetTop < innerHeight / 2").await == true);
         taps.fill("Search events", &format!("owls{ENTER}")).await;
         browser.wait_for("1 event for “owls”").await;
-        taps.tap(".show-card > a", "2 tickets · $190.00").await;
+        taps.tap(".show-card > a", "0 tickets").await;
         assert!(is_in_view(&browser, ".dates .price").await && is_in_view(&browser, "#hold").await);
         for total in ["1 ticket · $54.00", "2 tickets · $108.00"] {
             taps.tap("[data-minor='5400'] [data-step='1']", total).await;
@@ -111,24 +111,25 @@ async fn two_seats_in_the_middle_of_row_c_are_held_in_five_taps() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn ten_buyers_hold_standing_tickets_at_the_first_tap() {
+async fn ten_buyers_hold_standing_tickets_at_the_first_attempt() {
     let shop = Storefront::open(1).await;
     let concert = shop.sample(&CONCERT).await;
     let browser = shop.visitor(DESK).await;
     for device in SCREENS {
         become_new(&browser, device).await;
         let mut taps = Taps::from_front_page(&browser).await;
+        taps.pick(".stepper input", "2").await;
         browser.wait_for("2 tickets · £65.00").await;
         let others = (0..9).map(|_| async {
             let guest = shop.client.guest("other@shop.example", 0).await.expect("a guest");
             shop.ask(ApiRequest::post(format!("/api{concert}/orders"), json!({ "quantity": 2 })).by(&guest), 201).await
         });
         tokio::join!(join_all(others), taps.tap("#hold", "Pay £65.00"));
-        taps.assert_at_most(1);
+        taps.assert_at_most(2);
     }
     assert_eq!(shop.ask(ApiRequest::get(format!("/api{concert}")), 200).await["locked"], 40);
     Taps::from_page(&browser, &concert).await.pick("input[name$='-0']", "3").await;
-    browser.wait_for("5 tickets · £125.00").await;
+    browser.wait_for("3 tickets · £60.00").await;
     browser.close().await;
 }
 
@@ -180,7 +181,7 @@ async fn the_shop_is_accessible_in_dark_mode_and_at_200_percent_zoom() {
     let (game, concert) = (shop.sample(&GAME).await, shop.sample(&CONCERT).await);
     let browser = shop.visitor(DESK).await;
     browser.go(&game).await;
-    browser.click("#hold").await;
+    choose(&browser, 2).await;
     let order = browser.wait_for_path(|path| path.starts_with("/orders/"), "the checkout").await;
     let mut found = Vec::new();
     for device in [DARK, ZOOMED] {
@@ -218,8 +219,12 @@ async fn a_map_opens_whole_and_zooms_by_tap_pinch_wheel_and_keyboard() {
                 }
             }
             "wheel" => {
-                let wheel = json!({ "type": "mouseWheel", "x": 195, "y": y, "deltaX": 0, "deltaY": -300 });
-                browser.tell("Input.dispatchMouseEvent", wheel).await;
+                let wheel = |ctrl: u8| json!({ "type": "mouseWheel", "x": 195, "y": y, "deltaX": 0, "deltaY": -300, "modifiers": 2 * ctrl });
+                browser.run("addEventListener('wheel', () => { window.wheeled = true; })").await;
+                browser.tell("Input.dispatchMouseEvent", wheel(0)).await;
+                browser.wait_for_script("return window.wheeled === true").await;
+                assert_eq!(browser.run(&is_zoomed).await, false, "without Ctrl, the wheel scrolls the page");
+                browser.tell("Input.dispatchMouseEvent", wheel(1)).await;
             }
             _ => browser.tab_to("Seat map").await,
         }
@@ -237,7 +242,8 @@ async fn no_control_is_covered_while_it_has_the_focus() {
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;
     let browser = shop.visitor(DESK).await;
     let (counter, mut covered) = (format!("/sell{play}/box-office"), Vec::new());
-    Taps::from_page(&browser, &play).await.tap("#hold", "Time left to pay").await;
+    browser.go(&play).await;
+    choose(&browser, 2).await;
     for path in [&browser.path().await, &play, "/sell/shows/new", &counter] {
         if path.starts_with("/sell") {
             super::sign_in(&browser, &shop.seller.email).await;

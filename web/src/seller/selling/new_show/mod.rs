@@ -6,7 +6,7 @@
 
 mod drafts;
 mod lines;
-mod presets;
+pub(super) mod presets;
 mod preview;
 mod stock;
 pub mod stock_step;

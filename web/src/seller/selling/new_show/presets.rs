@@ -43,3 +43,11 @@ pub fn currency(form: &Form, zone: &Zone) -> Result<Currency, PageError> {
     };
     code.to_uppercase().parse().map_err(|_| PageError::field("currency", "invalid", "Choose a currency from the list"))
 }
+
+/// Returns the currency that the form for a single ticket suggests.
+pub async fn usual_currency(visit: &Visit, headers: &HeaderMap) -> String {
+    match empty_form(visit, headers).await.value("currency") {
+        "" => country_of(headers).map_or("USD", |country| country.currency).into(),
+        code => code.into(),
+    }
+}

@@ -14,6 +14,7 @@ use super::lines::{BLOCKS, KINDS};
 use super::terms::Terms;
 use crate::client::error::PageError;
 use crate::seller::selling::category::quantity_in;
+use crate::seller::selling::default_names::DefaultNames;
 use crate::ui::form::Form;
 
 /// The tickets of each date.
@@ -30,6 +31,8 @@ struct Block<'a> {
     fields: &'a [String; 4],
     section: &'a str,
     rows: &'a str,
+    /// The name of its category if it has no section.
+    unnamed: &'a str,
     terms: Terms,
 }
 
@@ -37,7 +40,7 @@ impl Block<'_> {
     /// Returns the name of its category: the section, with the rows if the section has several prices.
     fn category(&self, all: &[Block]) -> String {
         let in_section = || all.iter().filter(|other| normalised(other.section) == normalised(self.section));
-        let section = if self.section.is_empty() { "Seats" } else { self.section };
+        let section = if self.section.is_empty() { self.unnamed } else { self.section };
         if in_section().all(|other| other.terms == self.terms) {
             return section.to_string();
         }
@@ -53,14 +56,20 @@ impl Block<'_> {
 
 impl Stock {
     /// Reads the form. A plan can take a second of CPU time.
-    pub fn read(form: &Form, currency: Currency) -> Result<Stock, PageError> {
+    pub fn read(form: &Form, currency: Currency, defaults: DefaultNames) -> Result<Stock, PageError> {
         let (lines, mut blocks) = (BLOCKS.filled(form), Vec::new());
         for fields @ [section, rows, seats, price] in &lines {
             if form.get(seats).is_empty() {
                 return Err(PageError::field(seats, "required", "Enter the seats of each row, such as 1–25"));
             }
-            let terms = Terms::read(form, price, currency)?;
-            blocks.push(Block { fields, section: form.get(section), rows: form.get(rows), terms });
+            let terms = Terms::read(form, price, currency, defaults.reduced)?;
+            blocks.push(Block {
+                fields,
+                section: form.get(section),
+                rows: form.get(rows),
+                unnamed: defaults.seats,
+                terms,
+            });
         }
         let (mut names, mut categories) = (BTreeMap::new(), Vec::new());
         for block in &blocks {
@@ -77,11 +86,11 @@ impl Stock {
         let plan = plan_of(form, &blocks, currency)?;
         let mut names: BTreeSet<String> = names.into_keys().collect();
         for [name_field, price, quantity] in KINDS.filled(form) {
-            let name = Some(form.get(&name_field)).filter(|name| !name.is_empty()).unwrap_or("Standing");
+            let name = Some(form.get(&name_field)).filter(|name| !name.is_empty()).unwrap_or(defaults.standing);
             if !names.insert(normalised(name)) {
                 return Err(PageError::field(&name_field, "invalid", "Other tickets have this name. Choose another"));
             }
-            let mut category = Terms::read(form, &price, currency)?.category(form, name)?;
+            let mut category = Terms::read(form, &price, currency, defaults.reduced)?.category(form, name)?;
             category["capacity"] = json!(quantity_in(form, &quantity)?);
             categories.push(category);
         }

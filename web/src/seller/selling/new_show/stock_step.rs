@@ -14,6 +14,7 @@ use super::stock::Stock;
 use crate::client::error::PageError;
 use crate::seller::import::off_thread;
 use crate::seller::selling::all_dates::coming_dates;
+use crate::seller::selling::default_names::DefaultNames;
 use crate::seller::selling::show::own;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
@@ -53,8 +54,9 @@ pub(super) async fn read(
     currency: Currency,
     dates: usize,
 ) -> Result<Result<Drafts, (Preview, String)>, PageError> {
-    let typed = form.clone();
-    let Stock { categories, plan } = off_thread(&visit.pages, visit, move || Stock::read(&typed, currency)).await??;
+    let (typed, names) = (form.clone(), DefaultNames::read(visit).await);
+    let Stock { categories, plan } =
+        off_thread(&visit.pages, visit, move || Stock::read(&typed, currency, names)).await??;
     check_seats(plan.seats(), dates)?;
     let text = (!plan.segments.is_empty()).then(|| plan.to_json(currency));
     let hash = text.as_ref().map(|text| format!("{:016x}", xxh3_64(text.as_bytes())));

@@ -15,9 +15,6 @@ use crate::seller::selling::category::price_in;
 use crate::seller::selling::details::TAX_RATE;
 use crate::ui::form::{Form, FormState};
 
-/// The name of the first named price, if the form gives none.
-const FIRST_NAME: &str = "Reduced";
-
 /// Returns the field with the name of a named price.
 fn name_field(number: usize) -> String {
     format!("priceName{number}")
@@ -47,13 +44,13 @@ pub struct Terms {
 }
 
 impl Terms {
-    /// Reads the line whose standard price is in the field `price`.
-    pub fn read(form: &Form, price: &str, currency: Currency) -> Result<Terms, PageError> {
+    /// Reads the line whose standard price is in the field `price`. `first` names a first named price without a name.
+    pub fn read(form: &Form, price: &str, currency: Currency, first: &str) -> Result<Terms, PageError> {
         let by_name_only = !form.get(&choice_field(price)).is_empty();
         let mut terms = Terms { price: price_in(form, price, currency)?, named: Vec::new(), by_name_only };
         for number in (0..NAMED_PRICES_MAX).filter(|number| !form.get(&amount_field(price, *number)).is_empty()) {
             let field = name_field(number);
-            let name = Some(form.get(&field)).filter(|name| !name.is_empty()).or((number == 0).then_some(FIRST_NAME));
+            let name = Some(form.get(&field)).filter(|name| !name.is_empty()).or((number == 0).then_some(first));
             let name = name.ok_or_else(|| PageError::field(&field, "required", "Name this price, such as Child"))?;
             if name.chars().count() > PRICE_NAME_CHARS_MAX {
                 return Err(PageError::field(&field, "too_long", "Enter a shorter name"));

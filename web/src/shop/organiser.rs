@@ -1,0 +1,45 @@
+//! An organiser's own page: their name, logo, coming events and legal details.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_api::model::organisers::SellerView;
+
+use super::catalogue::Catalogue;
+use crate::client::api::{encoded, read_or_stale};
+use crate::client::error::PageError;
+use crate::ui::cache::Cached;
+use crate::ui::chrome::{Chrome, ok};
+use crate::ui::views::Card;
+use crate::ui::visit::Visit;
+
+/// The most productions that the page lists.
+const CARDS_MAX: usize = 200;
+
+#[derive(Template)]
+#[template(path = "organiser.html")]
+struct OrganiserPage {
+    chrome: Chrome,
+    seller: SellerView,
+    cards: Vec<Card>,
+    /// They have more events than these.
+    is_cut: bool,
+}
+
+/// `GET /organisers/{id}`
+pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
+    // `me` would be the visitor's private profile.
+    let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
+    let (response, paused) = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await;
+    let seller = response?.json()?;
+    let (public, cache) = (visit.public_api(), visit.pages.cache::<Cached<Catalogue>>());
+    let catalogue = Catalogue::of(&visit.api, &public, &cache, &[("organiser", &id)]).await?;
+    let catalogue = catalogue.ok_or_else(PageError::no_page)?;
+    let productions = catalogue.productions("", "", "");
+    ok(&OrganiserPage {
+        chrome: Chrome::new(&visit, "home").paused(paused || catalogue.paused),
+        seller,
+        cards: productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates)).collect(),
+        is_cut: catalogue.is_cut || productions.len() > CARDS_MAX,
+    })
+}

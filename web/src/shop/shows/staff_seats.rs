@@ -1,0 +1,58 @@
+//! What the seat map has for the box office besides what buyers see.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::view::View;
+use crate::client::error::PageError;
+use crate::ui::steps;
+use crate::ui::views::{Show, Ticket};
+use crate::ui::visit::Visit;
+
+/// Pages of 100 kept seats of the show that are read.
+const KEPT_PAGES_MAX: usize = 50;
+/// The parameter and the field that say that staff choose on the map.
+pub const ON_MAP: &str = "seats";
+
+pub struct StaffSeats {
+    /// The tickets of the seats that are kept back.
+    kept: BTreeSet<String>,
+    /// The tickets of the order that is exchanged.
+    own: Vec<String>,
+    /// More seats are kept back than were read.
+    is_cut: bool,
+    /// The [amounts](steps::amounts) of each category's next tickets.
+    amounts: BTreeMap<String, String>,
+}
+
+impl StaffSeats {
+    pub async fn read(visit: &Visit, show: &Show, own: Vec<String>) -> Result<StaffSeats, PageError> {
+        let path = format!("/api{}/tickets", show.path());
+        let (kept, is_whole) = visit.api.rows::<Ticket>(&path, &[("status", "withdrawn")], KEPT_PAGES_MAX).await?;
+        let amounts = show.categories.iter().map(|it| (it.id.clone(), steps::amounts(show, it))).collect();
+        Ok(StaffSeats { kept: kept.into_iter().map(|ticket| ticket.id).collect(), own, is_cut: !is_whole, amounts })
+    }
+
+    /// Returns why staff can tick a seat that is not free.
+    pub fn note(&self, ticket: &String) -> Option<&'static str> {
+        if self.own.contains(ticket) {
+            Some("in this order")
+        } else {
+            self.kept.contains(ticket).then_some("kept back")
+        }
+    }
+
+    pub fn hint(&self) -> String {
+        let cut = if self.is_cut { " Some of those are drawn as taken, because there are too many." } else { "" };
+        format!("A hollow seat is not on sale to buyers, and you can choose it.{cut}")
+    }
+
+    pub fn amounts(&self, category: &str) -> &str {
+        self.amounts.get(category).map_or("", String::as_str)
+    }
+}
+
+/// Returns the part of the map that a query or a form asks for, if it asks for the map. Its links stay on the map.
+pub fn view_of(fields: &[(String, String)]) -> Option<View> {
+    let is_on_map = fields.iter().any(|(name, _)| name == ON_MAP || name == "section");
+    is_on_map.then(|| View { choice: vec![(ON_MAP.into(), "yes".into())], ..View::from(fields.to_vec()) })
+}
