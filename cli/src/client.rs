@@ -51,6 +51,7 @@ pub struct ApiRequest<'a> {
     key: Option<String>,
     account: Option<&'a Account>,
     first_node: usize,
+    try_timeout: Duration,
 }
 
 /// A response, whatever its status.
@@ -112,7 +113,15 @@ impl Reply {
 
 impl<'a> ApiRequest<'a> {
     pub fn new(method: Method, path: impl Into<String>) -> ApiRequest<'a> {
-        ApiRequest { method, path: path.into(), body: None, key: None, account: None, first_node: 0 }
+        ApiRequest {
+            method,
+            path: path.into(),
+            body: None,
+            key: None,
+            account: None,
+            first_node: 0,
+            try_timeout: TRY_TIMEOUT,
+        }
     }
 
     pub fn get(path: impl Into<String>) -> ApiRequest<'a> {
@@ -144,6 +153,11 @@ impl<'a> ApiRequest<'a> {
     pub fn at(self, node: usize) -> ApiRequest<'a> {
         ApiRequest { first_node: node, ..self }
     }
+
+    /// Gives each attempt this long, for a request that does much work.
+    pub fn within(self, try_timeout: Duration) -> ApiRequest<'a> {
+        ApiRequest { try_timeout, ..self }
+    }
 }
 
 impl Client {
@@ -158,11 +172,8 @@ impl Client {
                 return Err(Failure::usage(format!("--url {url}: not an http:// or https:// URL")));
             }
         }
-        let mut builder = reqwest::Client::builder()
-            .timeout(TRY_TIMEOUT)
-            .connect_timeout(Duration::from_secs(2))
-            .pool_max_idle_per_host(256)
-            .no_proxy();
+        let mut builder =
+            reqwest::Client::builder().connect_timeout(Duration::from_secs(2)).pool_max_idle_per_host(256).no_proxy();
         if urls.iter().all(|url| url.starts_with("http://")) {
             // A machine without a certificate store can still talk to its own cluster.
             builder = builder.tls_certs_only([]);
@@ -226,8 +237,10 @@ impl Client {
         api_request: &ApiRequest<'_>,
         node: usize,
     ) -> Result<(Reply, Option<Duration>), reqwest::Error> {
-        let mut request =
-            self.http.request(api_request.method.clone(), format!("{}{}", self.urls[node], api_request.path));
+        let mut request = self
+            .http
+            .request(api_request.method.clone(), format!("{}{}", self.urls[node], api_request.path))
+            .timeout(api_request.try_timeout);
         if let Some(body) = &api_request.body {
             request = request.json(body);
         }

@@ -72,8 +72,14 @@ async fn of_node(settings: &Resolved) -> Vec<Finding> {
     if let Err(failure) = crate::fonts::open(&settings.fonts) {
         findings.push(Finding::failed("fonts", &failure, "name a font file, or a directory with one"));
     }
-    let errors = settings.languages.iter().flat_map(|path| holdfast_language::Directory::read(path).errors);
-    findings.extend(errors.map(|error| Finding::warning("languages", error, "correct it; until then it is ignored")));
+    if let Some(directory) = settings.languages.as_deref().map(holdfast_language::Directory::read) {
+        findings.push(match directory.tags().join(".ftl, ").as_str() {
+            "" => Finding::warning("languages", "no file was read", "name each after its language, such as fr.ftl"),
+            names => Finding::good("languages", format!("read {names}.ftl")),
+        });
+        let ignored = |error| Finding::warning("languages", error, "correct it; until then it is ignored");
+        findings.extend(directory.errors.into_iter().map(ignored));
+    }
     findings.extend(listeners::check(settings, runs));
     findings.extend(certificates::check(settings));
     findings.extend(cluster::check(settings).await);

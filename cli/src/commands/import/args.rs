@@ -7,6 +7,7 @@ use holdfast_intake::ParseError;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::plan::Front;
 use holdfast_intake::price::DecimalMark;
+use holdfast_intake::sales::Field;
 use holdfast_intake::seats::Numbering;
 use holdfast_intake::text::printable;
 use holdfast_ledger::id::ShowId;
@@ -14,7 +15,7 @@ use holdfast_ledger::id::ShowId;
 use crate::addresses::ListenAddress;
 use crate::failure::Failure;
 
-/// Put the tickets of a CSV file or an Excel workbook on sale, or add a seating plan to a show
+/// Put the tickets of a CSV file or an Excel workbook on sale, or add a seating plan or sold tickets to a show
 #[derive(Debug, Args)]
 pub struct ImportArgs {
     /// CSV file or Excel workbook (.xlsx) with a line that names the columns, at least title and price; with --show, seats
@@ -37,6 +38,8 @@ pub struct ImportArgs {
     pub update: bool,
     #[command(flatten)]
     pub plan: PlanArgs,
+    #[command(flatten)]
+    pub sales: SalesArgs,
     #[command(flatten)]
     pub names: Names,
     #[command(flatten)]
@@ -65,6 +68,32 @@ pub struct PlanArgs {
     /// Add categories that the show lacks, at their price in the file
     #[arg(long, requires = "show")]
     pub create_categories: bool,
+}
+
+/// Settings for a file that is a list of sales.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Tickets that were sold elsewhere")]
+pub struct SalesArgs {
+    /// With --show: the file lists sold tickets, which are issued with their barcodes
+    #[arg(long, requires = "show")]
+    #[arg(conflicts_with_all = ["numbering", "front", "seat_counts", "confirm_numbering", "create_categories"])]
+    pub sold: bool,
+    /// Email the new tickets to their buyers
+    #[arg(long, requires = "sold")]
+    pub notify: bool,
+    /// Give the best free seats to tickets of a seated category that name none
+    #[arg(long, requires = "sold")]
+    pub assign_seats: bool,
+    /// Header of a column, such as barcode=Code; an empty header leaves the column out
+    #[arg(long, value_name = "NAME=COL", value_parser = sales_column, requires = "sold")]
+    pub column: Vec<(Field, String)>,
+}
+
+fn sales_column(typed: &str) -> Result<(Field, String), String> {
+    let known = typed.split_once('=').and_then(|(name, header)| Some((Field::of_name(name)?, header.to_string())));
+    known.ok_or_else(|| {
+        format!("expected NAME=COL, where NAME is one of {}", Vec::from_iter(Field::all().map(Field::name)).join(", "))
+    })
 }
 
 /// Names of columns. Those that are not given are found by their usual names, in English, German, Spanish, French or
@@ -109,7 +138,7 @@ pub struct Names {
     /// Column of the number of tickets
     #[arg(long, value_name = "COL")]
     pub quantity: Option<String>,
-    /// Column of the category in a seating plan
+    /// Column of the category in a seating plan or a list of sales
     #[arg(long, value_name = "COL", requires = "show")]
     pub category: Option<String>,
     /// Column of the start

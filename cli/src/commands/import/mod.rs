@@ -1,9 +1,10 @@
-//! `holdfast import`: a CSV file or an Excel workbook becomes tickets, or the seating plan of a show. The import pages
-//! read files by the same code.
+//! `holdfast import`: a CSV file or an Excel workbook becomes tickets, the seating plan of a show, or its sales from
+//! another system. The import pages read files by the same code.
 
 mod args;
 mod output;
 mod plan;
+mod sales;
 mod tickets;
 
 use std::path::Path;
@@ -29,8 +30,9 @@ pub async fn run(args: ImportArgs) -> Result<(), Failure> {
     let client = Client::new(&args.url, SIGN_IN_TIMEOUT)?;
     let bytes = bounded(&args.file)?;
     if let Some(show) = args.plan.show {
-        return signed_in(&args, &client, async |client, account| {
-            plan::import(&args, show, &bytes, client, account).await
+        return signed_in(&args, &client, async |client, account| match args.sales.sold {
+            true => sales::import(&args, show, &bytes, client, account).await,
+            false => plan::import(&args, show, &bytes, client, account).await,
         })
         .await;
     }
