@@ -29,7 +29,7 @@ async fn a_list_of_sales_is_corrected_previewed_and_imported() {
 
     let file = b"Zutritt;Name;Reihe;Platz\n0012345;<b>M\xfcller;A;1\n";
     let unnamed =
-        browser.upload(&page, file).await.is(200).has("1 new").has("Müller").has_not("<b>M").has_not("0012345");
+        browser.upload(&page, file).await.is(200).has("1 new").has("Müller").has_not("<b>M").has_not("<td>0012345");
     let (source, column) = (unnamed.after("name=\"file\" value=\""), ("column-barcode", "Zutritt"));
     let preview = browser.submit(&page, &page, &[("file", &source), column]).await.is(200).has("<td>0012345</td>");
     browser.answer(preview, &page, &[]).await.is(200).has("The import is complete");

@@ -115,7 +115,7 @@ async fn a_half_sold_run_moves_in_sells_out_and_admits_old_and_new_codes() {
     browser.wait_for("6 tickets · £180.00").await;
     assert_accessible(&browser).await;
     taps.press("Cash", "Issued: 6 tickets").await;
-    let counts = shop.as_seller(ApiRequest::get(format!("/api/shows/{}", ids[0]))).await["counts"].clone();
+    let counts = shop.as_seller(ApiRequest::get(format!("/api/shows/{}", ids[0]))).await;
     assert_eq!((&counts["free"], &counts["sold"]), (&json!(0), &json!(8)));
     assert_eq!(shop.as_seller(ApiRequest::get("/api/sales/totals")).await[0]["earned"], 180);
 
