@@ -90,6 +90,8 @@ export interface OrderCreated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -137,6 +139,8 @@ export interface OrderCancelled {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -221,6 +225,8 @@ export interface OrderUpdated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -268,6 +274,8 @@ export interface OrderCompleted {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -315,6 +323,8 @@ export interface OrderReinstated {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -616,6 +626,8 @@ export interface OrderRefunded {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */
@@ -950,6 +962,8 @@ export interface RefundRequested {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
   tickets: Array<{
@@ -980,6 +994,8 @@ export interface RefundUpdated {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
   tickets: Array<{
@@ -1113,6 +1129,8 @@ export interface RefundRecorded {
   paymentId?: string;
   /** Why money goes back. With `operator`, `request`, `cancellation` and `move`, the tickets go back too. */
   reason: 'operator' | 'request' | 'resale' | 'cancellation' | 'move' | 'amount' | 'provider';
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** `owed` waits for its turn, `requested` for the payments service, and `pending` for the card issuer. */
   status: 'owed' | 'requested' | 'pending' | 'done' | 'failed';
   tickets: Array<{
@@ -1285,6 +1303,8 @@ export interface OrderExchanged {
   };
   /** The money returned so far. In a complete order it is a part of the price. */
   refunded?: number;
+  /** Present and true if an import has made the change, and the buyer is not told of it. Requires cluster version 9. */
+  silent?: boolean;
   /** The status of an order. */
   status: 'created' | 'awaiting:payment' | 'complete' | 'cancelled' | 'refunded';
   /** The ticket, if the order has exactly one. */

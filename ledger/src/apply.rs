@@ -3,8 +3,8 @@
 //! An entry moves ledger time forward, runs its commands one by one, sweeps a bounded number of due rows, and writes
 //! the meta row. Each command's rules are in `commands/`.
 //!
-//! Nothing is rolled back. A command checks first and writes afterwards, so a refusal leaves nothing half-done. A
-//! [`StoreError`] in the middle of an entry stops the node, which applies the entry again to the stored state.
+//! A command checks first and writes afterwards, so a refusal leaves nothing half-done. Only `ReplaceOrder` needs a
+//! rollback. A [`StoreError`] in the middle of an entry stops the node, which applies the entry again to the stored state.
 
 use crate::command::{Batch, Submitted};
 use crate::commands;

@@ -30,6 +30,7 @@ pub mod storage;
 pub mod validity;
 pub mod version;
 
+mod answer_refusal;
 mod apply;
 mod best_available;
 mod commands;

@@ -108,6 +108,21 @@ pub const REFUNDS_PER_ORDER_MAX: u32 = 50;
 pub const REFUNDS_PER_CHARGE_MAX: usize = 500;
 /// The number of a seat's earlier tickets that follow it into another show.
 pub const RESOLD_FOLLOWED_MAX: usize = 100;
+/// The number of questions that a show asks.
+pub const QUESTIONS_MAX: usize = 10;
+/// The number of removed questions that a show keeps for their answers.
+pub const HIDDEN_QUESTIONS_MAX: usize = 30;
+pub const QUESTION_ID_BYTES_MAX: usize = 40;
+pub const QUESTION_LABEL_CHARS_MAX: usize = 300;
+pub const QUESTION_OPTIONS_MAX: usize = 30;
+pub const QUESTION_OPTION_CHARS_MAX: usize = 100;
+pub const ANSWER_CHARS_MAX: usize = 500;
+/// The size of all answers that one user has in an order.
+pub const ANSWERS_BYTES_MAX: usize = 16 << 10;
+/// The number of answers in one command.
+pub const ANSWERS_MAX: usize = QUESTIONS_MAX * ORDER_TICKETS_MAX;
+/// The number of orders in which one user has answers. An erasure removes them in one entry.
+pub const ANSWERED_ORDERS_PER_USER_MAX: usize = 500;
 /// The length of a buyer's name, in characters.
 pub const BUYER_NAME_CHARS_MAX: usize = 100;
 /// The number of orders in which one user has a name. An erasure removes the names in one entry.

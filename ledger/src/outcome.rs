@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::answer_refusal::AnswerRefusal;
 use crate::id::{
     ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
@@ -191,6 +192,8 @@ pub enum Field {
     Order,
     /// The way in which its buyer has paid.
     Method,
+    PaymentMethods,
+    Questions,
 }
 
 /// What is wrong with a segment of a seating plan.
@@ -276,6 +279,8 @@ pub enum Bound {
     Dates,
     /// The tickets that one order has exchanged.
     Exchanges,
+    /// The removed questions of a show.
+    HiddenQuestions,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -605,6 +610,7 @@ pub enum Refusal {
     /// The seller's buyers still wait for money.
     RefundsOwed,
     Payout(PayoutRefusal),
+    Answer(AnswerRefusal),
 }
 
 impl From<Unavailable> for Refusal {

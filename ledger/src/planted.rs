@@ -219,6 +219,8 @@ bugs! {
     NeverTick = "never-tick",
     /// The leader rejects every raise of the cluster's version.
     RefuseRaise = "refuse-raise",
+    /// The payments service takes a void for done when it finds the money taken, and refunds nothing.
+    KeepLateMoney = "keep-late-money",
 }
 
 impl fmt::Display for Bug {

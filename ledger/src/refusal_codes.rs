@@ -2,8 +2,8 @@
 
 use crate::id::TicketId;
 use crate::outcome::{
-    Bound, Closed, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal, RoomRefusal, SegmentFault,
-    TransferRefusal,
+    AnswerRefusal, Bound, Closed, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal, RoomRefusal,
+    SegmentFault, TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -289,6 +289,12 @@ refusal_codes! {
         "The price needs another code, is outside its period, or has reached its limit; see `reason`";
     Price(PriceRefusal::LimitTooLow { .. }) => "limit_too_low",
         "The limit is below the number of tickets that are locked or sold at the price";
-    StartInPast | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
+    TooMany { what: Bound::HiddenQuestions, .. } => "too_many_questions",
+        "The show keeps `max` removed questions for their answers, and can lose no further one";
+    Answer(AnswerRefusal::Required { .. }) => "answers_required",
+        "The show's required questions in `missing` have no answer";
+    Answer(AnswerRefusal::Closed { .. }) => "answers_closed",
+        "Transfers have ended, so only the organiser can change this answer";
+    StartInPast | Answer(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
         "The value of `field` is missing, malformed or out of bounds";
 }

@@ -13,6 +13,9 @@ use crate::version::{FIRST, Version};
 
 pub use crate::meta::{Meta, Migration, ShowsMeta, WordIndex};
 
+/// A row with its key; `None` if there was none.
+pub(crate) type ReplacedRow = (Table, Vec<u8>, Option<bytes::Bytes>);
+
 /// The replicated state, on any store.
 pub struct State<S> {
     pub(crate) store: S,
@@ -21,6 +24,8 @@ pub struct State<S> {
     /// The buffer in which rows are encoded before they are hashed and stored.
     pub(crate) scratch: Vec<u8>,
     pub(crate) chunks: RowChunks,
+    /// While a command may be rolled back, each row that it has written, as it was before.
+    pub(crate) replaced_rows: Option<Vec<ReplacedRow>>,
     /// The highest version that the build can write, for [`Bug::EncodeByBuild`].
     #[cfg(feature = "planted")]
     pub(crate) build_version: Version,
@@ -88,6 +93,7 @@ impl<S: Read> State<S> {
             fronts: Fronts::default(),
             scratch: Vec::new(),
             chunks: RowChunks::default(),
+            replaced_rows: None,
             #[cfg(feature = "planted")]
             build_version: FIRST,
             #[cfg(feature = "planted")]

@@ -38,7 +38,7 @@ pub enum Subject {
     },
     Order(Order),
     Payment {
-        payment: Payment,
+        payment: Box<Payment>,
         order: Order,
     },
 }
@@ -57,7 +57,7 @@ impl Shown {
             Reply::Order { order: id, .. } => query::order(state, *id)?.map(Subject::Order),
             Reply::Payment { payment: id, order } => {
                 let found = query::payment(state, *id)?.zip(query::order(state, *order)?);
-                found.map(|(payment, order)| Subject::Payment { payment, order })
+                found.map(|(payment, order)| Subject::Payment { payment: Box::new(payment), order })
             }
             _ => None,
         };
@@ -105,7 +105,7 @@ impl ShownRecord {
             }
             Subject::Order(order) => ShownRecord { order: row(order, version), ..nothing },
             Subject::Payment { payment, order } => {
-                ShownRecord { payment: row(payment, version), order: row(order, version), ..nothing }
+                ShownRecord { payment: row(payment.as_ref(), version), order: row(order, version), ..nothing }
             }
         }
     }
@@ -116,7 +116,7 @@ impl ShownRecord {
         let subject = match (ticket, payment, order) {
             (Some(ticket), _, _) => Subject::Ticket { ticket: Ticket::read(&ticket)?, held_until_ms },
             (None, Some(payment), Some(order)) => {
-                Subject::Payment { payment: Payment::read(&payment)?, order: Order::read(&order)? }
+                Subject::Payment { payment: Box::new(Payment::read(&payment)?), order: Order::read(&order)? }
             }
             (None, None, Some(order)) => Subject::Order(Order::read(&order)?),
             _ => return Ok(None),

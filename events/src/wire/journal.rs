@@ -18,6 +18,9 @@ pub struct Journal {
     pub refunds: Vec<KnownRefund>,
     /// The amount of the open disputes.
     pub disputed_minor: u64,
+    /// The amount of a refund that the provider has rejected for lack of balance, and that waits for a retry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unfunded_minor: Option<u64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +55,7 @@ impl From<&entities::Journal> for Journal {
             movements: journal.movements.iter().map(movement).collect(),
             refunds: journal.repayments.iter().filter_map(refund).collect(),
             disputed_minor: journal.disputed_minor,
+            unfunded_minor: journal.tagged.unfunded.map(|(_, amount_minor)| amount_minor),
         }
     }
 }

@@ -100,11 +100,18 @@ pub struct BrandingEdit {
     pub name: Option<Option<String>>,
     pub colour: Option<Option<[u8; 3]>>,
     pub languages: Option<Vec<Language>>,
+    pub legal_notice_url: Option<Option<String>>,
 }
 
 impl BrandingEdit {
     pub(crate) fn whole(&self, saved: Branding) -> Command {
         let (name, colour) = (self.name.clone().unwrap_or(saved.name), self.colour.unwrap_or(saved.colour));
+        if let Some(legal_notice_url) =
+            self.legal_notice_url.clone().filter(|url| *url != saved.tagged.legal_notice_url)
+        {
+            let languages = self.languages.clone().or(saved.tagged.languages).unwrap_or_default();
+            return Command::SetBranding(BrandingChange::WithLegalNotice { name, colour, languages, legal_notice_url });
+        }
         let has_languages = saved.tagged.languages.is_some();
         Command::SetBranding(match self.languages.clone().filter(|new| has_languages || !new.is_empty()) {
             Some(languages) => BrandingChange::WithLanguages { name, colour, languages },

@@ -1,15 +1,30 @@
 //! The arguments of commands about payments.
 
+use serde::{Deserialize, Serialize};
+
 use super::Command;
-use crate::id::OrderId;
+use crate::id::{OrderId, TicketId};
 use crate::storage::tagged::{TaggedFields, tagged_fields};
 use crate::version::Feature;
+
+/// An answer to one of a show's questions.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewAnswer {
+    /// The question's id.
+    pub question: String,
+    /// `None` for a question of the order, or if the question concerns only one ticket.
+    pub ticket: Option<TicketId>,
+    /// [`TICKED`](crate::entities::TICKED) for a tick. An empty value removes the answer.
+    pub value: String,
+}
 
 tagged_fields! {
     /// The tagged fields of an attempt to pay.
     pub struct PaymentFields {
         /// The page to which the buyer returns after a 3-D Secure challenge. `None`: the order's page in the shop.
         1 => return_url: String, since Feature::ReturnUrls.since();
+        /// They are set first, unless the order has a payment in progress.
+        2 => answers: Vec<NewAnswer>, since Feature::Questions.since();
     }
 }
 
@@ -19,6 +34,14 @@ impl Command {
         match tagged.needs() {
             None => Command::BeginPayment { order, token },
             Some(_) => Command::BeginTaggedPayment { order, token, tagged },
+        }
+    }
+
+    /// Returns the oldest command that completes a free order with these answers.
+    pub fn confirm_order(order: OrderId, answers: Option<Vec<NewAnswer>>) -> Command {
+        match answers {
+            None => Command::ConfirmOrder { order },
+            Some(answers) => Command::ConfirmAnsweredOrder { order, answers, tagged: Default::default() },
         }
     }
 }

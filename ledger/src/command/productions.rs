@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{ShowDetails, ShowExtras, TaxRate};
+use crate::entities::{Question, ShowDetails, ShowExtras, TaxRate};
 use crate::id::ProductionId;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
@@ -48,5 +48,7 @@ tagged_fields! {
         3 => times_in_zone: BTreeMap<u64, u64>, since Feature::PriceMeanings.since();
         /// The other dates get the details of the changed one, as at version 7.
         4 => overwrites: (), since Feature::ApiVersions.since();
+        /// The questions that buyers get from now on.
+        5 => questions: Vec<Question>, since Feature::Questions.since();
     }
 }

@@ -1,8 +1,8 @@
-//! The five commands that place an order.
+//! The six commands that place an order.
 
 use std::borrow::Cow;
 
-use crate::command::{Command, Party, WantedSeat};
+use crate::command::{Command, OrderChoice, Party, WantedSeat};
 
 /// A buyer's request to lock tickets, all or none.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -10,6 +10,8 @@ pub struct OrderRequest<'a> {
     pub items: OrderItems<'a>,
     /// The code that opens a named price.
     pub code: Option<&'a str>,
+    /// Whether it replaces the buyer's unpaid orders for the same production.
+    pub replaces: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,14 +34,27 @@ impl<'a> OrderRequest<'a> {
             Command::PlaceCodedSeats { seats, code } => (OrderItems::Seats(seats.into()), Some(code.as_str())),
             Command::PlaceBestOrder(party) => (OrderItems::Parties(std::slice::from_ref(party).into()), None),
             Command::PlaceParties { parties, code } => (OrderItems::Parties(parties.into()), code.as_deref()),
+            Command::ReplaceOrder { choice: OrderChoice::Seats(seats), code, .. } => {
+                (OrderItems::Seats(seats.into()), code.as_deref())
+            }
+            Command::ReplaceOrder { choice: OrderChoice::Parties(parties), code, .. } => {
+                (OrderItems::Parties(parties.into()), code.as_deref())
+            }
             _ => return None,
         };
-        Some(OrderRequest { items, code })
+        Some(OrderRequest { items, code, replaces: matches!(command, Command::ReplaceOrder { .. }) })
     }
 
     /// Returns the command to store. Seats without a named price need no code, so it is left out for them.
     pub fn into_command(self) -> Command {
         match (self.items, self.code.map(str::to_string)) {
+            (items, code) if self.replaces => {
+                let choice = match items {
+                    OrderItems::Seats(seats) => OrderChoice::Seats(seats.into_owned()),
+                    OrderItems::Parties(parties) => OrderChoice::Parties(parties.into_owned()),
+                };
+                Command::ReplaceOrder { choice, code, tagged: Default::default() }
+            }
             (OrderItems::Seats(seats), _) if seats.iter().all(|seat| seat.price_name.is_none()) => {
                 Command::PlaceOrder { tickets: seats.into_owned().into_iter().map(|seat| seat.wanted).collect() }
             }

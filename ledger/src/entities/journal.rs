@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::refund::RefundChannel;
 use crate::id::RefundId;
-use crate::storage::tagged::{NoFields, tagged_fields};
+use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
 
 /// The failure of a claim whose chargeback was reversed.
@@ -28,6 +28,26 @@ tagged_fields! {
         1 => journal: Box<Journal>, since Feature::Journal.since();
         /// The page to which the buyer returns after a 3-D Secure challenge. Erased with the payment's token.
         2 => return_url: String, since Feature::ReturnUrls.since();
+        /// Its payer has given it up, to pay in another way.
+        3 => abandoned: (), since Feature::PaymentMethods.since();
+        /// Present if the provider has taken the money of a voided payment.
+        4 => late_money: LateMoney, since Feature::PaymentMethods.since();
+    }
+}
+
+/// What has become of money that arrived when its order could no longer be completed. It is in no journal and no
+/// balance, because nothing was sold for it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LateMoney {
+    Refunded,
+    /// Its refund has failed with this code. It is listed as a lost charge.
+    Kept(String),
+}
+
+tagged_fields! {
+    pub struct JournalFields {
+        /// The claim that the provider has rejected for lack of balance, with its amount, until the provider accepts it.
+        1 => unfunded: (RefundId, u64), since Feature::PaymentMethods.since();
     }
 }
 
@@ -43,7 +63,7 @@ pub struct Journal {
     pub disputed_minor: u64,
     /// The part of the overpayment that an operator has dealt with.
     pub overpaid_settled_minor: u64,
-    pub tagged: NoFields,
+    pub tagged: JournalFields,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,6 +154,7 @@ impl Journal {
 
     /// Returns the amount of the refunds that wait for the shop's balance.
     pub fn awaiting_balance_minor(&self) -> u64 {
-        self.repayments.iter().filter(|it| it.awaits_balance).map(|it| it.amount_minor).sum()
+        let pending = self.repayments.iter().filter(|it| it.awaits_balance).map(|it| it.amount_minor);
+        pending.chain(self.tagged.unfunded.map(|(_, amount_minor)| amount_minor)).sum()
     }
 }

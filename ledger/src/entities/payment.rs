@@ -3,11 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 use super::change::Change;
-use super::journal::{ChargeFields, Journal};
+use super::journal::{ChargeFields, Journal, LateMoney};
 use super::money_back::{Dispute, Refund};
 use super::order::{Fence, Order};
 use crate::id::{OrderId, UserId};
 use crate::money::Currency;
+
+/// The failure of a payment whose money has arrived when its order could no longer be completed.
+pub const ARRIVED_LATE: &str = "arrived_late";
 
 /// The status of a payment at the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,6 +128,16 @@ impl Payment {
 
     pub fn journal(&self) -> Option<&Journal> {
         self.tagged.journal.as_deref()
+    }
+
+    /// Returns the status, the refunded amount and the open refund, as buyers and events get them. Only there does late
+    /// money count as a refund.
+    pub fn shown(&self) -> (PaymentStatus, u64, Option<Refund>) {
+        match &self.tagged.late_money {
+            None => (self.status, self.refunded_minor, self.refund.clone()),
+            Some(LateMoney::Refunded) => (PaymentStatus::Refunded, self.amount_minor, None),
+            Some(LateMoney::Kept(reason)) => (self.status, 0, Some(Refund::Failed { reason: reason.clone() })),
+        }
     }
 
     pub fn is_captured(&self) -> bool {

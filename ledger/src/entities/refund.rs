@@ -105,7 +105,7 @@ pub struct RefundLine {
 pub enum RefundHold {
     /// The provider has rejected it during a dispute. It is owed until that is decided.
     Dispute,
-    /// It is pending until the shop adds money to its balance at the provider.
+    /// It waits until the shop adds money to its balance at the provider: pending, or owed if the provider rejects it.
     Balance,
     /// It is owed until its seller's balance covers it, or an operator approves it. Since version 9 of the cluster.
     Cover,

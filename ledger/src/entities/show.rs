@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::order::Order;
+use super::question::Question;
 use super::tax_rate::TaxRate;
 use crate::id::{CategoryId, Id, OrderId, ProductionId, ShowId, UserId};
 use crate::limits::{MOVE_REFUNDS_DEFAULT_MS, MOVE_REFUNDS_MIN_MS, REMINDER_LEAD_MS, TIME_MS_MAX};
@@ -182,6 +183,8 @@ tagged_fields! {
     pub struct ShowFields {
         /// The rate of its new categories.
         1 => tax_rate: TaxRate, since Feature::PriceMeanings.since();
+        /// Never empty. Read them with [`Show::questions`].
+        2 => questions: Vec<Question>, since Feature::Questions.since();
     }
 }
 

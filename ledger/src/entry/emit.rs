@@ -86,12 +86,13 @@ pub(crate) fn order_event_with(event_type: EventType, id: OrderId, order: &Order
 }
 
 pub(crate) fn payment_event(event_type: EventType, id: PaymentId, payment: &Payment) -> Emitted {
+    let (status, refunded_minor, refund) = payment.shown();
     let body = EventBody::Payment {
         payment: id,
         order: payment.order,
         user: payment.user,
         attempt: payment.attempt,
-        status: payment.status,
+        status,
         next: payment.next,
         amount_minor: payment.amount_minor,
         currency: payment.currency,
@@ -99,12 +100,7 @@ pub(crate) fn payment_event(event_type: EventType, id: PaymentId, payment: &Paym
         intent_id: payment.intent_id.clone(),
         failure: payment.failure.clone(),
     };
-    let more = More::Payment {
-        refunded_minor: payment.refunded_minor,
-        refund: payment.refund.clone(),
-        dispute: payment.dispute,
-        fault: payment.fault.clone(),
-    };
+    let more = More::Payment { refunded_minor, refund, dispute: payment.dispute, fault: payment.fault.clone() };
     Emitted { event_type, entity: id.0, version: payment.version, body, more }
 }
 

@@ -178,6 +178,7 @@ fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
         | Refusal::OrganiserNotApproved
         | Refusal::VerifiedAccountRequired
         | Refusal::EmailRequired
+        | Refusal::Answer(crate::outcome::AnswerRefusal::Required { .. })
         | Refusal::EmailNotProven
         | Refusal::GuestHasOrder { .. } => true,
         refusal => crate::best_available::is_shortage(refusal),

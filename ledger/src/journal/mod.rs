@@ -42,6 +42,8 @@ pub(crate) struct Bookkeeper<'a> {
     pub is_charged_back: bool,
     /// The tickets of the payer's request for a refund. Empty below version 9 of the cluster.
     pub requested: Vec<RequestedTicket>,
+    /// Whether a refund that is rejected for lack of balance waits. Below version 9 of the cluster it fails.
+    pub waits_for_balance: bool,
     pub moved: Vec<DividedMovement>,
 }
 
@@ -74,7 +76,15 @@ impl Repayment {
 
 impl<'a> Bookkeeper<'a> {
     pub fn new(journal: &'a mut Journal, book: &'a mut RefundBook, mint: Mint<'a>) -> Bookkeeper<'a> {
-        Bookkeeper { journal, book, mint, is_charged_back: false, requested: Vec::new(), moved: Vec::new() }
+        Bookkeeper {
+            journal,
+            book,
+            mint,
+            is_charged_back: false,
+            requested: Vec::new(),
+            waits_for_balance: false,
+            moved: Vec::new(),
+        }
     }
 
     /// Records that an operator has paid an amount in another way, for one claim or for any.
@@ -161,11 +171,19 @@ impl Journal {
     }
 
     /// Notes in each claim what it still waits for.
-    pub(crate) fn update_holds(&self, book: &mut RefundBook) {
+    pub(crate) fn update_holds(&mut self, book: &mut RefundBook) {
+        self.tagged.unfunded = self.tagged.unfunded.and_then(|(id, _)| {
+            let claim = book.get(id).filter(|it| matches!(it.status, RefundStatus::Owed | RefundStatus::Requested))?;
+            (claim.tagged.hold != Some(RefundHold::Dispute)).then(|| (id, claim.amount_minor()))
+        });
         for (id, claim) in &mut book.refunds {
+            let is_unfunded = self.tagged.unfunded.is_some_and(|(unfunded, _)| unfunded == *id);
             let awaits_balance = || self.repayments.iter().any(|it| it.awaits_balance && it.claims.contains(id));
             claim.tagged.hold = match (claim.status, claim.tagged.hold) {
                 (RefundStatus::Pending, _) if awaits_balance() => Some(RefundHold::Balance),
+                (RefundStatus::Requested, _) | (_, Some(RefundHold::Balance)) if is_unfunded => {
+                    Some(RefundHold::Balance)
+                }
                 (RefundStatus::Owed, hold @ Some(RefundHold::Dispute)) if self.disputed_minor > 0 => hold,
                 (RefundStatus::Owed, hold @ Some(RefundHold::Cover)) => hold,
                 _ => None,

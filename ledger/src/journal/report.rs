@@ -18,6 +18,9 @@ use crate::refund_book::shares;
 use crate::refund_book::sources::Source;
 use crate::validate::check_provider_text;
 
+/// The provider's code for a refund that its balance does not cover. Only a card's refund waits there instead
+/// (<https://docs.stripe.com/refunds>).
+const BALANCE_INSUFFICIENT: &str = "balance_insufficient";
 /// Twice the dearest order, because a dispute can exceed the price.
 const MOVEMENT_MINOR_MAX: u64 = 2 * PRICE_MINOR_MAX * ORDER_TICKETS_MAX as u64;
 
@@ -231,6 +234,11 @@ impl Bookkeeper<'_> {
             Some(_) if self.journal.disputed_minor > 0 => {
                 claim.retry();
                 claim.tagged.hold = Some(RefundHold::Dispute);
+            }
+            Some(failure) if failure == BALANCE_INSUFFICIENT && self.waits_for_balance => {
+                claim.retry();
+                claim.tagged.hold = Some(RefundHold::Balance);
+                self.journal.tagged.unfunded = Some((rejection.claim, claim.amount_minor()));
             }
             Some(failure) if !has_shrunk => claim.fail(failure),
             _ => claim.attempt = claim.attempt.saturating_add(1),

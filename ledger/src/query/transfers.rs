@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::answers::{TicketQuestions, ticket_questions};
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use crate::entities::{Admission, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
@@ -59,6 +60,7 @@ pub struct HeldTicket {
     pub resale: Option<(Resale, Ticket)>,
     pub cannot_send: Option<Obstacle>,
     pub resale_terms: Result<ResaleTerms, Obstacle>,
+    pub questions: TicketQuestions,
 }
 
 /// Returns a ticket if `user` holds it, and its code is valid or suspended.
@@ -106,6 +108,7 @@ fn held<S: Read>(
         resale,
         cannot_send: sold.check_offer(state, user, now_ms)?.err(),
         resale_terms: sold.check_resale(state, user, now_ms)?,
+        questions: ticket_questions(state, &sold)?,
         ticket: sold.ticket,
     }))
 }

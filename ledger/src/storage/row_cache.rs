@@ -9,6 +9,7 @@ use crate::storage::rows::corrupt;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 
+#[derive(Clone)]
 struct Cached<T> {
     row: T,
     stored: bool,
@@ -16,6 +17,7 @@ struct Cached<T> {
 }
 
 /// The rows of one table that an entry has read.
+#[derive(Clone)]
 pub(crate) struct RowCache<K, T> {
     table: Table,
     rows: BTreeMap<K, Cached<T>>,

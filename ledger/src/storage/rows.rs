@@ -101,7 +101,7 @@ impl<S: Write> State<S> {
         row.write(self.rows_version(), &mut self.scratch);
         self.meta.rows_hash = self.meta.rows_hash.wrapping_add(xxh3_128(&self.scratch));
         let row = self.chunks.copy(&self.scratch[row_starts..]);
-        self.store.put(table, key, row)
+        self.store_row(table, key, Some(row))
     }
 
     /// Deletes a row that must exist.
@@ -109,7 +109,7 @@ impl<S: Write> State<S> {
         let old = self.store.get(table, key)?.ok_or_else(|| corrupt(table, key, "missing"))?;
         let hash = hash_through(&mut self.scratch, table, key, &old);
         self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
-        self.store.delete(table, key)
+        self.store_row(table, key, None)
     }
 
     /// Writes an index row that does not exist yet.
@@ -123,7 +123,7 @@ impl<S: Write> State<S> {
         start(&mut self.scratch, table, key);
         codec::encode_into(&mut self.scratch, &());
         self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(xxh3_128(&self.scratch));
-        self.store.delete(table, key)
+        self.store_row(table, key, None)
     }
 
     /// Writes or deletes an index row that may or may not exist. Returns whether it did.
@@ -135,6 +135,17 @@ impl<S: Write> State<S> {
             _ => {}
         }
         Ok(was)
+    }
+
+    /// Writes or deletes the bytes of a row. The caller keeps the state hash in step.
+    pub(crate) fn store_row(&mut self, table: Table, key: &[u8], row: Option<Bytes>) -> Result<(), StoreError> {
+        if let Some(replaced_rows) = &mut self.replaced_rows {
+            replaced_rows.push((table, key.to_vec(), self.store.get(table, key)?));
+        }
+        match row {
+            Some(row) => self.store.put(table, key, row),
+            None => self.store.delete(table, key),
+        }
     }
 
     /// Writes the meta row. It contains the sum of the other rows' hashes, and is not part of it.

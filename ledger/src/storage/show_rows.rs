@@ -9,6 +9,7 @@ use crate::storage::row_cache::RowCache;
 use crate::storage::tables::Table;
 
 /// The rows about shows that an entry has read.
+#[derive(Clone)]
 pub(crate) struct ShowRows {
     pub shows: RowCache<[u8; ID_BYTES], Show>,
     pub categories: RowCache<[u8; ID_BYTES], Category>,

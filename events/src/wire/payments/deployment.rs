@@ -60,6 +60,14 @@ pub struct Deployment {
     #[serde(default)]
     #[schema(required = true)]
     pub has_payouts: bool,
+    /// Whether a lost charge waits for an operator or for its refund.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub has_lost_charges: bool,
+    /// The ways in which the shop's buyers can pay.
+    #[serde(default)]
+    #[schema(required = true)]
+    pub payment_methods: Vec<String>,
 }
 
 /// What the payments service records.

@@ -11,6 +11,9 @@ use crate::wire::refunds::{RefundChannel, RefundReason, RefundState};
 use crate::wire::shapes::{CurrencyCode, EntityId, Time};
 use crate::wire::types::{DisputeStatus, OrderStatus, PaymentStatus, PaymentStep, RefundStatus};
 
+/// A charge that has been open for this long was confirmed, and waits for a buyer who has no page to visit.
+const CONFIRMED_MS: u64 = 2_000;
+
 /// A payment with all values that the service needs, including the provider's token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ServicePayment)]
@@ -42,6 +45,15 @@ pub struct PaymentRow {
     /// The page to which the buyer returns after a 3-D Secure challenge, if it is not the order's page in the shop.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub return_url: Option<String>,
+    /// The methods that the order is offered, until there is a charge.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub methods: Vec<String>,
+    /// Whether the payer has given the attempt up, to pay in another way.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub abandoned: bool,
+    /// For a voided payment whose money was taken: `true` if that was refunded, and `false` if its refund has failed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub late_money_refunded: Option<bool>,
     /// A guest's address, until there is a charge. The charge keeps it through a restore.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guest_email: Option<String>,
@@ -126,7 +138,9 @@ impl PaymentRow {
     /// Returns whether the next step may have been put off until the provider reports a change.
     pub fn may_wait_for_provider(&self) -> bool {
         match self.step() {
-            Some(PaymentStep::Authorize) => self.action_url.is_some(),
+            Some(PaymentStep::Authorize) => {
+                self.action_url.is_some() || self.intent_id.is_some() && self.idle_ms >= CONFIRMED_MS
+            }
             Some(PaymentStep::Void | PaymentStep::Refund) => true,
             Some(PaymentStep::Capture) | None => false,
         }
@@ -140,7 +154,13 @@ impl PaymentRow {
 
     /// Returns the number of refunds that wait for the shop's balance.
     pub fn refunds_held(&self) -> usize {
-        self.journal.iter().flat_map(|journal| &journal.refunds).filter(|refund| refund.awaits_balance).count()
+        let pending = self.journal.iter().flat_map(|journal| &journal.refunds).filter(|refund| refund.awaits_balance);
+        pending.count() + usize::from(self.unfunded_minor().is_some())
+    }
+
+    /// Returns the amount of the refund that the provider has rejected for lack of balance.
+    pub fn unfunded_minor(&self) -> Option<u64> {
+        self.journal.as_ref()?.unfunded_minor
     }
 
     /// Returns the part of the refunded amount that is not from [`PaymentRow::refunds`].
@@ -165,9 +185,9 @@ impl PaymentRow {
         disputed.map(|refund| refund.amount_minor).sum()
     }
 
-    /// Returns whether the order still waits for this payment.
+    /// Returns whether the order and its buyer still wait for this payment.
     pub fn is_awaited(&self) -> bool {
-        self.order_status == OrderStatus::AwaitingPayment
+        self.order_status == OrderStatus::AwaitingPayment && !self.abandoned
     }
 
     /// Returns the digits of the time at which the payment began.

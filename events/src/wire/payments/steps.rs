@@ -33,6 +33,8 @@ pub enum Step {
     OutsideRefunds,
     ProviderRefunds,
     Movements,
+    LateMoney,
+    RetryUnfunded,
 }
 
 /// A step with its details, which serialises as the request's body. A step without details has braces, so that its body
@@ -82,6 +84,12 @@ pub enum StepReport {
     OutsideRefunds(OutsideRefunds),
     ProviderRefunds(ProviderRefunds),
     Movements(Movements),
+    /// A void has found the money taken. It was refunded, unless there is a `failure`.
+    LateMoney {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        failure: Option<String>,
+    },
+    RetryUnfunded {},
 }
 
 impl StepReport {
@@ -107,6 +115,8 @@ impl StepReport {
             StepReport::OutsideRefunds(_) => Step::OutsideRefunds,
             StepReport::ProviderRefunds(_) => Step::ProviderRefunds,
             StepReport::Movements(_) => Step::Movements,
+            StepReport::LateMoney { .. } => Step::LateMoney,
+            StepReport::RetryUnfunded {} => Step::RetryUnfunded,
         }
     }
 }

@@ -6,19 +6,17 @@
 //!
 //! Story: "orders are found by name".
 
-use crate::entities::{Order, Permission};
 use crate::entry::box_office::buyer_names::checked_name;
-use crate::entry::{Caller, Decided, Entry, settle, unchanged};
+use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::OrderId;
 use crate::outcome::{Refusal, Reply};
-use crate::storage::store::{StoreError, Write};
-use crate::version::Feature;
+use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, name: &str) -> Decided {
     let user = caller.user()?;
     let name = checked_name(name)?;
     let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
-    if order.user != user && !is_staff(entry, caller, id, &order)? {
+    if order.user != user && !entry.is_staff_of_order(caller, id, &order)? {
         return Err(Refusal::NotOwner.into());
     }
     if order.shows.is_empty() {
@@ -32,12 +30,4 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     }
     entry.set_buyer_name(order.user, id, &name)?;
     Ok(Reply::Done)
-}
-
-fn is_staff<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, order: &Order) -> Result<bool, StoreError> {
-    let mut is_staff = Feature::NameCorrections.enabled(entry.state.meta.version) && !order.shows.is_empty();
-    for show in &order.shows {
-        is_staff = is_staff && settle(entry.order_of_show(caller, (*show, id), Permission::FindOrders))?.is_ok();
-    }
-    Ok(is_staff)
 }

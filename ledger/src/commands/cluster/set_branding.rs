@@ -1,9 +1,9 @@
-//! `SetBranding`: sets the shop's name and colour, or its logo. By an operator or the cluster. Since version 6 of the
+//! `SetBranding`: sets the shop's name, colour and legal notice, or its logo. By an operator or the cluster. Since version 6 of the
 //! cluster.
 //!
 //! Story: "operators name the shop".
 
-use crate::entities::{Branding, BrandingChange, LogoInfo};
+use crate::entities::{Branding, BrandingChange, LogoInfo, ShopSetting};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::Id;
 use crate::limits::{LANGUAGES_MAX, PICTURE_SMALL_BYTES_MAX, SHOP_NAME_CHARS_MAX};
@@ -18,9 +18,19 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, change: &Bran
     // The branding is as old as the ledger.
     branding.version = entry.next_version(Id::default(), branding.version);
     match change {
-        BrandingChange::NameAndColour { name, colour } | BrandingChange::WithLanguages { name, colour, .. } => {
+        BrandingChange::NameAndColour { name, colour }
+        | BrandingChange::WithLanguages { name, colour, .. }
+        | BrandingChange::WithLegalNotice { name, colour, .. } => {
             let before = branding.clone();
-            if let BrandingChange::WithLanguages { languages, .. } = change {
+            if let BrandingChange::WithLegalNotice { legal_notice_url, .. } = change {
+                if legal_notice_url.as_ref().is_some_and(|url| !ShopSetting::TermsUrl.accepts(url)) {
+                    return Err(Refusal::Invalid { field: Field::Url }.into());
+                }
+                branding.tagged.legal_notice_url.clone_from(legal_notice_url);
+            }
+            if let BrandingChange::WithLanguages { languages, .. } | BrandingChange::WithLegalNotice { languages, .. } =
+                change
+            {
                 if languages.len() > LANGUAGES_MAX {
                     return Err(Refusal::Invalid { field: Field::Policy }.into());
                 }

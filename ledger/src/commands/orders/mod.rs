@@ -7,3 +7,5 @@ pub(super) mod place_best_order;
 pub(super) mod place_order;
 pub(super) mod record_email_withheld;
 pub(super) mod release_lock;
+pub(super) mod replace_order;
+pub(super) mod set_answers;

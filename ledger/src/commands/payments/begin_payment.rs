@@ -6,11 +6,13 @@
 //! - An order has one payment at a time. A repeated command returns the payment that has begun or is complete.
 //! - After a decline, another attempt may follow while the lock lives, as often as the policy allows.
 //! - A guest needs an address. If the show, date or seat of a ticket has changed, the payment is rejected once.
+//! - The questions that were required at the lock need answers. These can come with the payment.
 //! - The return URL is erased with the token. The proposer checks its origin, because a node's flags may allow one.
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "two tabs",
 //! "a payment has a return url".
 
+use crate::command::PaymentFields;
 use crate::entities::{Order, OrderStatus, Payment, is_return_url};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
@@ -26,9 +28,10 @@ pub(crate) fn run<S: Write>(
     caller: &Caller,
     id: OrderId,
     token: &str,
-    return_url: Option<&str>,
+    tagged: &PaymentFields,
 ) -> Decided {
     let user = caller.user()?;
+    let return_url = tagged.return_url.as_deref();
     check_provider_text(token, Field::Token)?;
     if return_url.is_some_and(|url| !is_return_url(url)) {
         return Err(Refusal::Invalid { field: Field::Url }.into());
@@ -58,7 +61,9 @@ pub(crate) fn run<S: Write>(
         return Err(Refusal::NothingToPay { order: id }.into());
     }
     entry.check_has_email(user)?;
+    let answered = entry.check_complete_answers(id, &order, tagged.answers.as_deref().unwrap_or_default())?;
     entry.check_as_seen(id, &mut order)?;
+    entry.save_answers(id, &order, answered)?;
     entry.keep_proven_session(caller)?;
     let payment = begin(entry, id, &mut order, token, return_url)?;
     Ok(Reply::Payment { payment, order: id })

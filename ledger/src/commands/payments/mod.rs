@@ -1,5 +1,6 @@
 //! The commands of a payment, from its start to its capture, and of the charges that a restore has lost.
 
+pub(super) mod abandon_payment;
 pub(super) mod begin_payment;
 pub(super) mod record_action;
 pub(super) mod record_authorization_cancelled;
@@ -9,6 +10,7 @@ pub(super) mod record_captured;
 pub(super) mod record_declined;
 pub(super) mod record_fault;
 pub(super) mod record_intent;
+pub(super) mod record_late_money;
 pub(super) mod record_lost_charge;
 pub(super) mod record_lost_movements;
 pub(super) mod record_payments_elsewhere;
@@ -17,4 +19,5 @@ pub(super) mod record_reconciled;
 pub(super) mod record_voided;
 pub(super) mod report_lost_charge;
 pub(super) mod retry_capture;
+pub(super) mod set_payment_methods;
 pub(super) mod settle_lost_charge;

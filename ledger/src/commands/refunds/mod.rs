@@ -11,6 +11,7 @@ pub(super) mod record_provider_refunds;
 pub(super) mod record_refund_result;
 pub(super) mod refund_lines;
 pub(super) mod retry_refund;
+pub(super) mod retry_unfunded_refund;
 pub(super) mod settle_overpayment;
 pub(super) mod whole_order;
 pub(super) mod withdraw_claim;

@@ -46,6 +46,7 @@ pub(crate) fn run<S: Write>(
     let request = entry.state.refund_request(refunding.order.user, stored.order)?;
     let requested = request.filter(|_| entry.has(Feature::Complaints)).map(|it| it.tickets).unwrap_or_default();
 
+    let waits_for_balance = entry.has(Feature::PaymentMethods);
     let mut payment = stored.clone();
     // A key that may not read disputes reports them as open, whatever was decided.
     let reopens = |status: &Dispute| (stored.dispute, *status) == (Some(Dispute::Lost), Dispute::Opened);
@@ -54,6 +55,7 @@ pub(crate) fn run<S: Write>(
     let mut keeper = Bookkeeper::new(journal, &mut refunding.book, mint);
     keeper.is_charged_back = payment.dispute == Some(Dispute::Lost);
     keeper.requested = requested;
+    keeper.waits_for_balance = waits_for_balance;
     keeper.open(stored.intent_id.as_deref(), &report);
     keeper.enter(&report, has_tickets);
     refunding.moved = keeper.moved;

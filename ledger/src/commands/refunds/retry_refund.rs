@@ -1,6 +1,6 @@
 //! `RetryRefund`: owes a failed refund again. By an operator or the cluster. Since version 6 of the cluster.
 //!
-//! It keeps its id, and gets a new idempotency key. A refund that waits for a dispute or for its seller's balance is
+//! It keeps its id, and gets a new idempotency key. An owed refund that waits for a dispute or for a balance is
 //! requested at once. Any other stays as it is.
 //!
 //! Story: "a failed refund keeps its money reserved".

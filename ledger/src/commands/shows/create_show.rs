@@ -9,7 +9,8 @@
 
 use super::category_prices::check_tax_rate;
 use crate::command::DateDetails;
-use crate::entities::{Organiser, Permission, Show, ShowFields, ShowStatus, Stock};
+use crate::entities::{Organiser, Permission, Question, Show, ShowExtras, ShowFields, ShowStatus, Stock};
+use crate::entry::questions::lists::check_questions;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::{ProductionId, ShowId};
 use crate::money::Currency;
@@ -36,6 +37,9 @@ pub(crate) fn run<S: Write>(
     check_show(details)?;
     check_tax_rate(tagged.tax_rate.unwrap_or_default())?;
     check_extras(extras, details.starts_ms)?;
+    let questions = tagged.questions.clone().filter(|questions| !questions.is_empty());
+    check_questions(questions.as_deref().unwrap_or_default())?;
+    let asks_name = extras.asks_name || questions.iter().flatten().any(Question::asks_buyer_name);
     if let Some(production) = production {
         entry.check_production(*production, Some(user))?;
     }
@@ -68,9 +72,9 @@ pub(crate) fn run<S: Write>(
         room_active: false,
         suspended: false,
         stored_production: entry.has_productions().then(|| production.unwrap_or(ProductionId(id.0))),
-        extras: extras.clone(),
+        extras: ShowExtras { asks_name, ..extras.clone() },
         past: Default::default(),
-        tagged: tagged.clone(),
+        tagged: ShowFields { questions, ..tagged.clone() },
         created_ms: entry.now_ms(),
     };
     entry.create_show(id, show)?;

@@ -90,7 +90,11 @@ pub(crate) fn write<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Decided
     let (category, row) = match put {
         CategoryPut::Same { id, version } => return Ok(Reply::Category { category: id, version }),
         CategoryPut::Create(row) => (CategoryId(entry.mint()), row),
-        CategoryPut::Change(id, row) => (id, Category { version: entry.next_version(id.0, row.version), ..row }),
+        CategoryPut::Change(id, row) => {
+            let old_name = entry.category_required(id)?.name.clone();
+            entry.rename_in_questions(row.show, &old_name, &row.name)?;
+            (id, Category { version: entry.next_version(id.0, row.version), ..row })
+        }
     };
     let version = row.version;
     entry.put_category(category, row)?;

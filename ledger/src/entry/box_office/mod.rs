@@ -7,7 +7,7 @@ mod relisting;
 pub(crate) mod tills;
 
 use crate::entities::{Order, OrderStatus, Permission};
-use crate::entry::{Caller, Entry, Stop};
+use crate::entry::{Caller, Entry, Stop, settle};
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::outcome::Refusal;
 use crate::storage::keys;
@@ -33,6 +33,15 @@ impl<S: Write> Entry<'_, S> {
         self.permitted_show(caller, show, permission)?;
         let order = self.order(id)?.filter(|order| order.is_sold() && order.shows.contains(&show));
         Ok(order.ok_or(Refusal::OrderNotFound)?)
+    }
+
+    /// Returns whether the caller may find a sold order in all its shows, and so correct its names and answers.
+    pub fn is_staff_of_order(&mut self, caller: &Caller, id: OrderId, order: &Order) -> Result<bool, StoreError> {
+        let mut is_staff = self.has(Feature::NameCorrections) && !order.shows.is_empty();
+        for show in &order.shows {
+            is_staff = is_staff && settle(self.order_of_show(caller, (*show, id), Permission::FindOrders))?.is_ok();
+        }
+        Ok(is_staff)
     }
 
     /// Returns those of an order's tickets that are for a show.

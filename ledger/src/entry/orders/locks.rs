@@ -114,7 +114,8 @@ impl<S: Write> Entry<'_, S> {
 
     /// Creates an order that holds these tickets for `ttl_ms`. The caller has made all checks.
     pub fn lock(&mut self, user: UserId, picks: Vec<Pick>, ttl_ms: u64) -> Result<Reply, StoreError> {
-        let order = self.lock_tagged(user, picks, ttl_ms, OrderFields::default())?;
+        let required_questions = self.required_questions(picks.iter().map(|pick| &pick.ticket))?;
+        let order = self.lock_tagged(user, picks, ttl_ms, OrderFields { required_questions, ..Default::default() })?;
         Ok(Reply::Order { order, version: 0 })
     }
 

@@ -219,6 +219,9 @@ impl<S: Write> Entry<'_, S> {
         for id in self.state.ids_under(Table::TicketsReceived, guest.as_bytes(), received as usize)? {
             let mut ticket = self.ticket_required(TicketId(id))?;
             self.update_ticket(TicketId(id), &mut ticket, None, |ticket| ticket.custody.holder = Some(account))?;
+            if let Holding::Sold { order } = ticket.holding {
+                self.move_answers(order, &self.order_required(order)?, guest, account)?;
+            }
         }
         Ok(())
     }

@@ -53,6 +53,9 @@ impl<S: Write> Entry<'_, S> {
         for (ticket, issue) in &mut transfer.tickets {
             let mut row = self.ticket_required(*ticket)?;
             assert_eq!(row.custody.offer, Some(Offer::Transfer(id)), "an open transfer has its tickets");
+            if let (TransferStatus::Accepted { .. }, Some(order)) = (status, row.bought_by()) {
+                self.forget_ticket_answers(transfer.sender, order, *ticket)?;
+            }
             let next_issue = self.state.meta.next_issue(ticket.0, row.custody.issue);
             self.update_ticket(*ticket, &mut row, None, |row| {
                 row.custody.offer = None;

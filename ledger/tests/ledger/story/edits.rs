@@ -71,6 +71,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             name: removable(arguments, "name")?,
             colour: removable::<u8>(arguments, "grey")?.map(|grey| grey.map(|grey| [grey; 3])),
             languages: None,
+            legal_notice_url: None,
         }),
         "edit_webhook" => Edit::Webhook(WebhookEdit {
             webhook: WebhookId(subject(arguments, story)?),

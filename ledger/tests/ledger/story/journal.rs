@@ -4,11 +4,12 @@
 //! |---|---|
 //! | `payments: movements p1 "re_1 500 done" [chargeback=500] [disputes=unread] [version=N]` | what the provider lists for a payment |
 //! | `payments: movements p1 "re_1 500 done" cancelled=s1` | a lost refund of one ticket, which names its cancelled show |
+//! | `payments: movements p1 rejected=f1 [attempt=N] [failure=…]` | the provider rejects a request, by default for lack of balance |
 //! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000]` | the same for a lost charge |
 //! | `settle_overpayment o1` | an operator's decision |
 //! | `journal p1`, `journal pi_1` | prints the movements |
 
-use holdfast_ledger::command::{ChargeReport, Command, ListedDispute, ListedRefund, ReportedRefund};
+use holdfast_ledger::command::{ChargeReport, Command, ListedDispute, ListedRefund, Rejection, ReportedRefund};
 use holdfast_ledger::entities::{Dispute, ProviderRequest, RefundReason};
 use holdfast_ledger::id::{Id, OrderId, PaymentId, RefundId, ShowId};
 use holdfast_ledger::money::Currency;
@@ -29,12 +30,18 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let current = query::payment(story.state(), payment)?.map_or(0, |payment| payment.version);
             let version = number(arguments, "version")?.unwrap_or(current);
             let cancelled = arguments.take_key("cancelled").map(|name| story.names.id(name)).transpose()?;
+            let rejected = arguments.take_key("rejected").map(|name| story.names.id(name)).transpose()?;
+            let attempt = number(arguments, "attempt")?.unwrap_or(0) as u32;
+            let failure = arguments.take_key("failure").unwrap_or("balance_insufficient");
             let mut report = report(arguments)?;
             if let (Some(show), Some(refund)) = (cancelled, report.refunds.first_mut()) {
                 let claim = RefundId(Id::mint(0, 1_000, 0));
                 let request = ProviderRequest { claim, attempt: 0, amounts: vec![Some(refund.amount_minor)] };
                 refund.request = Some((request, RefundReason::Cancellation));
                 report.tagged.cancelled = Some(vec![(claim, ShowId(show))]);
+            }
+            if let Some(claim) = rejected {
+                report.rejected = Some(Rejection { claim: RefundId(claim), attempt, failure: Some(failure.into()) });
             }
             Command::RecordMovements { payment, version, report: report.into() }
         }

@@ -38,6 +38,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 tax_rate,
                 is_correction: flag(arguments, "correction").then_some(()),
                 times_in_zone: None,
+                questions: None,
                 overwrites: flag(arguments, "overwrites").then_some(()),
             }) {
                 tagged if tagged == ChangeFields::default() => {
