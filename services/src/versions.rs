@@ -39,6 +39,11 @@ pub trait Versioned {
     fn compares_transfers(&self) -> bool {
         Feature::GuardedBalances.enabled(self.cluster_version())
     }
+
+    /// Returns whether the ledger records money that has arrived too late for its order.
+    fn takes_late_money(&self) -> bool {
+        Feature::PaymentMethods.enabled(self.cluster_version())
+    }
 }
 
 impl Versioned for PaymentRow {

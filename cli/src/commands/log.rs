@@ -164,6 +164,11 @@ fn without_secrets(mut command: Command) -> Command {
         Command::BeginTaggedPayment { token, tagged, .. } => {
             *token = HIDDEN.into();
             tagged.return_url.iter_mut().for_each(|url| *url = HIDDEN.into());
+            tagged.answers.iter_mut().flatten().for_each(|answer| answer.value = HIDDEN.into());
+        }
+        // An answer may be about health.
+        Command::SetAnswers { answers, .. } | Command::ConfirmAnsweredOrder { answers, .. } => {
+            answers.iter_mut().for_each(|answer| answer.value = HIDDEN.into());
         }
         _ => {}
     }
@@ -172,12 +177,13 @@ fn without_secrets(mut command: Command) -> Command {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::command::{Actor, PaymentFields};
+    use holdfast_ledger::command::{Actor, NewAnswer, PaymentFields};
 
     use super::*;
 
     #[test]
     fn secrets_are_not_printed() {
+        let answers = vec![NewAnswer { question: "diet".into(), ticket: None, value: "hunter2".into() }];
         let commands = [
             Command::SignUp { email: "a@b.example".into(), password_hash: "hunter2".into(), agent: "".into() },
             Command::ChangePassword { password_hash: "hunter2".into() },
@@ -185,8 +191,9 @@ mod tests {
             Command::begin_payment(
                 Default::default(),
                 "hunter2".into(),
-                PaymentFields { return_url: Some("hunter2".into()) },
+                PaymentFields { return_url: Some("hunter2".into()), answers: Some(answers.clone()) },
             ),
+            Command::confirm_order(Default::default(), Some(answers)),
             Command::PutWebhook {
                 webhook: None,
                 url: "https://a.example".into(),

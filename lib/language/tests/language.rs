@@ -66,6 +66,6 @@ fn dates_numbers_and_plurals_follow_the_language() {
     };
     assert_eq!(written("en"), "Sat 3 Feb 2035, 19:30 | €1,240.00 | 1 ticket | 12,000 tickets");
     assert_eq!(written("en-US"), "Sat, Feb 3, 2035, 7:30 pm | €1,240.00 | 1 ticket | 12,000 tickets");
-    assert_eq!(written("de-AT"), "Sa., 3. Feb. 2035, 19:30 | 1.240,00 € | 1 Ticket | 12.000 Tickets");
+    assert_eq!(written("de-AT"), "Sa., 3. Feb. 2035, 19:30 Uhr | 1.240,00 € | 1 Ticket | 12.000 Tickets");
     assert_eq!(written("es"), "sáb, 3 feb 2035, 19:30 | 1240,00 € | 1 entrada | 12.000 entradas");
 }

@@ -18,6 +18,7 @@ fn ticket(show: &str, seat: u32) -> Result<Ticket, Box<dyn Error>> {
         doors: "Doors open 18:45".into(),
         venue: "Riverside Theatre, Hamburg".into(),
         kind: "Reduced".into(),
+        holder_name: String::new(),
         section: "Stalls".into(),
         row: "C".into(),
         seat: seat.to_string(),

@@ -39,6 +39,8 @@ pub struct Ticket {
     pub venue: String,
     /// What the title adds to show and seat, such as `Reduced`.
     pub kind: String,
+    /// The name that was given for this ticket.
+    pub holder_name: String,
     pub section: String,
     pub row: String,
     pub seat: String,
@@ -121,7 +123,8 @@ impl<'a> PageWriter<'a> {
         self.y += CODE_SIDE + 8.0;
         let [section, row, seat] = [t!("section"), t!("row"), t!("seat")].map(str::to_uppercase);
         self.place(&[(&section, &ticket.section), (&row, &ticket.row), (&seat, &ticket.seat)]);
-        self.line(&ticket.kind, bold(16.0, 30.0), BLACK, 12.0);
+        let holder: Vec<&str> = [&*ticket.holder_name, &ticket.kind].into_iter().filter(|it| !it.is_empty()).collect();
+        self.line(&holder.join(" · "), bold(16.0, 30.0), BLACK, 12.0);
     }
 
     fn foot(&mut self, ticket: &Ticket, position: Option<String>) {
@@ -202,6 +205,7 @@ mod tests {
             doors: text(),
             venue: text(),
             kind: text(),
+            holder_name: text(),
             section: text(),
             row: text(),
             seat: text(),

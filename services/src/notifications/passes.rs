@@ -27,6 +27,7 @@ pub(super) struct Pass {
     /// `None` if the holder has received the ticket from somebody else.
     pub(super) price: Option<Price>,
     pub(super) currency: Currency,
+    pub(super) holder_name: Option<String>,
     /// The text in the QR code's URL.
     pub(super) code: String,
     pub(super) calendar: CalendarKey,

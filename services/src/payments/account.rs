@@ -131,6 +131,7 @@ impl AccountWatch {
         let (mut waiting, mut unread) = (BTreeSet::new(), LastReadError::default());
         let (mut next, mut since_s) = (Instant::now(), self.api.now_s().saturating_sub(FIRST_S));
         let (mut troubled, mut events_due) = (TroubledRead::default(), next);
+        let mut known_events = BTreeSet::new();
         let interval = self.saga.account_interval();
         let events_interval = if self.has_webhooks { INTERVAL_WITH_WEBHOOKS } else { interval };
         let mut reconciled_since = self.saga.reconciled_since();
@@ -141,12 +142,13 @@ impl AccountWatch {
                 // A restored ledger has lost the refunds and disputes since its backup, too.
                 Ok(()) = reconciled_since.changed() => {
                     since_s = since_s.min(reconciled_since.borrow().saturating_sub(OVERLAP_S));
+                    known_events.clear();
                     (next, events_due) = (Instant::now(), Instant::now());
                 }
                 () = sleep_until(next) => {
                     self.add_troubled(&mut waiting, &mut troubled).await;
                     if events_due <= Instant::now() {
-                        since_s = self.read_events(since_s, &mut waiting, &mut unread).await;
+                        since_s = self.read_events(since_s, &mut known_events, &mut waiting, &mut unread).await;
                         let is_down = matches!(unread.0, Some(ProviderError::Unreachable(_)));
                         events_due = Instant::now() + if is_down { interval } else { events_interval };
                     }
@@ -199,15 +201,23 @@ impl AccountWatch {
         *read = TroubledRead { disputes: true, failed_refunds: rows.iter().any(PaymentRow::has_refund_records) };
     }
 
-    /// Adds the charges of new events, and returns the time from which the next poll reads.
-    async fn read_events(&self, since_s: u64, waiting: &mut BTreeSet<String>, unread: &mut LastReadError) -> u64 {
+    /// Adds the charges of new events, and returns the time from which the next poll reads. Polls overlap, so `known` has
+    /// the ids of the last one's events.
+    async fn read_events(
+        &self,
+        since_s: u64,
+        known: &mut BTreeSet<String>,
+        waiting: &mut BTreeSet<String>,
+        unread: &mut LastReadError,
+    ) -> u64 {
         let now_s = self.api.now_s();
         match self.provider.given_back(since_s).await {
-            Ok(intent_ids) => {
+            Ok(events) => {
                 if unread.note(None) {
                     info!("the account's events can be read again");
                 }
-                waiting.extend(intent_ids);
+                waiting.extend(events.iter().filter(|it| !known.contains(&it.id)).map(|it| it.intent_id.clone()));
+                *known = events.into_iter().map(|event| event.id).collect();
                 now_s.saturating_sub(OVERLAP_S)
             }
             Err(why) => {
@@ -286,12 +296,12 @@ impl AccountWatch {
             PaymentStatus::CaptureFailed if intent.standing == ChargeStatus::Voided && row.takes_reports() => {
                 return self.end_authorization(&row).await;
             }
-            // The void of a restored ledger has found the money captured, and has refunded it.
+            // Its void has found the money taken, and has refunded it.
             PaymentStatus::Voided
                 if row.has_refund_records()
                     && matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded) =>
             {
-                return self.report_lost(intent, Some(row.order_id)).await;
+                return self.settle_late_money(&row, intent).await;
             }
             _ => return true,
         }
@@ -326,6 +336,21 @@ impl AccountWatch {
                 true
             }
         }
+    }
+
+    /// Follows the refund of money that has paid for no order. It is a lost charge unless the ledger knows that the buyer
+    /// has it back. Returns `false` if that must be retried.
+    async fn settle_late_money(&self, row: &PaymentRow, intent: &Intent) -> bool {
+        let is_refunded = intent.standing == ChargeStatus::Refunded;
+        let is_settled = is_refunded && row.late_money_refunded.is_some() && !intent.disputed;
+        if !self.report_lost(intent, Some(row.order_id).filter(|_| !is_settled)).await {
+            return false;
+        }
+        if row.late_money_refunded != Some(!is_refunded) {
+            return true;
+        }
+        let report = StepReport::LateMoney { failure: (!is_refunded).then(|| "refund_failed".into()) };
+        !matches!(report_step(&self.api, row.id, &report).await, Err(RequestError::Unreachable(_)))
     }
 
     /// Settles a charge that has refunds with ids. Returns `false` if that must be retried.

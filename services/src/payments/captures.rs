@@ -2,6 +2,7 @@
 //!
 //! The ledger lists the payments that need attention, with the number and the time of the attempts. So any instance of
 //! the service can make the next attempt, and none keeps state. Each attempt has a separate key at the provider.
+//! The same list has the [refunds that wait for the balance](super::unfunded).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,6 +17,7 @@ use tracing::{info, warn};
 use super::provider::{ChargeStatus, PaymentProvider};
 use super::row::{PaymentRow, report_step};
 use super::saga::Saga;
+use super::unfunded::UnfundedRefunds;
 use crate::client::Signed;
 
 /// The interval between two polls of the ledger's list.
@@ -40,14 +42,16 @@ fn is_due(row: &PaymentRow) -> bool {
 impl FailedCaptures {
     /// Polls until the returned future is dropped.
     pub async fn run(self) {
+        let mut unfunded = UnfundedRefunds::default();
         loop {
-            sleep(INTERVAL).await;
+            sleep(unfunded.next_poll(INTERVAL)).await;
             // If the ledger cannot be read, the saga reports it.
             let path = "/api/services/payments?state=troubled";
             let rows = self.api.pages::<PaymentRow>(path, NEEDING_ATTENTION_MAX).await.unwrap_or_default();
             for row in rows.iter().filter(|row| is_due(row)) {
                 self.retry(row).await;
             }
+            unfunded.retry(&self.api, &self.saga, &rows).await;
         }
     }
 
@@ -59,7 +63,7 @@ impl FailedCaptures {
             ChargeStatus::Held => StepReport::RetryCapture {},
             ChargeStatus::Captured | ChargeStatus::Refunded => StepReport::Captured {},
             ChargeStatus::Voided | ChargeStatus::Declined => StepReport::AuthorizationCancelled {},
-            ChargeStatus::Created | ChargeStatus::Waits => return,
+            ChargeStatus::Created | ChargeStatus::Waits | ChargeStatus::Processing => return,
         };
         let (payment, order) = (row.id, row.order_id);
         let what = name(report.step());

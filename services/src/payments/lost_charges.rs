@@ -1,5 +1,5 @@
-//! The ledger's list of lost charges: money that was captured after a backup, and that no order of the restored ledger
-//! accounts for. The service refunds those that the ledger or an operator has marked for it.
+//! The ledger's list of lost charges: money that no order accounts for. It was captured after the backup of a restored
+//! ledger, or has arrived too late for its order and could not be refunded. The service refunds those that the ledger or an operator has marked for it.
 //!
 //! From cluster version 7, the ledger is told of all their refunds and disputes, and derives their status.
 
@@ -99,6 +99,8 @@ pub(super) async fn all(api: &Signed) -> Result<Vec<LostChargeView>, RequestErro
 
 /// Carries out the refunds of lost charges.
 pub(super) struct Refunds {
+    /// Whether the last poll found an unsettled charge.
+    pub has_rows: bool,
     backoff: Backoff,
     /// The last delay and the next attempt of each refund that has not arrived.
     retries: BTreeMap<(String, Option<RefundId>), (Duration, Instant)>,
@@ -106,7 +108,7 @@ pub(super) struct Refunds {
 
 impl Refunds {
     pub(super) fn new(backoff_max: Duration) -> Refunds {
-        Refunds { backoff: Backoff::new(BACKOFF_MIN, backoff_max), retries: BTreeMap::new() }
+        Refunds { has_rows: false, backoff: Backoff::new(BACKOFF_MIN, backoff_max), retries: BTreeMap::new() }
     }
 
     /// Reads the unsettled charges, and requests the refunds that are due. `has_records`: the cluster is at version 7.
@@ -118,6 +120,7 @@ impl Refunds {
     ) -> Result<(), RequestError> {
         let rows = api.pages::<LostChargeView>(PATH, ROWS_MAX).await?;
         gauge().set(rows.len() as f64);
+        self.has_rows = !rows.is_empty();
         let earlier = std::mem::take(&mut self.retries);
         for row in rows.into_iter().filter(|row| row.status == StatusName::Refunding) {
             let key = (row.intent_id.clone(), row.refund_id);

@@ -36,6 +36,7 @@ mod step_error;
 #[cfg(not(madsim))]
 pub mod stripe;
 mod tokens;
+mod unfunded;
 #[cfg(not(madsim))]
 pub mod webhook;
 

@@ -1,10 +1,11 @@
-//! A payment provider as payments need it. It authorises a charge and then captures or voids it, and each step can be
-//! repeated by its key.
+//! A payment provider as payments need it. It authorises a charge and then captures or voids it, unless the buyer's
+//! method takes the money at once. Each step can be repeated by its key.
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::wire::refunds::RepaymentState;
 use holdfast_events::wire::types::DisputeStatus;
+use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::PROVIDER_TEXT_BYTES_MAX;
 use holdfast_ledger::money::Currency;
@@ -17,6 +18,11 @@ pub use super::refund_tag::RefundTag;
 
 /// The decline code of a token that the provider does not know.
 pub const UNKNOWN_TOKEN: &str = "resource_missing";
+
+/// Returns whether a token comes from a form that has offered the order's methods. Any other token is a card's.
+pub fn is_confirmation_token(token: &str) -> bool {
+    token.starts_with("ctoken_")
+}
 
 /// Shortens a provider's code to the length that the ledger stores.
 pub(super) fn cut(code: &str) -> &str {
@@ -52,6 +58,8 @@ pub struct Charge {
     pub currency: Currency,
     /// The provider's token for the buyer's means of payment.
     pub token: String,
+    /// The methods that the token may have.
+    pub methods: Vec<PaymentMethod>,
     /// A guest gives their address with the payment, so a restore that loses the payment loses the address too.
     pub guest_email: Option<String>,
 }
@@ -61,6 +69,8 @@ pub struct Charge {
 pub enum Authorization {
     /// The money is reserved.
     Held,
+    /// The method cannot hold money, and has taken it.
+    Taken,
     /// The authorisation is pending, for example during a 3-D Secure challenge. Poll again.
     Waits {
         /// The page that the buyer has to visit, if there is one.
@@ -145,8 +155,10 @@ impl ProviderRefund {
 pub enum ChargeStatus {
     /// Announced, not confirmed.
     Created,
-    /// The buyer or the issuer has to decide.
+    /// The buyer has to act.
     Waits,
+    /// The buyer has paid, and their bank has not reported the result. The charge cannot be cancelled.
+    Processing,
     /// The money is reserved.
     Held,
     Declined,
@@ -274,6 +286,13 @@ impl MoneyBack {
     }
 }
 
+/// An event of the account about a refund or a dispute.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MoneyBackEvent {
+    pub id: String,
+    pub intent_id: String,
+}
+
 /// A payment provider with manual capture.
 ///
 /// A key is `{order}:{attempt}:{step}:{ledger}`. If a failed capture or refund is retried, its step has a number, such
@@ -306,7 +325,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Announces a charge, unconfirmed, and returns its id at the provider. No money is held yet.
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>>;
 
-    /// Confirms the charge, which reserves the money. After a 3-D Secure challenge the buyer goes to `return_url`, or
+    /// Confirms the charge, which reserves or takes the money. From their bank's page the buyer goes to `return_url`, or
     /// without one to the order's page in the shop.
     fn authorize<'a>(
         &'a self,
@@ -355,9 +374,9 @@ pub trait PaymentProvider: Send + Sync + 'static {
         self.refunds(&intent.id, &intent.currency).map(move |refunds| refunds.map(back)).boxed()
     }
 
-    /// Returns the ids of charges whose money went back since `since_s` (seconds since the Unix epoch), also without
-    /// the ledger.
-    fn given_back(&self, _since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
+    /// Returns the events about money that went back since `since_s` (seconds since the Unix epoch), also without the
+    /// ledger.
+    fn given_back(&self, _since_s: u64) -> BoxFuture<'_, Result<Vec<MoneyBackEvent>, ProviderError>> {
         std::future::ready(Ok(Vec::new())).boxed()
     }
 }

@@ -251,7 +251,7 @@ async fn add_balances(
     let with_events: BTreeSet<String> = match provider.given_back(0).await {
         // The key may lack the right to read events.
         Err(ProviderError::Fault(_)) => BTreeSet::new(),
-        listed => listed?.into_iter().collect(),
+        listed => listed?.into_iter().map(|event| event.intent_id).collect(),
     };
     for row in after.values() {
         let Some((intent_id, balance)) = row.intent_id.as_deref().zip(row.balance) else { continue };
@@ -388,6 +388,7 @@ fn against(row: &PaymentRow, intent_id: &str, intent: Option<&Intent>) -> Vec<Di
             Some(Kind::Disputed)
         }
         (_, ChargeStatus::Captured | ChargeStatus::Refunded) if row.journal.is_some() => None,
+        (_, ChargeStatus::Refunded) if row.late_money_refunded == Some(true) => None,
         (PaymentStatus::Captured, ChargeStatus::Captured) if has_other_refunds => Some(Kind::RefundDiffers),
         (PaymentStatus::Captured, ChargeStatus::Captured) | (PaymentStatus::Refunded, ChargeStatus::Refunded) => None,
         (PaymentStatus::Refunded, _) | (_, ChargeStatus::Refunded) => Some(Kind::RefundDiffers),

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | its payment is in the backup, still without a charge | the payment continues with it |
 //! | not captured | voided |
+//! | being processed by the buyer's bank | listed for an operator, because it cannot be voided, and may take the money |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
 //! | refunded, perhaps pending | from cluster version 7 listed, because its refunds can still fail |
 //! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
@@ -126,7 +127,11 @@ impl<'a> Recovery<'a> {
         // An authorisation of a new charge may still be in flight.
         let may_have_money = matches!(
             intent.standing,
-            ChargeStatus::Created | ChargeStatus::Waits | ChargeStatus::Held | ChargeStatus::Captured
+            ChargeStatus::Created
+                | ChargeStatus::Waits
+                | ChargeStatus::Processing
+                | ChargeStatus::Held
+                | ChargeStatus::Captured
         );
         let is_refunded = intent.standing == ChargeStatus::Refunded && deployment.has_refund_records();
         if !(may_have_money || is_refunded) || payment.0.lineage() == self.lineage {
@@ -148,7 +153,14 @@ impl<'a> Recovery<'a> {
         if rows.iter().any(awaits_it) && self.attach(payment, &intent).await? {
             return Ok(Resolution::Resolved);
         }
-        if intent.standing != ChargeStatus::Captured && self.void(order, &intent).await? {
+        let standing = match intent.standing {
+            ChargeStatus::Captured | ChargeStatus::Processing => intent.standing,
+            _ => self.void(order, &intent).await?,
+        };
+        if standing == ChargeStatus::Processing && deployment.has_refund_records() {
+            lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
+        }
+        if standing != ChargeStatus::Captured {
             return Ok(Resolution::Resolved);
         }
         if deployment.stores_deployment() {
@@ -173,20 +185,15 @@ impl<'a> Recovery<'a> {
         }
     }
 
-    /// Voids a charge. Returns `false` if it was captured meanwhile.
-    async fn void(&self, order: OrderId, intent: &Intent) -> Result<bool, ProviderError> {
+    /// Voids a charge, and returns its state afterwards. The buyer may have paid meanwhile.
+    async fn void(&self, order: OrderId, intent: &Intent) -> Result<ChargeStatus, ProviderError> {
         let Err(error) = self.provider.void(&provider_key(order, "void", &intent.id), &intent.id).await else {
-            return Ok(true);
+            return Ok(ChargeStatus::Voided);
         };
         match self.provider.inspect(&intent.id).await?.standing {
-            ChargeStatus::Captured => Ok(false),
-            ChargeStatus::Held => Err(error),
-            // A charge that the issuer is processing cannot be cancelled. Nobody captures it, so it lapses.
-            ChargeStatus::Created
-            | ChargeStatus::Waits
-            | ChargeStatus::Declined
-            | ChargeStatus::Voided
-            | ChargeStatus::Refunded => Ok(true),
+            // Its buyer could still pay, and some methods then take the money.
+            ChargeStatus::Held | ChargeStatus::Waits => Err(error),
+            standing => Ok(standing),
         }
     }
 

@@ -90,7 +90,8 @@ impl<'a> RestoreWatch<'a> {
             self.reconciled_since.send_replace(since_s);
         }
         *recovery = None;
-        if deployment.stores_deployment() && deployment.lineage > 0 {
+        if deployment.stores_deployment() && (deployment.lineage > 0 || deployment.has_lost_charges || refunds.has_rows)
+        {
             refunds.poll(self.api, self.provider, deployment.has_refund_records()).await?;
         }
         Ok(())

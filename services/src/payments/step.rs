@@ -7,12 +7,15 @@
 //! No payment begins for an order that no longer waits. The ledger first records this and requests a void. So a later
 //! authorisation cannot complete the order while its money is being released.
 //!
+//! A method that takes the money at once follows the same steps. Its capture is only recorded, and its void is a refund.
+//!
 //! A capture or refund that the provider rejects permanently is recorded as failed. It ends until
 //! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
 //! repeated there.
 
 use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
+use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tracing::{error, warn};
@@ -21,6 +24,7 @@ use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{
     Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
+    is_confirmation_token,
 };
 use super::refunds::Refunds;
 use super::row::{PaymentRow, report_step};
@@ -92,6 +96,9 @@ impl Work<'_> {
     }
 
     async fn record_declined(&self, code: &str) -> Result<PaymentRow, StepError> {
+        if code == UNKNOWN_TOKEN {
+            unknown_tokens().increment(1);
+        }
         self.record(StepReport::Declined { failure: cut(code).into() }).await
     }
 
@@ -104,23 +111,22 @@ impl Work<'_> {
         if !self.row.is_awaited() {
             return self.give_up().await;
         }
+        let token = self.row.token.clone().unwrap_or_default();
+        let offered = self.row.methods.iter().filter(|_| is_confirmation_token(&token));
+        let methods: Vec<_> = offered.filter_map(|name| PaymentMethod::named(name)).collect();
         let charge = Charge {
             payment: self.row.id,
             order: self.row.order_id,
             ledger,
             amount_minor: self.row.amount_minor,
             currency: self.row.currency.parse().map_err(|_| StepError::Fault("a currency that is none".into()))?,
-            token: self.row.token.clone().unwrap_or_default(),
+            token,
+            methods: if methods.is_empty() { vec![PaymentMethod::Card] } else { methods },
             guest_email: self.row.guest_email.clone(),
         };
         match self.provider.create_intent(&self.key("intent"), &charge).await {
             Ok(intent_id) => self.record(StepReport::Intent { intent_id }).await,
-            Err(ProviderError::Declined(code)) => {
-                if code == UNKNOWN_TOKEN {
-                    unknown_tokens().increment(1);
-                }
-                self.record_declined(&code).await
-            }
+            Err(ProviderError::Declined(code)) => self.record_declined(&code).await,
             Err(error) => Err(error.into()),
         }
     }
@@ -140,6 +146,7 @@ impl Work<'_> {
                 }
                 self.held(intent_id).await
             }
+            Ok(Authorization::Taken) => self.taken(intent_id).await,
             Ok(Authorization::Waits { action_url: Some(url) }) => self.record_challenge(url).await,
             Err(ProviderError::Unreachable(why)) => Err(StepError::Unavailable(why)),
             Ok(Authorization::Waits { action_url: None }) => self.settle(self.inspect(intent_id).await?, None).await,
@@ -151,14 +158,30 @@ impl Work<'_> {
     /// without this charge. Nobody would ever capture or void the charge then, so the money is released here.
     async fn held(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let recorded = self.record_authorized().await;
-        if let Err(StepError::Overtaken(code)) = &recorded
-            && matches!(code.as_str(), "payment_not_found" | "payment_conflict")
-        {
+        if is_unknown_to_ledger(&recorded) {
             warn!(payment = %self.row.id, order = %self.row.order_id,
                 "the ledger has no payment for this charge: its money is released");
             self.provider.void(&self.key("void"), intent_id).await?;
         }
         recorded
+    }
+
+    /// Records that the money is taken. A complete order then needs no request to capture. If the ledger has no payment
+    /// for the money, it becomes a lost charge.
+    async fn taken(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
+        let recorded = self.record_authorized().await;
+        if is_unknown_to_ledger(&recorded) && self.row.has_refund_records() {
+            self.list_as_lost(&self.provider.inspect(intent_id).await?).await?;
+        }
+        match recorded? {
+            row if row.next == Some(PaymentStep::Capture) => self.record(StepReport::Captured {}).await,
+            row => Ok(row),
+        }
+    }
+
+    async fn list_as_lost(&self, intent: &Intent) -> Result<(), StepError> {
+        let reported = lost_charges::report(self.api, self.provider, intent, Some(self.row.order_id), None).await;
+        reported.map_err(|error| StepError::Unavailable(error.to_string()))
     }
 
     async fn record_authorized(&self) -> Result<PaymentRow, StepError> {
@@ -171,7 +194,9 @@ impl Work<'_> {
     async fn settle(&self, intent: Intent, rejection: Option<ProviderError>) -> Result<PaymentRow, StepError> {
         match intent.standing {
             ChargeStatus::Held => self.held(&intent.id).await,
-            ChargeStatus::Captured => self.record_authorized().await,
+            ChargeStatus::Captured => self.taken(&intent.id).await,
+            // It cannot be cancelled, and its money may still complete the order.
+            ChargeStatus::Processing => Err(StepError::Waits),
             ChargeStatus::Declined => {
                 let code = match rejection {
                     Some(ProviderError::Declined(code)) => Some(code),
@@ -256,19 +281,28 @@ impl Work<'_> {
         };
         let intent = self.inspect(intent_id).await?;
         match intent.standing {
-            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Refunded => {
-                self.record(StepReport::Voided {}).await
-            }
+            ChargeStatus::Voided | ChargeStatus::Declined => self.record(StepReport::Voided {}).await,
+            ChargeStatus::Captured if at_work(Bug::KeepLateMoney) => self.record(StepReport::Voided {}).await,
             ChargeStatus::Captured => self.refund_orphan(&intent).await,
+            ChargeStatus::Refunded => self.record_late_money(None).await,
+            ChargeStatus::Processing => Err(StepError::Waits),
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }
 
-    /// Refunds money that was taken for an order which a restored ledger did not complete. The buyer has got nothing
-    /// for it.
+    /// Ends a payment whose money was taken for nothing. It has gone back, unless its refund has failed for a reason.
+    async fn record_late_money(&self, failure: Option<&str>) -> Result<PaymentRow, StepError> {
+        match self.row.takes_late_money() {
+            true => self.record(StepReport::LateMoney { failure: failure.map(|why| cut(why).into()) }).await,
+            false => self.record(StepReport::Voided {}).await,
+        }
+    }
+
+    /// Refunds money that has arrived too late for its order, or that a restored ledger did not complete it for. The
+    /// buyer has got nothing for it.
     async fn refund_orphan(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
         let why = match self.provider.refund(&self.key("refund"), &intent.id).await {
-            Ok(Refund::Arrived) => return self.record(StepReport::Voided {}).await,
+            Ok(Refund::Arrived) => return self.record_late_money(None).await,
             Ok(Refund::Pending) => return Err(StepError::Waits),
             Ok(Refund::Failed(why)) => why,
             Err(ProviderError::Refused(why) | ProviderError::Declined(why)) if intent.disputed => why,
@@ -278,11 +312,10 @@ impl Work<'_> {
             return Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")));
         }
         // A retry would not help, so it becomes a lost charge. If its report fails, the account's watch repeats it.
-        let row = self.record(StepReport::Voided {}).await?;
+        let row = self.record_late_money(Some(&why)).await?;
         warn!(payment = %row.id, order = %row.order_id, %why,
             "a charge without an order cannot be given back: an operator has to look");
-        let reported = lost_charges::report(self.api, self.provider, intent, Some(row.order_id), None).await;
-        reported.map(|()| row).map_err(|error| StepError::Unavailable(error.to_string()))
+        self.list_as_lost(intent).await.map(|()| row)
     }
 
     /// Refunds all that is left, as clusters below version 6 request it.
@@ -339,6 +372,11 @@ impl Work<'_> {
             _ => Ok(intent),
         }
     }
+}
+
+/// Returns whether the ledger lacks the payment, or has ended it without this charge.
+fn is_unknown_to_ledger(recorded: &Result<PaymentRow, StepError>) -> bool {
+    matches!(recorded, Err(StepError::Overtaken(code)) if code == "payment_not_found" || code == "payment_conflict")
 }
 
 /// Reports the reason why the provider rejects a step to operators, once for each reason. The payment waits unchanged,

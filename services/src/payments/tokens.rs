@@ -53,12 +53,17 @@ pub enum Behaviour {
     },
     /// A 3-D Secure challenge that only the buyer completes.
     AsksForEver,
+    /// A bank payment, which takes the money at once when the buyer confirms it on the sandbox's page.
+    Redirects,
+    /// A bank payment that is being processed, and takes the money after this number of milliseconds.
+    TakesAfter(u64),
 }
 
 /// Returns the behaviour of a test token; `None` if it is unknown. A token begins with `tok_` or `pm_card_`.
 ///
 /// Besides the field's names there are ours: `slow` (15 s), `slow_{ms}`, `captureFails`, `3ds_{ms}`, `3dsFails_{ms}`,
-/// `3ds` and `3dsNever`. With `3ds` the buyer completes the challenge on the sandbox's page.
+/// `3ds` and `3dsNever`. With `3ds` the buyer completes the challenge on the sandbox's page. `bank` and `bank_{ms}` are
+/// no cards, and cannot hold money.
 pub fn behaviour(token: &str) -> Option<Behaviour> {
     let name = token.strip_prefix("tok_").or_else(|| token.strip_prefix("pm_card_"))?;
     if PAYS.contains(&name) {
@@ -74,8 +79,10 @@ pub fn behaviour(token: &str) -> Option<Behaviour> {
         "captureFails" => Some(Behaviour::CaptureFails),
         "authenticationRequired" | "threeDSecure2Required" => Some(Behaviour::Asks { ms: 2_000, pays: true }),
         "3ds" | "3dsNever" => Some(Behaviour::AsksForEver),
+        "bank" => Some(Behaviour::Redirects),
         _ => delay("slow_")
             .map(Behaviour::PaysAfter)
+            .or_else(|| delay("bank_").map(Behaviour::TakesAfter))
             .or_else(|| delay("3ds_").map(|ms| Behaviour::Asks { ms, pays: true }))
             .or_else(|| delay("3dsFails_").map(|ms| Behaviour::Asks { ms, pays: false })),
     }

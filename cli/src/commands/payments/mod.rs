@@ -1,5 +1,6 @@
 //! `holdfast payments`: the service that calls the payment provider.
 
+mod check;
 mod provider;
 mod reconcile;
 mod sandbox;
@@ -24,6 +25,8 @@ pub struct PaymentsArgs {
 
 #[derive(Debug, Subcommand)]
 enum PaymentsCommand {
+    /// Make a payment, a capture, a partial refund and a cancellation at Stripe with a test key; exit code 1 if one fails
+    Check(check::CheckArgs),
     /// Compare the provider's charges with the ledger and list every difference; exit code 1 if there is one
     Reconcile(reconcile::ReconcileArgs),
     /// Run the sandbox provider as a separate process, which several instances share; no money moves
@@ -33,6 +36,7 @@ enum PaymentsCommand {
 pub async fn run(args: PaymentsArgs) -> Result<(), Failure> {
     match args.command {
         None => worker::run(args.worker).await,
+        Some(PaymentsCommand::Check(args)) => check::run(args).await,
         Some(PaymentsCommand::Reconcile(args)) => reconcile::run(args).await,
         Some(PaymentsCommand::Sandbox(args)) => sandbox::run(args).await,
     }

@@ -21,6 +21,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import stripe_connect
+import stripe_methods
 import stripe_money
 from stripe_account import HOUR, Account, Params, Refused, Thing
 
@@ -62,6 +63,8 @@ class Api:
             "params": params,
         }
         replayed = False
+        version = headers.get("stripe-version", "")
+        params = {**params, stripe_methods.VERSION: version}
         try:
             secret = headers.get("authorization", "").removeprefix("Bearer ")
             if secret[:3] not in ("sk_", "rk_"):
@@ -93,6 +96,8 @@ class Api:
                     "replayed": replayed,
                 }
             )
+            # https://docs.stripe.com/api/request_ids
+            more = {**more, "Request-Id": f"req_{len(self.log)}"}
         return (
             status,
             body,
@@ -319,7 +324,11 @@ class Api:
                 case "refund":
                     return account.refund(None, params)
                 case "agree":
-                    account.bank(params["payment_intent"], "yes")
+                    account.bank(params["payment_intent"], params.get("says", "yes"))
+                case "token":
+                    return account.new_token(params)
+                case "inactive":
+                    account.inactive = params["methods"].split(",")
                 case "cancel":
                     return account.cancel(params["payment_intent"], {}, False)
                 case "dispute":
@@ -446,7 +455,8 @@ class Door(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("content-length") or 0)).decode()
-        form = dict(urllib.parse.parse_qsl(body, keep_blank_values=True))
+        lists = urllib.parse.parse_qs(body, keep_blank_values=True)
+        form = {name: ",".join(values) for name, values in lists.items()}
         self.serve({"json": body} if self.path.startswith("/v2/") else form)
 
     def serve(self, params: Params) -> None:

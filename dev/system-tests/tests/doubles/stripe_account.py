@@ -15,7 +15,9 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+import stripe_methods
 import stripe_money
+from stripe_methods import METHODS
 
 Thing = dict[str, Any]
 Params = dict[str, str]
@@ -97,6 +99,12 @@ class Account:
         self.disputes: dict[str, Thing] = {}
         # The test cards as which the refunds of these payment intents behave, instead of their own.
         self.issuers: dict[str, str] = {}
+        # By payment intent: the parameters of its creation, and the method that it is paid with.
+        self.asked: dict[str, Params] = {}
+        self.methods: dict[str, str] = {}
+        self.tokens: dict[str, Thing] = {}
+        # The methods that are not activated in the Dashboard.
+        self.inactive: list[str] = []
         self.events: list[Thing] = []
         self.answers: list[Thing] = []
         self.balance: int | None = None
@@ -145,7 +153,15 @@ class Account:
         if card == "tok_missing":
             param = "payment_method_data[card][token]"
             raise invalid("resource_missing", f"No such token: '{card}'", param)
+        try:
+            methods = stripe_methods.offered(params, self.inactive)
+        except stripe_methods.Unfit as unfit:
+            raise invalid(None, str(unfit), unfit.param) from None
+        if "confirmation_token" in params:
+            message = "A confirmation token needs a confirmation."
+            raise invalid(None, message, "confirmation_token")
         intent_id = self.new_id("pi")
+        self.asked[intent_id], self.methods[intent_id] = params, "card"
         self.intents[intent_id] = {
             "id": intent_id,
             "object": "payment_intent",
@@ -154,6 +170,7 @@ class Account:
             "created": int(self.now()),
             "livemode": is_live,
             "capture_method": params.get("capture_method", "automatic"),
+            "payment_method_types": methods,
             "payment_method": card,
             "latest_charge": None,
             "last_payment_error": None,
@@ -163,6 +180,33 @@ class Account:
         }
         self.tell("payment_intent.created", self.intents[intent_id])
         return dict(self.intents[intent_id])
+
+    def new_token(self, params: Params) -> Thing:
+        """Makes a confirmation token as the form does, for the method `type` out of its list `allowed`."""
+        token_id = self.new_id("ctoken")
+        self.tokens[token_id] = {"id": token_id, "created": self.now(), **params}
+        return self.tokens[token_id]
+
+    def use_token(self, intent: Thing, token_id: str, back: str | None) -> None:
+        """https://docs.stripe.com/payments/finalize-payments-on-the-server"""
+        token, asked = self.tokens.get(token_id), self.asked[intent["id"]]
+        if not token or token["created"] < self.now() - 12 * HOUR:
+            message = "The confirmation token is unknown, used or expired."
+            raise invalid(None, message, "confirmation_token")
+        allowed = stripe_methods.listed(asked, "allowed_payment_method_types")
+        if (
+            sorted(token["allowed"].split(",")) != sorted(allowed)
+            or token["type"] not in intent["payment_method_types"]
+            or token.get("capture") != asked.get("capture_method")
+        ):
+            message = "The form had other options than the payment intent."
+            raise invalid(None, message, "confirmation_token")
+        # https://docs.stripe.com/payments/ideal/accept-a-payment
+        if token["type"] != "card" and not back:
+            raise invalid(None, "This method needs a return URL.", "return_url")
+        del self.tokens[token_id]
+        self.methods[intent["id"]] = token["type"]
+        intent["payment_method"] = token.get("card", "pm_card_visa")
 
     def confirm(self, intent_id: str | None, params: Params, _: bool) -> Thing:
         intent, back = self.intent(intent_id), params.get("return_url")
@@ -180,6 +224,9 @@ class Account:
             "requires_action",
         ):
             raise unexpected(intent, "confirmed")
+        if "confirmation_token" in params:
+            self.use_token(intent, params["confirmation_token"], back)
+        method = self.methods[intent["id"]]
         card = (
             (intent["payment_method"] or "")
             .removeprefix("pm_card_")
@@ -196,7 +243,7 @@ class Account:
             )
             self.fail(intent, declined.body["error"])
             raise declined
-        if card not in ASKS:
+        if method == "card" and card not in ASKS:
             self.authorise(intent)
             return dict(intent)
         if params.get("error_on_requires_action") == "true":
@@ -212,7 +259,9 @@ class Account:
             raise declined
         # https://docs.stripe.com/api/payment_intents/object#payment_intent_object-next_action
         page: Thing = {"type": "use_stripe_sdk", "use_stripe_sdk": {}}
-        if back:
+        if METHODS[method].is_in_app:
+            page = {"type": "await_authorization"}
+        elif back:
             page = {
                 "type": "redirect_to_url",
                 "redirect_to_url": {
@@ -245,7 +294,9 @@ class Account:
             last_payment_error=None,
         )
         self.tell("payment_intent.amount_capturable_updated", intent)
-        if intent["capture_method"] != "manual":
+        if not stripe_methods.holds(
+            self.asked[intent["id"]], self.methods[intent["id"]]
+        ):
             self.capture(intent["id"], {}, False)
 
     def fail(self, intent: Thing, error: Thing) -> None:
@@ -270,7 +321,7 @@ class Account:
 
     def cancel(self, intent_id: str | None, _params: Params, _live: bool) -> Thing:
         intent = self.intent(intent_id)
-        if intent["status"] in ("succeeded", "canceled"):
+        if intent["status"] in ("processing", "succeeded", "canceled"):
             raise unexpected(intent, "canceled")
         if intent["latest_charge"]:
             self.charges[intent["latest_charge"]].update(
@@ -321,6 +372,18 @@ class Account:
         if amount > left:
             raise invalid(
                 None, "The refund is greater than what is left of the charge.", "amount"
+            )
+        method = self.methods[intent["id"]]
+        days = METHODS[method].refund_days
+        if days and intent["created"] < self.now() - days * 24 * HOUR:
+            raise invalid(None, f"This payment could be refunded for {days} days.")
+        # Only a card's refund waits for the balance: https://docs.stripe.com/refunds
+        if method != "card" and self.balance is not None and self.balance < amount:
+            raise Refused(
+                400,
+                "invalid_request_error",
+                "balance_insufficient",
+                "The balance does not cover this refund.",
             )
         refund_id = self.new_id("re")
         card = self.issuers.get(intent["id"]) or intent["payment_method"] or ""
@@ -401,20 +464,22 @@ class Account:
         self.tell("charge.dispute.closed", self.disputes[intent_id])
 
     def bank(self, intent_id: str, says: str) -> str | None:
-        """The buyer answers at their bank. Returns where they go next, if anywhere."""
+        """The buyer answers at their bank, where `slow` pays with a delayed result. Returns where they go next, if anywhere."""
         with self.lock:
             intent = self.intents.get(intent_id)
             if (
                 not intent
-                or intent["status"] != "requires_action"
-                or says not in ("yes", "no")
+                or intent["status"] not in ("requires_action", "processing")
+                or says not in ("yes", "no", "slow")
             ):
                 return None
-            back: str | None = (intent["next_action"].get("redirect_to_url") or {}).get(
-                "return_url"
-            )
+            redirect = (intent["next_action"] or {}).get("redirect_to_url") or {}
+            back: str | None = redirect.get("return_url")
             if says == "yes":
                 self.authorise(intent)
+            elif says == "slow":
+                intent.update(status="processing", next_action=None)
+                self.tell("payment_intent.processing", intent)
             else:
                 code = "payment_intent_authentication_failure"
                 self.fail(
@@ -425,7 +490,8 @@ class Account:
                         "message": "The buyer was not authenticated.",
                     },
                 )
-            return back
+            # https://docs.stripe.com/payments/3d-secure/authentication-flow#manual-redirect
+            return back and f"{back}{'&' if '?' in back else '?'}payment_intent={intent_id}"
 
     # ---- events
 

@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+import stripe_methods
 import stripe_money
 from stripe_account import Account, Params, Refused, Thing, invalid, metadata
 
@@ -89,10 +90,14 @@ class Connect:
         account = self.account(body.get("account"))
         flow = at(body, "use_case.account_onboarding") or {}
         require(at(body, "use_case.type") == "account_onboarding", "invalid_fields")
-        require(
-            sorted(flow.get("configurations", [])) == account["applied"],
-            "configs_must_match_to_use_account_links",
-        )
+        # https://docs.stripe.com/api/v2/core/account-links/create
+        if params[stripe_methods.VERSION] >= stripe_methods.ENDIVE:
+            require("configurations" not in flow, "invalid_fields")
+        else:
+            require(
+                sorted(flow.get("configurations", [])) == account["applied"],
+                "configs_must_match_to_use_account_links",
+            )
         # https://docs.stripe.com/connect/hosted-onboarding
         scheme = "https://" if is_live else "http"
         for name in ("refresh_url", "return_url"):

@@ -2,6 +2,7 @@
 //! unpaid.
 
 use holdfast_events::wire::types::CancelReason;
+use serde::Deserialize;
 
 use super::prelude::*;
 use crate::notifications::shows::ShowFacts;
@@ -44,13 +45,30 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
         }
         (EventType::OrderCancelled, _) if body.hold.is_some() => Ok(()),
         (EventType::OrderCancelled, Some(CancelReason::Expired)) => {
-            mailer.tell_buyer(id, |order| expired(about, order.purchase(), is_restored)).await
+            let doubt = doubt(mailer, id, is_restored).await?;
+            mailer.tell_buyer(id, |order| expired(about, order.purchase(), doubt)).await
         }
         (EventType::OrderCancelled, Some(CancelReason::Withdrawn)) => {
-            mailer.tell_buyer(id, |order| unavailable(about, order.purchase(), is_restored)).await
+            let doubt = doubt(mailer, id, is_restored).await?;
+            mailer.tell_buyer(id, |order| unavailable(about, order.purchase(), doubt)).await
         }
         _ => Ok(()),
     }
+}
+
+/// Returns the message that says why the buyer of an ended order may have paid, or `None` if they have not.
+async fn doubt(mailer: &Mailer, id: OrderId, is_restored: bool) -> Result<Option<&'static str>, HandlerError> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Unpaid {
+        #[serde(default)]
+        may_be_charged: bool,
+    }
+    if is_restored {
+        return Ok(Some(MAY_HAVE_PAID));
+    }
+    let order: Option<Unpaid> = found(mailer.api.get(&format!("/api/services/orders/{id}")).await)?;
+    Ok(order.is_some_and(|order| order.may_be_charged).then_some("email-payment-may-still-arrive"))
 }
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
@@ -61,6 +79,8 @@ async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(),
             .says(thanks)
             .about_money(about, t!("email-show-your-tickets"), purchase);
     let content = super::payouts::with_deadline(content, order);
+    let content =
+        if order.has_date() && !order.is_issued { content.says(t!("order-terms-no-withdrawal")) } else { content };
     let content = mailer.with_tickets(order.buyer, content, &order.ticket_ids(), Some(order.id)).await?;
     let show = match order.show() {
         Some(id) => ShowFacts::read(&mailer.api, id).await.map(|show| show.map(|show| (id, show))),
@@ -103,26 +123,26 @@ fn sale(about: About<'_>, purchase: Purchase) -> EmailContent {
     }
 }
 
-fn expired(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
+fn expired(about: About<'_>, purchase: Purchase, doubt: Option<&'static str>) -> EmailContent {
     let content =
         EmailContent::new(EXPIRED, about, t!("email-no-longer-held-event", event = purchase.event), t!(BUYER));
-    let content = match (purchase.is_free, is_restored) {
+    let content = match (purchase.is_free, doubt) {
         (true, _) => content.says(t!("email-time-confirm-run-out")),
-        (false, false) => content.says(t!("email-time-pay-run-out")).says(t!(RESERVED)),
-        (false, true) => content.says(t!("email-time-pay-run-out-tickets")).says(t!(MAY_HAVE_PAID)),
+        (false, None) => content.says(t!("email-time-pay-run-out")).says(t!(RESERVED)),
+        (false, Some(doubt)) => content.says(t!("email-time-pay-run-out-tickets")).says(t!(doubt)),
     };
     content.about_order(about, t!("email-show-the-order"), purchase)
 }
 
 /// Returns the email about a lock that has ended with its seller's account or listing.
-fn unavailable(about: About<'_>, purchase: Purchase, is_restored: bool) -> EmailContent {
+fn unavailable(about: About<'_>, purchase: Purchase, doubt: Option<&'static str>) -> EmailContent {
     let content =
         EmailContent::new(UNAVAILABLE, about, t!("email-no-longer-available-event", event = purchase.event), t!(BUYER))
             .says(t!("email-tickets-order-no-longer"));
-    let content = match (purchase.is_free, is_restored) {
+    let content = match (purchase.is_free, doubt) {
         (true, _) => content,
-        (false, false) => content.says([t!("email-you-have-paid-nothing"), t!(RESERVED)].join(" ")),
-        (false, true) => content.says(t!(MAY_HAVE_PAID)),
+        (false, None) => content.says([t!("email-you-have-paid-nothing"), t!(RESERVED)].join(" ")),
+        (false, Some(doubt)) => content.says(t!(doubt)),
     };
     content.about_order(about, t!("email-show-the-order"), purchase)
 }

@@ -8,7 +8,7 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::refunds::{Refund, RefundChannel, RefundReason, RefundState};
 use holdfast_events::wire::types::{self, DisputeStatus, OrderStatus, PaymentStatus, RefundAnswer, RefundStatus};
-use holdfast_ledger::entities;
+use holdfast_ledger::entities::{self, ARRIVED_LATE};
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -91,6 +91,9 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             }
             _ => Ok(()),
         },
+        (EventType::PaymentUpdated, Body::Payment(payment)) if payment.failure.as_deref() == Some(ARRIVED_LATE) => {
+            mailer.tell_buyer(payment.order_id, |order| late_money(about, payment, order.purchase())).await
+        }
         (EventType::PaymentUpdated, Body::Payment(payment)) => {
             let Some(content) = of_payment(payment) else { return Ok(()) };
             let is_lost = payment.dispute == Some(DisputeStatus::Lost);
@@ -275,6 +278,25 @@ fn refunded(about: About<'_>, purchase: Purchase) -> EmailContent {
         .says(t!("email-given-back-bank-may", amount = purchase.total))
         .says(t!("email-tickets-no-longer-valid"))
         .about_money(about, t!("email-show-the-order"), purchase)
+}
+
+/// Returns the email about money that came too late for its order. No receipt belongs to it.
+fn late_money(about: About<'_>, payment: &types::Payment, purchase: Purchase) -> EmailContent {
+    let amount = money(payment.amount, payment.currency);
+    let content = match payment.status {
+        PaymentStatus::Refunded => {
+            EmailContent::new(REFUNDED, about, t!("refunded-event", event = purchase.event), t!(BUYER))
+                .says(t!("email-payment-came-too-late"))
+                .says(t!("email-given-back-bank-may", amount))
+        }
+        _ => {
+            EmailContent::new(REFUND_FAILED, about, t!("email-refund-delayed-event", event = purchase.event), t!(BUYER))
+                .says(t!("email-payment-came-too-late"))
+                .says(t!("email-tried-give-money-back"))
+                .says(t!("email-know-about-will-try"))
+        }
+    };
+    content.about_order(about, t!("email-show-the-order"), purchase)
 }
 
 /// `sum`: all refunds so far. `keeps_tickets`: none of them is for a ticket.

@@ -47,6 +47,8 @@ pub struct ChargeLine {
     pub(super) return_url: Option<String>,
     guest_email: Option<String>,
     capture_fails: bool,
+    /// Whether its method cannot hold money.
+    takes_at_once: bool,
     /// When the buyer completes the 3-D Secure challenge, and whether they succeeded; `None` with `Waits`: never.
     decision: Option<(Instant, bool)>,
 }
@@ -72,6 +74,7 @@ impl ChargeLine {
             return_url: None,
             guest_email: None,
             capture_fails: false,
+            takes_at_once: false,
             decision: None,
         }
     }
@@ -118,11 +121,15 @@ impl ChargeLine {
 
     /// Lets the buyer's decision come true once its time has come.
     pub(super) fn settle(&mut self) {
-        let due = self.decision.filter(|(at, _)| self.standing == ChargeStatus::Waits && *at <= Instant::now());
-        if let Some((_, pays)) = due {
-            self.standing = if pays { ChargeStatus::Held } else { ChargeStatus::Declined };
-            self.failure = (!pays).then(|| "payment_intent_authentication_failure".into());
-        }
+        let is_open = matches!(self.standing, ChargeStatus::Waits | ChargeStatus::Processing);
+        let Some((_, pays)) = self.decision.filter(|(at, _)| is_open && *at <= Instant::now()) else { return };
+        (self.standing, self.failure) = match (pays, self.takes_at_once) {
+            (true, true) => (ChargeStatus::Captured, None),
+            (true, false) => (ChargeStatus::Held, None),
+            (false, true) => (ChargeStatus::Declined, Some("payment_intent_payment_attempt_failed".into())),
+            (false, false) => (ChargeStatus::Declined, Some("payment_intent_authentication_failure".into())),
+        };
+        self.captures += u32::from(self.standing == ChargeStatus::Captured);
     }
 
     /// Confirms the charge with a means of payment that behaves so.
@@ -140,24 +147,33 @@ impl ChargeLine {
                 self.decision = Some((Instant::now() + Duration::from_millis(ms), pays));
                 Ok(Authorization::Waits { action_url: None })
             }
-            (ChargeStatus::Created, Behaviour::AsksForEver) => {
+            (ChargeStatus::Created, Behaviour::AsksForEver | Behaviour::Redirects) => {
                 self.standing = ChargeStatus::Waits;
+                self.takes_at_once = behaviour == Behaviour::Redirects;
                 Ok(Authorization::Waits { action_url: None })
             }
-            (ChargeStatus::Waits, _) => Ok(Authorization::Waits { action_url: None }),
+            (ChargeStatus::Created, Behaviour::TakesAfter(ms)) => {
+                (self.standing, self.takes_at_once) = (ChargeStatus::Processing, true);
+                self.decision = Some((Instant::now() + Duration::from_millis(ms), true));
+                Ok(Authorization::Waits { action_url: None })
+            }
+            (ChargeStatus::Waits | ChargeStatus::Processing, _) => Ok(Authorization::Waits { action_url: None }),
             (ChargeStatus::Created, other) => {
                 self.capture_fails = other == Behaviour::CaptureFails;
                 self.standing = ChargeStatus::Held;
                 Ok(Authorization::Held)
             }
-            (ChargeStatus::Held | ChargeStatus::Captured | ChargeStatus::Refunded, _) => Ok(Authorization::Held),
+            (ChargeStatus::Held, _) => Ok(Authorization::Held),
+            (ChargeStatus::Captured | ChargeStatus::Refunded, _) => Ok(Authorization::Taken),
         }
     }
 
     /// Takes the money. `is_second_try`: the capture is retried after a failure.
     pub(super) fn capture(&mut self, is_second_try: bool) -> Result<(), ProviderError> {
         match self.standing {
-            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits => refused(UNEXPECTED),
+            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits | ChargeStatus::Processing => {
+                refused(UNEXPECTED)
+            }
             // The authorisation stays, and the second attempt succeeds.
             ChargeStatus::Held if self.capture_fails && !is_second_try => refused("capture_failed"),
             ChargeStatus::Created | ChargeStatus::Held => {
@@ -170,7 +186,7 @@ impl ChargeLine {
     }
 
     pub(super) fn void(&mut self) -> Result<(), ProviderError> {
-        if matches!(self.standing, ChargeStatus::Captured | ChargeStatus::Refunded) {
+        if matches!(self.standing, ChargeStatus::Processing | ChargeStatus::Captured | ChargeStatus::Refunded) {
             return refused(UNEXPECTED);
         }
         self.standing = ChargeStatus::Voided;
@@ -183,7 +199,10 @@ impl ChargeLine {
         part_minor: Option<u64>,
         tag: Option<RefundTag>,
     ) -> Result<ProviderRefund, ProviderError> {
-        if matches!(self.standing, ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits) {
+        if matches!(
+            self.standing,
+            ChargeStatus::Voided | ChargeStatus::Declined | ChargeStatus::Waits | ChargeStatus::Processing
+        ) {
             return refused(UNEXPECTED);
         }
         if self.dispute.is_some_and(|dispute| dispute.status != DisputeStatus::Won) {

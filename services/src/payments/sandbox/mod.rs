@@ -271,6 +271,7 @@ mod tests {
             amount_minor: 1999,
             currency: Currency::USD,
             token: token.into(),
+            methods: Vec::new(),
             guest_email: None,
         }
     }

@@ -161,6 +161,7 @@ fn view(intent: &Intent, headers: &HeaderMap) -> Value {
         ChargeStatus::Created if intent.payment.is_some() => "requires_confirmation",
         ChargeStatus::Created | ChargeStatus::Declined => "requires_payment_method",
         ChargeStatus::Waits => "requires_action",
+        ChargeStatus::Processing => "processing",
         ChargeStatus::Held => "requires_capture",
         ChargeStatus::Captured | ChargeStatus::Refunded => "succeeded",
         ChargeStatus::Voided => "canceled",
@@ -248,6 +249,7 @@ async fn create(
         amount_minor: card_amounts::from_stripe(currency, units).ok_or_else(|| invalid("invalid_charge_amount"))?,
         currency,
         token: token.ok_or_else(|| invalid("parameter_missing"))?.to_string(),
+        methods: Vec::new(),
     };
     let id = sandbox.create_intent(key, &charge).await?;
     shown(&sandbox, &id, &headers)
@@ -407,7 +409,7 @@ async fn events(
     let mut events: Vec<(u64, String)> = sandbox.charges().into_iter().filter_map(event).collect();
     events.retain(|(created_s, _)| *created_s >= query.since_s.unwrap_or_default());
     events.sort_unstable_by(|one, other| other.cmp(one));
-    let after = query.starting_after.as_deref().and_then(|id| id.strip_prefix("evt_"));
+    let after = query.starting_after.as_deref().and_then(|id| Some(id.strip_prefix("evt_")?.split_once('_')?.1));
     let begin = events.iter().position(|(_, id)| Some(id.as_str()) == after).map_or(0, |at| at + 1);
     let rest = &events[begin..];
     let view = |(created_s, id): &(u64, String)| {
@@ -417,9 +419,15 @@ async fn events(
             Some(DisputeStatus::Won | DisputeStatus::Lost) => "charge.dispute.closed",
         };
         let data = json!({ "object": { "payment_intent": id } });
-        json!({ "id": format!("evt_{id}"), "object": "event", "type": kind, "created": created_s, "data": data })
+        json!({ "id": event_id(&sandbox, id), "object": "event", "type": kind, "created": created_s, "data": data })
     };
     Ok(page(rest.iter().take(PAGE).map(view).collect(), rest.len() > PAGE))
+}
+
+/// Returns the id of a charge's last event. It changes with each refund, and with the state of the dispute.
+fn event_id(sandbox: &Sandbox, intent_id: &str) -> String {
+    let dispute = sandbox.dispute_of(intent_id).map(|it| format!("{:?}{}", it.status, it.amount_minor));
+    format!("evt_{}{}_{intent_id}", sandbox.refunds_of(intent_id).len(), dispute.unwrap_or_default())
 }
 
 /// The parameters of lists.

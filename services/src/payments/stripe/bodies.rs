@@ -10,7 +10,7 @@ use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
 use crate::payments::provider::{
-    ChargeStatus, Dispute, Intent, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
+    ChargeStatus, Dispute, Intent, MoneyBackEvent, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
 };
 
 /// The code of a card's token that was used before.
@@ -38,6 +38,8 @@ pub struct IntentBody {
     last_payment_error: Option<ErrorBody>,
     next_action: Option<NextAction>,
     latest_charge: Option<ChargeField>,
+    /// The allowed methods that are activated, and that take the amount in its currency.
+    pub payment_method_types: Option<Vec<String>>,
 }
 
 #[derive(Deserialize, Default)]
@@ -127,8 +129,8 @@ struct EventObject {
 }
 
 impl EventBody {
-    pub fn intent_id(self) -> Option<String> {
-        self.data?.object?.payment_intent
+    pub fn event(self) -> Option<MoneyBackEvent> {
+        Some(MoneyBackEvent { id: self.id, intent_id: self.data?.object?.payment_intent? })
     }
 }
 
@@ -153,6 +155,11 @@ impl ErrorBody {
         let decline = self.decline_code.as_ref().filter(|code| code.as_str() != "authentication_not_handled");
         let code = decline.or(self.code.as_ref()).or(self.kind.as_ref());
         code.cloned().unwrap_or_else(|| "refused".into())
+    }
+
+    /// Returns the message in one line.
+    pub fn message(&self) -> Option<String> {
+        Some(self.message.as_ref()?.replace(char::is_control, " "))
     }
 
     pub fn is_card_error(&self) -> bool {
@@ -194,7 +201,7 @@ impl ErrorBody {
 
     /// Returns the meaning of a rejection. Only `card_error` is about the buyer's card
     /// (<https://docs.stripe.com/api/errors>), and a token that is unknown or was used before is the buyer's to
-    /// replace.
+    /// replace. An error without a code is explained only by its message, which then follows a colon.
     pub fn meaning(&self) -> ProviderError {
         let code = self.code();
         match code.as_str() {
@@ -212,10 +219,12 @@ impl ErrorBody {
                 "{code}: of the publishable key and the secret key, one is for test mode and one for live mode"
             )),
             _ if self.is_about_an_unknown_token() => ProviderError::Declined(code),
-            _ => ProviderError::Fault(match &self.param {
-                Some(param) => format!("{code} ({param})"),
-                None => code,
-            }),
+            _ if self.param.as_deref() == Some("confirmation_token") => ProviderError::Declined(code),
+            _ => {
+                let param = self.param.as_ref().map(|param| format!(" ({param})"));
+                let message = self.message().filter(|_| self.code.is_none()).map(|message| format!(": {message}"));
+                ProviderError::Fault([Some(code), param, message].into_iter().flatten().collect())
+            }
         }
     }
 }
@@ -296,7 +305,8 @@ impl IntentBody {
             "succeeded" if is_refunded => ChargeStatus::Refunded,
             "succeeded" => ChargeStatus::Captured,
             "canceled" => ChargeStatus::Voided,
-            // `requires_action`, `processing`, and whatever else is not an end.
+            "processing" => ChargeStatus::Processing,
+            // `requires_action`, and whatever else is not an end.
             _ => ChargeStatus::Waits,
         }
     }
@@ -344,6 +354,7 @@ mod tests {
                 ChargeStatus::Declined,
             ),
             (r#""status":"requires_action","metadata":null,"next_action":null"#, ChargeStatus::Waits),
+            (r#""status":"processing""#, ChargeStatus::Processing),
             (r#""status":"something_new""#, ChargeStatus::Waits),
             (r#""status":"requires_capture","latest_charge":"ch_1""#, ChargeStatus::Held),
             (r#""status":"succeeded","latest_charge":{"refunded":false}"#, ChargeStatus::Captured),
@@ -432,6 +443,13 @@ mod tests {
         assert_eq!(meaning(state), ProviderError::Refused("payment_intent_unexpected_state".into()));
         let address = r#"{"type":"invalid_request_error","code":"url_invalid","param":"return_url"}"#;
         assert_eq!(meaning(address), ProviderError::Fault("url_invalid (return_url)".into()));
+        let token = r#"{"type":"invalid_request_error","param":"confirmation_token","message":"It has expired."}"#;
+        assert_eq!(meaning(token), ProviderError::Declined("invalid_request_error".into()));
+        let without_code = r#"{"type":"invalid_request_error","param":"currency","message":"Not\nsupported."}"#;
+        assert_eq!(
+            meaning(without_code),
+            ProviderError::Fault("invalid_request_error (currency): Not supported.".into())
+        );
         assert_eq!(meaning(r#"{"type":null}"#), ProviderError::Fault("refused".into()));
         let mode = r#"{"code":"resource_missing","message":"It exists in test mode, but a live mode key was used."}"#;
         assert!(matches!(meaning(mode), ProviderError::Fault(why) if why.contains("publishable key")));

@@ -15,12 +15,10 @@ use serde_json::{Value, json};
 
 use super::bodies::{ListBody, PRICE_INVALID};
 use super::pace::Endpoint;
-use super::{PAGE, Stripe, path_part};
+use super::{API_VERSION, PAGE, Stripe, path_part};
 use crate::payments::payout_provider::{ListedTransfer, NewTransfer, PayoutProvider, TransferFilter, TransferPage};
 use crate::payments::provider::ProviderError;
 
-/// The first version with Accounts v2. Only requests below `/v2` name it.
-const ACCOUNTS_VERSION: &str = "2025-12-15.clover";
 const NEEDS_CARD_PAYMENTS: &str = "capability_not_available_without_other_capability";
 
 #[derive(Deserialize)]
@@ -83,6 +81,11 @@ fn is_missing(error: &ProviderError) -> bool {
     matches!(code.split(' ').next(), Some("not_found" | "resource_missing"))
 }
 
+/// Returns the page that Stripe opens in place of an expired link. The shop's page of payouts then makes a new one.
+fn refresh_url(return_url: &str) -> String {
+    format!("{return_url}{}link=expired", if return_url.contains('?') { '&' } else { '?' })
+}
+
 impl Stripe {
     /// Sends a GET, or a POST of `body`, below `/v2/core`.
     async fn core<T: DeserializeOwned>(
@@ -99,7 +102,7 @@ impl Stripe {
         if let Some(key) = key {
             request = request.header("idempotency-key", key);
         }
-        let request = request.bearer_auth(&self.secret_key).header("stripe-version", ACCOUNTS_VERSION);
+        let request = request.bearer_auth(&self.secret_key).header("stripe-version", API_VERSION);
         self.send(Endpoint::Connect, request).await?.read()
     }
 
@@ -162,8 +165,7 @@ impl PayoutProvider for Stripe {
         return_url: &'a str,
     ) -> BoxFuture<'a, Result<String, ProviderError>> {
         Box::pin(async move {
-            let applied = &self.connected_account(account).await?["applied_configurations"];
-            let flow = json!({ "configurations": applied, "refresh_url": return_url, "return_url": return_url });
+            let flow = json!({ "refresh_url": refresh_url(return_url), "return_url": return_url });
             let use_case = json!({ "type": "account_onboarding", "account_onboarding": flow });
             let body = json!({ "account": account, "use_case": use_case });
             Ok(self.core::<LinkBody>("account_links", None, Some(&body)).await?.url)

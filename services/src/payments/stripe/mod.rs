@@ -1,4 +1,5 @@
-//! Stripe's HTTP API, as far as payments need it: payment intents with manual capture, and refunds.
+//! Stripe's HTTP API, as far as payments need it: payment intents, and refunds. Every method that can hold money is
+//! captured manually.
 //!
 //! Every post carries its idempotency key, so that a repeat has the first response and no further effect. Stripe also
 //! stores failures under a key for a day, and rejects a key with other parameters. Callers read a charge before they
@@ -6,14 +7,16 @@
 //! current time.
 //!
 //! The client does not retry, because the saga does so, and knows when no order waits any more. It follows no
-//! redirects, and logs no requests.
+//! redirects, and logs only what Stripe says about a rejection.
 
 mod bodies;
+mod check;
 mod connect;
 mod pace;
 mod refunds;
 mod response;
 
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -23,7 +26,7 @@ use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
 use http::{Method, StatusCode};
 use serde::de::DeserializeOwned;
-use tracing::warn;
+use tracing::{info, warn};
 
 use self::bodies::{AccountBody, DisputeBody, EventBody, IntentBody, ListBody, RefundBody};
 use self::pace::{Endpoint, Pace};
@@ -31,16 +34,18 @@ use self::response::Response;
 use super::account::MONEY_BACK_EVENTS;
 use super::payout_provider::PayoutProvider;
 use super::provider::{
-    Authorization, Charge, ChargeStatus, Dispute, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError,
-    ProviderKind, ProviderRefund, Refund, Submission,
+    Authorization, Charge, ChargeStatus, Dispute, Intent, MoneyBack, MoneyBackEvent, NewRefund, PaymentProvider,
+    ProviderError, ProviderKind, ProviderRefund, Refund, Submission, is_confirmation_token,
 };
 use crate::client::innermost;
+
+pub use check::CheckedStep;
 
 /// Where Stripe is.
 pub const STRIPE_URL: &str = "https://api.stripe.com";
 /// The version of the API that this client is written for. Without it, the account's own version would count, and that
 /// of an old account has other names for statuses (<https://docs.stripe.com/upgrades>).
-const API_VERSION: &str = "2025-08-27.basil";
+const API_VERSION: &str = "2026-12-16.endive";
 /// The requests a second that Stripe accepts from an account at one endpoint (<https://docs.stripe.com/rate-limits>).
 pub const ACCOUNT_RATE: usize = 25;
 /// With a key of live mode, all endpoints together may get this many times the requests of one. In test mode they may
@@ -66,6 +71,8 @@ pub struct Stripe {
     /// The key may not read disputes, which is logged.
     hides_disputes: AtomicBool,
     is_failing: AtomicBool,
+    /// What Stripe has said about the last request that it rejected.
+    last_rejection: Mutex<Option<String>>,
 }
 
 /// Settings that cannot be used.
@@ -116,6 +123,7 @@ impl Stripe {
             pace: Pace::new(0, 0),
             hides_disputes,
             is_failing: AtomicBool::new(false),
+            last_rejection: Mutex::default(),
         };
         Ok(stripe.sharing(ACCOUNT_RATE))
     }
@@ -224,12 +232,20 @@ impl Stripe {
     }
 
     /// Confirms an intent. A buyer chooses `return_url`, so its rejection must not become a fault of the shop.
-    async fn confirm(&self, key: &str, intent_id: &str, return_url: Option<&str>) -> Result<IntentBody, ProviderError> {
+    async fn confirm(
+        &self,
+        key: &str,
+        intent_id: &str,
+        token: &str,
+        return_url: Option<&str>,
+    ) -> Result<IntentBody, ProviderError> {
         let step = (intent_id, "confirm");
+        let confirmation = is_confirmation_token(token).then_some(("confirmation_token", token));
         if let Some(url) = return_url {
+            let form: Vec<_> = [("return_url", url)].into_iter().chain(confirmation).collect();
             // Stripe rejects a key that comes again with other parameters.
-            match self.step(Endpoint::Confirm, step, &format!("{key}:return"), &[("return_url", url)]).await {
-                Err(ProviderError::Fault(why)) if why.ends_with("(return_url)") => {
+            match self.step(Endpoint::Confirm, step, &format!("{key}:return"), &form).await {
+                Err(ProviderError::Fault(why)) if why.contains("(return_url)") => {
                     warn!(intent_id, why, "Stripe rejects the payment's returnUrl, so its buyer returns to the shop");
                 }
                 confirmed => return confirmed,
@@ -239,8 +255,38 @@ impl Stripe {
         let order = key.split(':').next().unwrap_or_default();
         let back = self.return_url.as_ref().map(|url| format!("{url}/orders/{order}"));
         // A buyer who cannot be shown a challenge learns at once that they need another card.
-        let form = [back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()))];
+        let back = back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()));
+        let form: Vec<_> = [back].into_iter().chain(confirmation).collect();
         self.step(Endpoint::Confirm, step, key, &form).await
+    }
+
+    /// Creates an intent. It gets a card's token at once, and a confirmation token only when it is confirmed.
+    async fn create(&self, key: &str, charge: &Charge) -> Result<IntentBody, ProviderError> {
+        let units = card_amounts::to_stripe(charge.currency, charge.amount_minor);
+        let units = units.ok_or_else(|| ProviderError::Fault(bodies::PRICE_INVALID.into()))?;
+        let (amount, currency) = (units.to_string(), charge.currency.code().to_ascii_lowercase());
+        let (payment, order) = (charge.payment.to_string(), charge.order.to_string());
+        let holding = charge.methods.iter().filter(|method| method.can_hold());
+        let options: Vec<_> =
+            holding.map(|it| format!("payment_method_options[{}][capture_method]", it.name())).collect();
+        let mut form = vec![
+            ("amount", amount.as_str()),
+            ("currency", &currency),
+            ("metadata[payment]", &payment),
+            ("metadata[order]", &order),
+            ("metadata[ledger]", &charge.ledger),
+        ];
+        form.extend(charge.methods.iter().map(|method| ("allowed_payment_method_types[]", method.name())));
+        form.extend(options.iter().map(|option| (option.as_str(), "manual")));
+        form.extend(charge.guest_email.as_deref().map(|email| ("metadata[guest_email]", email)));
+        // Tokens of the older API are wrapped into a payment method.
+        if charge.token.starts_with("tok_") {
+            form.push(("payment_method_data[type]", "card"));
+            form.push(("payment_method_data[card][token]", &charge.token));
+        } else if !is_confirmation_token(&charge.token) {
+            form.push(("payment_method", &charge.token));
+        }
+        self.post(Endpoint::Create, "/v1/payment_intents", key, &form).await?.read()
     }
 
     async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, ProviderError> {
@@ -263,8 +309,18 @@ impl Stripe {
         let status = response.status();
         let repeated = response.headers().get("idempotent-replayed");
         let is_repeated = repeated.is_some_and(|value| value.as_bytes() == b"true");
+        let request_id = response.headers().get("request-id").and_then(|id| id.to_str().ok()).map(String::from);
+        let path = response.url().path().to_string();
         let response = Response { status, is_repeated, body: response.bytes().await.map_err(unreachable)? };
         in_progress.finish(response.is_rate_limited());
+        if let Some(said) = response.message() {
+            let (status, request_id) = (status.as_u16(), request_id.unwrap_or_default());
+            match response.is_expected() {
+                true => info!(path, status, request_id, said, "Stripe rejects a request"),
+                false => warn!(path, status, request_id, said, "Stripe rejects a request"),
+            }
+            *self.last_rejection.lock().expect("no panic while it is locked") = Some(format!("{said} ({request_id})"));
+        }
         Ok(response)
     }
 
@@ -316,46 +372,24 @@ impl PaymentProvider for Stripe {
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
-        async move {
-            let units = card_amounts::to_stripe(charge.currency, charge.amount_minor);
-            let units = units.ok_or_else(|| ProviderError::Fault(bodies::PRICE_INVALID.into()))?;
-            let (amount, currency) = (units.to_string(), charge.currency.code().to_ascii_lowercase());
-            let (payment, order) = (charge.payment.to_string(), charge.order.to_string());
-            let mut form = vec![
-                ("amount", amount.as_str()),
-                ("currency", &currency),
-                ("capture_method", "manual"),
-                ("payment_method_types[]", "card"),
-                ("metadata[payment]", &payment),
-                ("metadata[order]", &order),
-                ("metadata[ledger]", &charge.ledger),
-            ];
-            form.extend(charge.guest_email.as_deref().map(|email| ("metadata[guest_email]", email)));
-            // Tokens of the older API are wrapped into a payment method.
-            if charge.token.starts_with("tok_") {
-                form.push(("payment_method_data[type]", "card"));
-                form.push(("payment_method_data[card][token]", &charge.token));
-            } else {
-                form.push(("payment_method", &charge.token));
-            }
-            let response = self.post(Endpoint::Create, "/v1/payment_intents", key, &form).await?;
-            Ok(response.read::<IntentBody>()?.id)
-        }
-        .boxed()
+        async move { Ok(self.create(key, charge).await?.id) }.boxed()
     }
 
     fn authorize<'a>(
         &'a self,
         key: &'a str,
         intent_id: &'a str,
-        _token: &'a str,
+        token: &'a str,
         return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         async move {
-            let intent = self.confirm(key, intent_id, return_url).await?.intent();
+            let intent = self.confirm(key, intent_id, token, return_url).await?.intent();
             match intent.standing {
-                ChargeStatus::Held | ChargeStatus::Captured => Ok(Authorization::Held),
-                ChargeStatus::Waits => Ok(Authorization::Waits { action_url: intent.action_url }),
+                ChargeStatus::Held => Ok(Authorization::Held),
+                ChargeStatus::Captured => Ok(Authorization::Taken),
+                ChargeStatus::Waits | ChargeStatus::Processing => {
+                    Ok(Authorization::Waits { action_url: intent.action_url })
+                }
                 ChargeStatus::Declined => {
                     Err(ProviderError::Declined(intent.failure.unwrap_or_else(|| "declined".into())))
                 }
@@ -451,7 +485,7 @@ impl PaymentProvider for Stripe {
         .boxed()
     }
 
-    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
+    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<MoneyBackEvent>, ProviderError>> {
         async move {
             let types: String = MONEY_BACK_EVENTS.iter().map(|kind| format!("&types[]={kind}")).collect();
             let (mut found, mut after) = (Vec::new(), String::new());
@@ -461,7 +495,7 @@ impl PaymentProvider for Stripe {
                 let Some(last) = page.data.last() else { return Ok(found) };
                 after = format!("&starting_after={}", path_part(&last.id)?);
                 let is_last = page.has_more != Some(true);
-                found.extend(page.data.into_iter().filter_map(EventBody::intent_id));
+                found.extend(page.data.into_iter().filter_map(EventBody::event));
                 if is_last || found.len() >= MONEY_BACK_MAX {
                     return Ok(found);
                 }

@@ -19,6 +19,19 @@ impl Response {
         serde_json::from_slice::<ErrorEnvelope>(&self.body).ok().map(|body| body.error)
     }
 
+    /// Returns Stripe's own words about a rejection, unless it only asks for fewer requests.
+    pub fn message(&self) -> Option<String> {
+        let is_rejection = !self.status.is_success() && self.status != StatusCode::TOO_MANY_REQUESTS;
+        is_rejection.then(|| self.error()?.message()).flatten()
+    }
+
+    /// Returns whether a rejection needs no operator: it is a decline, a race or a repeat.
+    pub fn is_expected(&self) -> bool {
+        self.is_repeated
+            || self.status == StatusCode::CONFLICT
+            || matches!(self.rejection(), ProviderError::Declined(_) | ProviderError::Refused(_))
+    }
+
     /// Returns whether the idempotency key caused the rejection: it repeats an old failure, or was sent with other
     /// parameters before.
     pub fn is_key_conflict(&self) -> bool {

@@ -29,7 +29,16 @@ use super::world::{World, key, usual};
 
 fn charge(order: OrderId, payment: PaymentId) -> Charge {
     let (ledger, token) = (key(Service::Payments).key_id().to_string(), "tok_visa".to_string());
-    Charge { payment, order, ledger, amount_minor: 2_000, currency: Currency::USD, token, guest_email: None }
+    Charge {
+        payment,
+        order,
+        ledger,
+        amount_minor: 2_000,
+        currency: Currency::USD,
+        token,
+        methods: Vec::new(),
+        guest_email: None,
+    }
 }
 
 /// Creates a charge of 20 dollars for an order behind the ledger's back, and returns its id.

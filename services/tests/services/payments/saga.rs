@@ -119,7 +119,7 @@ async fn a_refund_unknown_to_the_ledger_ends_the_payment() {
     provider.give_back(&intent_id, None).unwrap();
     world.as_system(Command::RecordIntent { payment: payment.parse().unwrap(), intent_id }).await;
     world.start(provider.clone());
-    buyer.settled(&payment, "voided").await;
+    buyer.settled(&payment, "refunded").await;
     assert_eq!(buyer.order_status(&order).await, "cancelled");
     assert_eq!((charge(&provider, &order).standing, charge(&provider, &order).captures), (ChargeStatus::Refunded, 1));
 }

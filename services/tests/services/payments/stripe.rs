@@ -12,6 +12,7 @@ use axum::middleware::{Next, from_fn};
 use axum::response::{IntoResponse, Response};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::id::Id;
 use holdfast_ledger::money::Currency;
 use holdfast_services::client::{OverHttp, Signed, Timeouts};
@@ -81,6 +82,7 @@ async fn payments_over_http_leave_two_equal_books() {
         amount_minor: 100,
         currency: Currency::USD,
         token: "tok_visa".into(),
+        methods: vec![PaymentMethod::Card],
         guest_email: None,
     };
     let id = provider.create_intent("stray:1:intent", &stray).await.unwrap();
@@ -104,6 +106,7 @@ async fn money_of_a_payment_that_was_given_up_is_named() {
         amount_minor: 2_000,
         currency: Currency::USD,
         token: "tok_visa".into(),
+        methods: vec![PaymentMethod::Card],
         guest_email: None,
     };
     let id = provider.create_intent("lost:1:intent", &charge).await.unwrap();

@@ -10,6 +10,7 @@ mod holders;
 mod instances;
 mod keys;
 mod mails;
+mod methods;
 mod owed;
 mod payouts;
 mod postfix;
@@ -149,12 +150,13 @@ async fn intent_of(locked: &Locked) -> String {
     payment["intentId"].as_str().expect("an id").to_string()
 }
 
-/// Approves the 3-D Secure challenge. Returns the URL to which the buyer is redirected.
+/// Approves the 3-D Secure challenge. Returns the URL to which the buyer is redirected, without what Stripe adds to it.
 async fn agree(shop: &Shop, intent: &str) -> String {
     let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).redirect(reqwest::redirect::Policy::none());
     let question = http.build().expect("a client").get(format!("{}/bank/{intent}/yes", shop.stripe.url));
     let response = question.send().await.expect("the bank answers");
-    response.headers()["location"].to_str().expect("an address").to_string()
+    let back = response.headers()["location"].to_str().expect("an address");
+    back.split("payment_intent=").next().unwrap_or_default().trim_end_matches(['?', '&']).to_string()
 }
 
 /// Returns the sum of a service's series of a metric that have all of these labels.

@@ -63,7 +63,7 @@ impl Shop {
         self.requests(|row| row["endpoint"] == "refund" && row["replayed"] == false).await.len()
     }
 
-    async fn assert_reconciled(&self) {
+    pub(super) async fn assert_reconciled(&self) {
         let (is_clean, report) = self.reconcile().await;
         assert!(is_clean, "{report}");
     }

@@ -280,7 +280,7 @@ impl Proxy {
 
     async fn ask(&self, parts: &hyper::http::request::Parts, path: &str, body: Bytes) -> ProviderResponse {
         let mut request = self.http.request(parts.method.clone(), format!("{}{path}", self.behind)).body(body);
-        for name in ["authorization", "content-type", "idempotency-key"] {
+        for name in ["authorization", "content-type", "idempotency-key", "stripe-version"] {
             if let Some(value) = parts.headers.get(name) {
                 request = request.header(name, value);
             }

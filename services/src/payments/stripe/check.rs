@@ -1,0 +1,132 @@
+//! A check against Stripe itself, in test mode: the requests of a sale, made by the client that makes the real ones.
+
+use holdfast_events::wire::refunds::RefundReason;
+use holdfast_ledger::card_amounts;
+use holdfast_ledger::entities::PaymentMethod;
+use holdfast_ledger::money::Currency;
+
+use super::{Stripe, StripeError};
+use crate::payments::provider::{
+    Authorization, Charge, NewRefund, PaymentProvider, ProviderError, Refund, RefundTag, Submission,
+};
+
+/// The charges of a check name no ledger of a shop, so `reconcile` leaves them out.
+const LEDGER: &str = "payments-check";
+
+/// One step of a check.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CheckedStep {
+    pub name: &'static str,
+    /// What has happened, or why the step has failed, in Stripe's words if it has any.
+    pub result: Result<String, String>,
+}
+
+struct Check<'a> {
+    stripe: &'a Stripe,
+    /// Makes the idempotency keys of one check differ from those of others.
+    run: u64,
+    steps: Vec<CheckedStep>,
+}
+
+impl Stripe {
+    /// Makes one payment that is captured and refunded in part, and one that is cancelled. Their intents allow
+    /// `methods`, and Stripe's test cards pay them.
+    ///
+    /// # Errors
+    /// The key is a live one.
+    pub async fn check_payments(
+        &self,
+        methods: &[PaymentMethod],
+        amount_minor: u64,
+        currency: Currency,
+    ) -> Result<Vec<CheckedStep>, StripeError> {
+        if !self.secret_key.starts_with("sk_test_") && !self.secret_key.starts_with("rk_test_") {
+            return Err(StripeError(
+                "the check makes payments, so it takes only a test key (sk_test_ or rk_test_)".into(),
+            ));
+        }
+        let charge = |token: &str| Charge {
+            payment: Default::default(),
+            order: Default::default(),
+            ledger: LEDGER.into(),
+            amount_minor,
+            currency,
+            token: token.into(),
+            methods: methods.to_vec(),
+            guest_email: None,
+        };
+        let mut check = Check { stripe: self, run: rand::random(), steps: Vec::new() };
+        check.sale(&charge("pm_card_visa")).await;
+        // Clients of the original application send tokens of this older kind.
+        check.cancellation(&charge("tok_visa")).await;
+        Ok(check.steps)
+    }
+}
+
+impl Check<'_> {
+    fn key(&self, step: &str) -> String {
+        format!("{LEDGER}:{}:{step}", self.run)
+    }
+
+    /// Records a step, and returns its value if it has passed.
+    fn record<T>(&mut self, name: &'static str, result: Result<(T, String), ProviderError>) -> Option<T> {
+        let said = self.stripe.last_rejection.lock().expect("no panic while it is locked").take();
+        let (value, result) = match result {
+            Ok((value, done)) => (Some(value), Ok(done)),
+            Err(error) => (None, Err(said.unwrap_or_else(|| error.to_string()))),
+        };
+        self.steps.push(CheckedStep { name, result });
+        value
+    }
+
+    /// Returns the id of an intent whose money is held, and the methods that Stripe offers for it.
+    async fn hold(&self, name: &str, charge: &Charge) -> Result<(String, Vec<String>), ProviderError> {
+        let intent = self.stripe.create(&self.key(&format!("{name}-intent")), charge).await?;
+        let key = self.key(&format!("{name}-authorize"));
+        match self.stripe.authorize(&key, &intent.id, &charge.token, None).await? {
+            Authorization::Held => Ok((intent.id, intent.payment_method_types.unwrap_or_default())),
+            other => Err(ProviderError::Refused(format!("the card's money is not held: {other:?}"))),
+        }
+    }
+
+    async fn sale(&mut self, charge: &Charge) -> Option<()> {
+        let held = self.hold("sale", charge).await.map(|held| (held.clone(), format!("{} is authorised", held.0)));
+        let (id, offered) = self.record("payment", held)?;
+        let names = charge.methods.iter().map(|method| method.name());
+        let missing: Vec<_> = names.filter(|name| !offered.iter().any(|it| it == name)).collect();
+        let result = match missing.is_empty() {
+            true => Ok(offered.join(", ")),
+            false => Err(format!(
+                "Stripe does not offer {}: activate it in the Dashboard, or check with a currency that it takes",
+                missing.join(", ")
+            )),
+        };
+        self.steps.push(CheckedStep { name: "methods", result });
+        let captured = self.stripe.capture(&self.key("capture"), &id).await;
+        self.record("capture", captured.map(|()| ((), "the money is taken".into())))?;
+        let refunded = self.refund_half(&id, charge).await;
+        self.record("partial refund", refunded.map(|id| ((), format!("{id} returns half of it"))))
+    }
+
+    async fn refund_half(&self, intent_id: &str, charge: &Charge) -> Result<String, ProviderError> {
+        let step = card_amounts::step(charge.currency);
+        let amount_minor = charge.amount_minor / 2 / step * step;
+        let amounts = vec![Some(amount_minor)];
+        let tag = RefundTag { id: Default::default(), attempt: 0, reason: RefundReason::Amount, amounts, show: None };
+        let refund = NewRefund { tag, amount_minor, currency: charge.currency };
+        self.stripe.refund_part(&self.key("refund"), intent_id, &refund).await.and_then(|submitted| match submitted {
+            Submission::Made(made) => match made.state {
+                Refund::Failed(why) => Err(ProviderError::Refused(why)),
+                Refund::Arrived | Refund::Pending => Ok(made.id),
+            },
+            Submission::KeyUsed => Err(ProviderError::Refused("the idempotency key was used before".into())),
+        })
+    }
+
+    async fn cancellation(&mut self, charge: &Charge) -> Option<()> {
+        let held = self.hold("cancelled", charge).await.map(|(id, _)| (id.clone(), format!("{id} is authorised")));
+        let id = self.record("payment with a tok_ token", held)?;
+        let cancelled = self.stripe.void(&self.key("void"), &id).await;
+        self.record("cancellation", cancelled.map(|()| ((), "the money is released".into())))
+    }
+}
