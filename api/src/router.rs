@@ -29,6 +29,7 @@ fn routes() -> ApiRoutes {
         .merge(orders::routes())
         .merge(crate::routes::order_email::routes())
         .merge(crate::routes::whole_order::routes())
+        .merge(crate::routes::answers::routes())
         .merge(refund_requests::routes())
         .merge(crate::routes::refund_decisions::routes())
         .merge(history::routes())

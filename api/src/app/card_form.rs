@@ -10,8 +10,8 @@ use holdfast_ledger::entities::ShopSetting;
 use http::HeaderValue;
 
 /// The URL of Stripe's script, in the release of the API that the payments service uses
-/// (<https://docs.stripe.com/sdks/stripejs-versioning>). Endive rejects `paymentMethodTypes` in `forms.js`.
-pub const STRIPE_SCRIPT: &str = "https://js.stripe.com/basil/stripe.js";
+/// (<https://docs.stripe.com/sdks/stripejs-versioning>).
+pub const STRIPE_SCRIPT: &str = "https://js.stripe.com/endive/stripe.js";
 /// The other origins that Stripe's script needs: its own frames, those of 3-D Secure, and its API.
 const STRIPE_FRAMES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
 const STRIPE_INTERFACE: &str = "https://api.stripe.com";

@@ -6,6 +6,7 @@
 use holdfast_ledger::command::{Command, IdempotencyKey};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 
 use super::session::Caller;
@@ -29,7 +30,11 @@ pub async fn refusal(
             if let Some(refusal) = query::refusal_without_pass(state, caller.signed_in.user, key, command, now_ms)? {
                 return Ok(Some(refusal));
             }
-            let Some(OrderRequest { items, code }) = order else { return Ok(None) };
+            let Some(OrderRequest { items, code, replaces }) = order else { return Ok(None) };
+            // The orders that it replaces may hold the very tickets.
+            if *replaces && may_hold_tickets(state, caller)? {
+                return Ok(None);
+            }
             match items {
                 OrderItems::Seats(seats) if seats.len() == 1 && seats[0].price_name.is_none() => {
                     query::refusal_of_order(state, &caller.signed_in, key, &seats[0].wanted, now_ms)
@@ -46,4 +51,9 @@ pub async fn refusal(
     local.value?;
     let read = app.read(Consistency::Linearizable, check(local.now_ms)).await.ok()?;
     Some(RefusedCommand::new(read.value?, read.now_ms, read.index))
+}
+
+fn may_hold_tickets(state: &Ledger, caller: &Caller) -> Result<bool, StoreError> {
+    let user = query::user(state, caller.signed_in.user)?;
+    Ok(user.is_some_and(|user| user.locks_live > 0 || !user.companions().is_empty()))
 }

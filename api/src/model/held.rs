@@ -65,6 +65,13 @@ pub struct HeldView<'a> {
     pub seat: SeatView<'a>,
     #[serde(flatten)]
     pub category: LineCategory,
+    /// The ticket's own name, if its show asks for one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub holder_name: Option<Cow<'a, str>>,
+    /// Present if its show asks something about each ticket: `true` unless a required answer is missing, as after a
+    /// transfer. `GET /api/orders/{orderId}/answers` has the questions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answered: Option<bool>,
     pub state: HeldState,
     /// Whether the caller received the ticket by a transfer, and another user paid for it.
     pub received: bool,

@@ -36,11 +36,17 @@ pub struct PaymentView<'a> {
     pub version: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub intent_id: Option<Cow<'a, str>>,
-    /// The page of the 3-D Secure challenge, which the buyer must complete before the payment is authorised.
+    /// The page at which the buyer confirms the payment: a 3-D Secure challenge, or that of their bank or wallet. A
+    /// payment that waits without one is confirmed in an app.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_action: Option<NextAction<'a>>,
+    /// The code of a decline. `arrived_late`: the money came when the order could no longer be completed, and goes back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<Cow<'a, str>>,
+    /// `true` while the payment is being cancelled: its payer has given it up, or it cannot complete its order.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub cancelling: bool,
     /// The amount refunded so far.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
@@ -131,4 +137,19 @@ pub struct OpenPaymentView<'a> {
     pub open_for_seconds: u64,
     #[schema(value_type = Time)]
     pub created_at: Rfc3339,
+}
+
+/// The ways in which the shop's buyers can pay.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = PaymentMethods)]
+#[serde(rename_all = "camelCase")]
+pub struct PaymentMethodsView {
+    pub methods: Vec<String>,
+    /// An order that is placed more days than this before one of its events takes only cards. `null`: no limit.
+    pub days_ahead_max: Option<u32>,
+}
+
+/// Returns a failure without the provider's message, which is for operators.
+pub fn failure_code(failure: &str) -> &str {
+    failure.split_once(": ").map_or(failure, |(code, _)| code)
 }

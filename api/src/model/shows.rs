@@ -173,6 +173,14 @@ pub struct ShowView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub asks_name: bool,
+    /// What the checkout asks. It has the question for the buyer's name too. Omitted in lists.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub questions: Vec<super::questions::QuestionView>,
+    /// For the show's staff: the questions that were removed after it was published, and may have answers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub hidden_questions: Vec<super::questions::QuestionView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub picture: Option<PicturePaths>,
     /// The open show to which a seller last moved one of this open show's tickets.

@@ -7,6 +7,7 @@ use super::bookings::ReceiptView;
 use super::held::HeldView;
 use super::orders::OrderView;
 use super::payments::PaymentView;
+use super::questions::AnswerView;
 use super::shows::ShowView;
 use super::tickets::ChangeView;
 
@@ -37,4 +38,14 @@ pub struct WholeOrder<'a> {
     pub history: Vec<ChangeView>,
     pub receipts: Vec<ReceiptView>,
     pub email: OrderEmail,
+    /// The ways in which it can be paid. Give this list to Stripe's form as `allowedPaymentMethodTypes`.
+    pub payment_methods: Vec<String>,
+    /// The questions that it asks its buyer, with their answers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub answers: Vec<AnswerView>,
+    /// `true` if one of its prices includes a tax.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub includes_tax: bool,
 }

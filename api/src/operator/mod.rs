@@ -14,6 +14,7 @@ mod keys;
 mod lost_charges;
 mod orders;
 mod outbox;
+mod payment_methods;
 mod payments;
 mod postponements;
 mod refunds;
@@ -94,6 +95,8 @@ pub fn routes() -> ApiRoutes {
         .errors(&["dispute_open payment_conflict payment_not_found refund_not_failed"])
         .route(routes!(deployment::show), Need::SignIn, Load::Exempt)
         .route(routes!(deployment::change), Need::SignIn, Load::Exempt)
+        .route(routes!(payment_methods::show_methods), Need::SignIn, Load::Exempt)
+        .route(routes!(payment_methods::change_methods), Need::SignIn, Load::Exempt)
         .route(routes!(settings::show), Need::SignIn, Load::Exempt)
         .route(routes!(settings::change), Need::SignIn, Load::Exempt)
         .route(routes!(shows::duplicate_seats), Need::SignIn, Load::Exempt)

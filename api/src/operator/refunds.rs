@@ -30,7 +30,7 @@ pub async fn refunds_owed(State(app): State<App>, _: OperatorReader, listing: Pa
     Ok(listing.respond(&seen, |(order_id, id, refund)| OwedRefund {
         order_id: *order_id,
         currency: refund.currency,
-        refund: RefundView::new((*id, refund.clone())),
+        refund: RefundView { failure: refund.failure.clone(), ..RefundView::new((*id, refund.clone())) },
     }))
 }
 

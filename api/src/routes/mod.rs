@@ -1,6 +1,7 @@
 //! The handlers for buyers, sellers and API clients, one file per resource.
 
 pub mod admission;
+pub mod answers;
 pub mod bookings;
 pub mod box_office;
 pub mod branding;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{
-    Admission, Holding, Listing, Order, OrderStatus, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
+    Admission, Holding, Listing, Order, OrderStatus, Payment, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
 };
 use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
@@ -65,6 +65,8 @@ pub struct OrderDetails {
     charged_back: BTreeSet<OrderId>,
     /// Live orders that the ledger has placed for a party on a waiting list.
     pub from_waiting_list: BTreeSet<OrderId>,
+    /// Cancelled orders whose last payment is open, or has taken money.
+    pub may_be_charged: BTreeSet<OrderId>,
     /// The names of the buyers.
     pub names: BTreeMap<OrderId, String>,
 }
@@ -89,6 +91,7 @@ impl OrderDetails {
             details.charged_back.extend(read.charged_back);
             details.from_waiting_list.extend(read.from_waiting_list);
             details.names.extend(read.names);
+            details.may_be_charged.extend(read.may_be_charged);
         }
         details
     }
@@ -130,6 +133,10 @@ impl OrderDetails {
             for (ticket, row) in order.lines.iter().filter_map(|line| details.tickets.get_key_value(&line.ticket)) {
                 let change = changes.of(state, (*id, order), (*ticket, row))?;
                 details.changes.extend(change.map(|change| ((*id, *ticket), change)));
+            }
+            if let (OrderStatus::Cancelled(_), Some(last)) = (order.status, order.payments.last()) {
+                let is_charged = |payment: Payment| payment.next.is_some() || payment.tagged.late_money.is_some();
+                details.may_be_charged.extend(query::payment(state, *last)?.is_some_and(is_charged).then_some(*id));
             }
             // A refund removes the admissions.
             let paid = if order.status == OrderStatus::Complete { order.lines.as_slice() } else { &[] };
@@ -232,7 +239,7 @@ impl OrderDetails {
         for ((_, ticket), change) in &self.changes {
             serde_json::to_writer(&mut shown, &(ticket, change)).expect("our views have a JSON form");
         }
-        for order in &self.charged_back {
+        for order in self.charged_back.iter().chain(&self.may_be_charged) {
             shown.extend_from_slice(order.as_bytes());
         }
         for (_, ticket) in self.unseen.keys() {

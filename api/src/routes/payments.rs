@@ -15,7 +15,7 @@ use holdfast_ledger::entities::{
     CancelReason, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::limits::{LINK_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX};
+use holdfast_ledger::limits::{ANSWERS_MAX, LINK_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -35,7 +35,8 @@ use crate::extract::holder::Holder;
 use crate::extract::session::Caller;
 use crate::extract::{Fresh, PathText, ReadQuery, holder, idempotency};
 use crate::model::orders::OrderView;
-use crate::model::payments::{NextAction, PaymentView};
+use crate::model::payments::{NextAction, PaymentView, failure_code};
+use crate::routes::answers::{AnswerBody, read_answers};
 use crate::routes::orders::{self};
 use crate::routes::users;
 use crate::wire::cards;
@@ -53,7 +54,7 @@ const BAD_VALUE: &str = "Invalid value";
 #[derive(Deserialize, ToSchema)]
 #[schema(as = NewPayment, example = json!({"orderId": "000000000000000100000000", "token": "tok_visa"}))]
 struct PayBody<'a> {
-    /// The payment provider's card token. Not needed if the order's total is 0.
+    /// A confirmation token of Stripe's form (`ctoken_`), or a card's token (`pm_` or `tok_`). Not needed if the order's total is 0.
     #[serde(borrow)]
     #[schema(value_type = Option<String>)]
     token: Raw<'a>,
@@ -68,6 +69,9 @@ struct PayBody<'a> {
     #[serde(borrow, rename = "returnUrl")]
     #[schema(value_type = Option<String>, format = "uri", max_length = 2_000)]
     return_url: Raw<'a>,
+    /// Answers to the show's questions, which are set first. Requires cluster version 9.
+    #[schema(value_type = Option<Vec<AnswerBody>>)]
+    answers: Raw<'a>,
 }
 
 impl Members for PayBody<'_> {}
@@ -78,10 +82,12 @@ impl<'a> PaymentView<'a> {
     }
 
     fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
+        let (status, refunded_minor, refund) = payment.shown();
         PaymentView {
             id,
             order_id: payment.order,
-            status: payment.status.into(),
+            status: status.into(),
+            cancelling: payment.next == Some(PaymentStep::Void) || is_abandoned(payment),
             order_status: convert::order_status(order.status),
             amount: Price::new(payment.amount_minor, payment.currency),
             amount_minor: payment.amount_minor,
@@ -89,18 +95,27 @@ impl<'a> PaymentView<'a> {
             attempt: payment.attempt,
             version: payment.version,
             intent_id: payment.intent_id.as_deref().map(Cow::from),
-            next_action: payment.action_url.as_deref().map(|url| NextAction { url: url.into() }),
+            next_action: payment
+                .action_url
+                .as_deref()
+                .filter(|_| !is_abandoned(payment))
+                .map(|url| NextAction { url: url.into() }),
             failure: payment.failure.as_deref().map(for_buyer).or(price_fault(payment)).map(Cow::from),
-            refunded: (payment.refunded_minor > 0).then(|| Price::new(payment.refunded_minor, payment.currency)),
+            refunded: (refunded_minor > 0).then(|| Price::new(refunded_minor, payment.currency)),
             refund: match payment.next {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),
-                _ => refund_status(payment.refund.as_ref()).0,
+                _ => refund_status(refund.as_ref()).0,
             },
             dispute: payment.dispute.map(Into::into),
             attempts_left: None,
             created_at: rfc3339(payment.created_ms),
         }
     }
+}
+
+/// Returns whether the payer has given up a payment that the provider may still complete.
+fn is_abandoned(payment: &Payment) -> bool {
+    payment.status == PaymentStatus::Requested && payment.tagged.abandoned.is_some()
 }
 
 /// The provider's error codes for an amount that it cannot charge.
@@ -114,8 +129,8 @@ fn price_fault(payment: &Payment) -> Option<&str> {
 
 /// Returns a decline code as the buyer may see it. Those that suspect the card appear as a general decline, as
 /// <https://docs.stripe.com/declines/codes> asks. Operators see the real one.
-fn for_buyer(code: &str) -> &str {
-    match code {
+fn for_buyer(failure: &str) -> &str {
+    match failure_code(failure) {
         "fraudulent" | "lost_card" | "merchant_blacklist" | "stolen_card" => "generic_decline",
         other => other,
     }
@@ -147,12 +162,16 @@ enum Decision {
     Declined(String),
     /// The authorisation is voided, because the lock expired or the buyer was banned while it was pending.
     TooLate(OrderStatus),
+    /// Its payer has given it up, and the order can be paid in another way.
+    Abandoned,
 }
 
 fn decision(payment: &Payment, order: &Order) -> Decision {
     match payment.status {
         PaymentStatus::Declined => Decision::Declined(payment.failure.as_deref().map_or("declined", for_buyer).into()),
+        PaymentStatus::Voided if payment.tagged.abandoned.is_some() => Decision::Abandoned,
         PaymentStatus::Voided => Decision::TooLate(order.status),
+        _ if payment.next == Some(PaymentStep::Void) && payment.tagged.abandoned.is_some() => Decision::Open,
         _ if payment.next == Some(PaymentStep::Void) => Decision::TooLate(order.status),
         PaymentStatus::Requested if payment.action_url.is_some() || price_fault(payment).is_some() => {
             Decision::NeedsBuyer
@@ -167,15 +186,18 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(pay), Need::Buy, Load::Exempt)
         .takes_if_match()
         .errors(&["attempts_used_up email_required order_not_found payment_declined sale_suspended seller_banned"])
-        .errors(&["show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
+        .errors(&["answers_required payment_abandoned show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
         .original()
+        .route(routes!(abandon), Need::Buy, Load::Exempt)
+        .takes_if_match()
+        .errors(&["order_complete"])
         .route(routes!(show), Need::Read, Load::Exempt)
         .original()
 }
 
 /// `POST /api/payments` `{token, orderId}`: pays for an order. Returns 201 when the order is complete, and 402 when the
-/// card is declined. Returns 202 while the authorisation is pending, or if the buyer must complete a 3-D Secure
-/// challenge at `nextAction`. After a 402 the buyer may try another card while `attemptsLeft` is above 0: the tickets
+/// card is declined. Returns 202 while the authorisation is pending, or if the buyer must confirm it at
+/// `nextAction`. After a 402 the buyer may try another card while `attemptsLeft` is above 0: the tickets
 /// stay locked until the order expires. An order whose total is 0 completes without a payment, and the response is 200
 /// with the order.
 #[utoipa::path(
@@ -213,6 +235,8 @@ pub async fn pay(
     let order = field_errors.require(order, "orderId", BAD_VALUE);
     let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut field_errors));
     let return_url = return_url(&app, body.return_url, &mut field_errors);
+    let answers = body.answers.map(|_| read_answers(fields::array(body.answers, ANSWERS_MAX), &mut field_errors));
+    let answers = answers.filter(|answers| !answers.is_empty());
     let order = field_errors.settle(order)?;
     let mut address = match email {
         Some(email) => address_command(&app, &caller, order, email).await?,
@@ -236,11 +260,18 @@ pub async fn pay(
         }
     }
     if let Some(seen) = free.filter(|seen| seen.value.as_ref().is_some_and(|it| it.status == OrderStatus::Complete)) {
+        // A free order without required questions completes at its lock, before its answers come.
+        if let Some(answers) = answers {
+            app.propose(caller.actor(), None, Command::SetAnswers { order, answers, tagged: Default::default() })
+                .await??;
+        }
         return orders::respond(&app, StatusCode::OK, order, seen, None).await;
     }
-    let command = token.map_or(Command::ConfirmOrder { order }, |token| {
-        Command::begin_payment(order, token, PaymentFields { return_url })
-    });
+    let confirmation = Command::confirm_order(order, answers.clone());
+    let command = match token {
+        Some(token) => Command::begin_payment(order, token, PaymentFields { return_url, answers }),
+        None => confirmation.clone(),
+    };
     let result = match address {
         Some(address) => idempotency::once_after(&app, &caller, &headers, address, command).await?,
         None => idempotency::once(&app, &caller, &headers, command).await?,
@@ -249,7 +280,7 @@ pub async fn pay(
         Ok(done) => done,
         // The order is free, but this node had not applied it yet when `free_order` read it.
         Err(rejected) if matches!(rejected.refusal, Refusal::NothingToPay { .. }) => {
-            app.propose(caller.actor(), None, Command::ConfirmOrder { order }).await??
+            app.propose(caller.actor(), None, confirmation).await??
         }
         Err(rejected) => {
             let error = payment_refused(&rejected.refusal, rejected.now_ms).log_index(rejected.decided_at);
@@ -329,7 +360,7 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
     let _waiting = app.priority.payment();
     let deadline = Instant::now() + app.settings.payment_wait;
     let take = |subject| match subject {
-        Subject::Payment { payment, order } => Some((payment, order)),
+        Subject::Payment { payment, order } => Some((*payment, order)),
         _ => None,
     };
     let mut seen = app.result_of(done, take, |state| payment_and_order(state, id)).await?;
@@ -346,6 +377,11 @@ async fn wait_for_decision(app: &App, id: PaymentId, done: &Done) -> Result<Resp
                 return Err(declined.member("attemptsLeft", &attempts_left).log_index(index));
             }
             Decision::TooLate(status) => return Err(too_late(status).member("paymentId", &id).log_index(index)),
+            Decision::Abandoned => {
+                let error =
+                    ApiError::conflict("payment_abandoned", "The payment was given up; the order can be paid again");
+                return Err(error.member("paymentId", &id).log_index(index));
+            }
             Decision::NeedsBuyer => return Ok(undecided(id, &payment, &order, index)),
             Decision::Open => {}
         }
@@ -445,4 +481,32 @@ pub async fn show(
     let mut response = json(StatusCode::OK, &view, seen.index);
     response.headers_mut().insert(header::ETAG, tag.value());
     Ok(response)
+}
+
+/// `DELETE /api/payments/:id`: gives up one of the caller's payments, to pay in another way. Once the provider has
+/// cancelled it, it is `voided`, and its order is `created` again with the same `expiresAt` and `attemptsLeft`. If the
+/// buyer's money comes first, it completes the order. Requires cluster version 9.
+#[utoipa::path(
+    delete, path = "/api/payments/{id}", tag = "payments", security(("session" = [])), params(IdempotencyParam),
+    responses(
+        (
+            status = 202, description = "The payment is being cancelled, or has ended: poll the URL in Location",
+            body = PaymentView,
+            headers(("Location" = String, description = "The payment"), ("Retry-After" = u64, description = "Seconds until the next poll")),
+        ),
+        (status = 409, description = "The order is complete", body = Problem),
+    )
+)]
+pub async fn abandon(
+    State(app): State<App>,
+    Holder(caller): Holder,
+    PathText(id): PathText,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let id: PaymentId = path_id(&id, "id")?;
+    let command = Command::AbandonPayment { payment: id, tagged: Default::default() };
+    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let seen = app.read_own(done.index, |state| payment_and_order(state, id)).await?;
+    let (payment, order) = seen.value.ok_or_else(|| ApiError::not_found("payment_not_found"))?;
+    Ok(marked(undecided(id, &payment, &order, seen.index), done.replayed))
 }

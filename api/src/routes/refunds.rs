@@ -10,6 +10,7 @@ use holdfast_ledger::storage::store::StoreError;
 use serde::Serialize;
 
 use crate::app::Ledger;
+use crate::model::payments::failure_code;
 use crate::model::refunds::{RefundLineView, RefundView, TicketRefund, WithdrawalView};
 
 impl RefundView {
@@ -28,7 +29,7 @@ impl RefundView {
             amount: Price::new(refund.amount_minor(), refund.currency),
             amount_minor: refund.amount_minor(),
             tickets: refund.lines.iter().map(line).collect(),
-            failure: refund.failure,
+            failure: refund.failure.map(|failure| failure_code(&failure).into()),
             waits_for: refund.tagged.hold.map(Into::into),
             withdrawn: refund
                 .tagged

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::{Order, OrderStatus, Payment};
+use holdfast_ledger::entities::{Order, OrderStatus, Payment, PaymentMethod, TaxRate};
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
@@ -13,7 +13,7 @@ use super::order_details::OrderDetails;
 use super::orders::owned;
 use super::shows::Detailed;
 use super::signed_ticket::HeldOrder;
-use super::{history, payments, receipts};
+use super::{answers, history, payments, receipts};
 use crate::app::{App, Ledger};
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
@@ -22,6 +22,7 @@ use crate::extract::{Fresh, PathText, ReadQuery};
 use crate::model::bookings::ReceiptView;
 use crate::model::orders::OrderView;
 use crate::model::payments::PaymentView;
+use crate::model::questions::AnswerView;
 use crate::model::tickets::ChangeView;
 use crate::model::whole_order::{OrderEmail, WholeOrder};
 use crate::wire::error::ApiError;
@@ -32,8 +33,8 @@ pub fn routes() -> ApiRoutes {
     ApiRoutes::default().route(routes!(whole_order), Need::Read, Load::Exempt)
 }
 
-/// `GET /api/orders/:id/whole`: returns one of the caller's orders with its show, payment, tickets, history, receipts
-/// and address.
+/// `GET /api/orders/:id/whole`: returns one of the caller's orders with its show, payment, tickets, history, receipts,
+/// address, questions and ways to pay.
 #[utoipa::path(
     get, path = "/api/orders/{id}/whole", tag = "orders", security(("session" = [])),
     params(ReadQuery),
@@ -60,6 +61,9 @@ async fn whole_order(
         history: parts.history,
         receipts: parts.receipts?,
         email: parts.email,
+        payment_methods: parts.methods.iter().map(|method| method.name().into()).collect(),
+        answers: parts.answers,
+        includes_tax: order.terms.iter().any(|terms| terms.tax_rate != TaxRate::ZERO),
     };
     Ok(json(StatusCode::OK, &whole, seen.index))
 }
@@ -73,6 +77,8 @@ struct Parts {
     history: Vec<ChangeView>,
     receipts: Result<Vec<ReceiptView>, ApiError>,
     email: OrderEmail,
+    methods: Vec<PaymentMethod>,
+    answers: Vec<AnswerView>,
 }
 
 impl Parts {
@@ -94,6 +100,13 @@ impl Parts {
             history: query::history(state, id.0, None, PAGE_ROWS_MAX)?.rows.iter().map(history::view).collect(),
             receipts: receipts::visible(state, id, caller.principal())?,
             email: OrderEmail::read(state, caller, id)?,
+            methods: query::methods_of_order(state, order)?,
+            answers: answers::views(
+                state,
+                (id, order),
+                Some(order.user),
+                app.ledger_clock.observe(state.meta().now_ms),
+            )?,
         })
     }
 }

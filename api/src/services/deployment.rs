@@ -50,6 +50,8 @@ fn read_deployment(state: &Ledger) -> Result<Deployment, StoreError> {
         last_intent_id,
         has_payout_work: query::has_payout_work(state)?,
         has_payouts: query::has_payouts(state),
+        has_lost_charges: !query::lost_charges_unsettled(state, None, 1)?.rows.is_empty(),
+        payment_methods: query::payment_methods(state)?.methods.iter().map(|method| method.name().into()).collect(),
     })
 }
 

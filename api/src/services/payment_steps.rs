@@ -5,7 +5,7 @@ use holdfast_events::wire::payments::steps::{
     self, LostRefund, Movements, OutsideRefunds, ProviderRefunds, ResultName, Step, StepReport,
 };
 use holdfast_ledger::command::{ChargeReport, Command, RefundResult};
-use holdfast_ledger::entities::Fence;
+use holdfast_ledger::entities::{Fence, LateMoney};
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::version::Version;
 use serde::Deserialize;
@@ -24,7 +24,7 @@ use crate::wire::fields::{self, Raw};
 /// `outside-refunds` has the payment's `version`, `outsideMinor`, and `failure` if one of them failed.
 /// `provider-refunds` has the payment's `version`, `refunds` (each with `id`, `amountMinor`, `result` and `failure`,
 /// oldest first), and optionally `disputedMinor`, the cost of disputes about a part.
-/// `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
+/// `late-money` has `failure` if the money could not be refunded. `movements` has the payment's `version`, and a `report` with the charge's `refunds` and `disputes`.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = PaymentRecord)]
 pub(super) struct RecordBody<'a> {
@@ -94,6 +94,8 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
             StepReport::Dispute { status: status.ok_or_else(unknown)? }
         }
         Step::Fault => StepReport::Fault { reason: text(members()?.reason, "reason")? },
+        Step::LateMoney => StepReport::LateMoney { failure: fields::text(members()?.failure).map(String::from) },
+        Step::RetryUnfunded => members().map(|_| StepReport::RetryUnfunded {})?,
         Step::RefundResult => StepReport::RefundResult(body.parse()?),
         Step::LostRefund => StepReport::LostRefund(body.parse()?),
         Step::OutsideRefunds => StepReport::OutsideRefunds(body.parse()?),
@@ -117,6 +119,11 @@ pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) 
         StepReport::RetryCapture {} => Command::RetryCapture { payment },
         StepReport::AuthorizationCancelled {} => Command::RecordAuthorizationCancelled { payment },
         StepReport::Voided {} => Command::RecordVoided { payment },
+        StepReport::LateMoney { failure } => {
+            let late = failure.map_or(LateMoney::Refunded, LateMoney::Kept);
+            Command::RecordLateMoney { payment, late, tagged: Default::default() }
+        }
+        StepReport::RetryUnfunded {} => Command::RetryUnfundedRefund { payment, tagged: Default::default() },
         StepReport::RefundPending {} => Command::RecordRefundPending { payment },
         StepReport::RefundFailed { failure } => Command::RecordRefundFailed { payment, failure },
         StepReport::Refunded {} => Command::RecordRefunded { payment },

@@ -13,7 +13,9 @@ use holdfast_events::wire::payments::row::{PaymentRow, RefundRow};
 use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::{Actor, Command, Service};
-use holdfast_ledger::entities::{ChargeAccount, Order, OrderRefund, Payment, PaymentStep, Provider, RefundChannel};
+use holdfast_ledger::entities::{
+    ChargeAccount, LateMoney, Order, OrderRefund, Payment, PaymentMethod, PaymentStep, Provider, RefundChannel,
+};
 use holdfast_ledger::id::{OrderId, PaymentId, RefundId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
@@ -43,6 +45,7 @@ struct PaymentAndOrder {
     refunds: Vec<(RefundId, OrderRefund)>,
     account: Option<ChargeAccount>,
     guest_email: Option<String>,
+    methods: Vec<PaymentMethod>,
     cluster_version: Version,
     lineage: u16,
     provider: Provider,
@@ -63,7 +66,18 @@ impl PaymentAndOrder {
         let is_guests = is_new && query::user(state, order.user)?.is_some_and(|user| user.guest.is_some());
         let guest_email =
             if is_guests { query::personal(state, order.user)?.map(|personal| personal.email) } else { None };
-        Ok(PaymentAndOrder { payment, order, refunds, account, guest_email, cluster_version, lineage, provider })
+        let methods = if is_new { query::methods_of_order(state, &order)? } else { Vec::new() };
+        Ok(PaymentAndOrder {
+            payment,
+            order,
+            refunds,
+            account,
+            guest_email,
+            methods,
+            cluster_version,
+            lineage,
+            provider,
+        })
     }
 
     /// Returns whether the next step is a partial refund of the remaining amount.
@@ -80,8 +94,17 @@ impl PaymentAndOrder {
     }
 
     fn row(&self, id: PaymentId, now_ms: u64) -> PaymentRow {
-        let PaymentAndOrder { payment, order, refunds, account, cluster_version, lineage, provider, guest_email } =
-            self;
+        let PaymentAndOrder {
+            payment,
+            order,
+            refunds,
+            account,
+            cluster_version,
+            lineage,
+            provider,
+            guest_email,
+            methods,
+        } = self;
         let rows = |is_ours: bool| {
             let refunds = refunds.iter().filter(|(_, it)| (it.channel == RefundChannel::Ledger) == is_ours);
             refunds
@@ -102,6 +125,9 @@ impl PaymentAndOrder {
             fence: fence_text(payment.fence),
             token: payment.token.clone(),
             return_url: payment.tagged.return_url.clone(),
+            methods: methods.iter().map(|method| method.name().into()).collect(),
+            abandoned: payment.tagged.abandoned.is_some(),
+            late_money_refunded: payment.tagged.late_money.as_ref().map(|late| *late == LateMoney::Refunded),
             guest_email: guest_email.clone(),
             intent_id: payment.intent_id.clone(),
             action_url: payment.action_url.clone(),
@@ -236,7 +262,7 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 /// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
 /// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, version 7
 /// `provider-refunds`, and version 8 `movements`, after which a payment rejects the other steps about refunds and
-/// disputes. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
+/// disputes. Version 9 added `late-money` and `retry-unfunded`. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
 /// payment or of the lock does not allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),

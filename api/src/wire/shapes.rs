@@ -93,10 +93,21 @@ pub struct Problem {
     left: Option<u32>,
     /// The payment provider's reason.
     decline_code: Option<String>,
+    /// With `answers_required`.
+    missing: Option<Vec<MissingAnswer>>,
     /// The id of the oldest event that is retained.
     first_kept: Option<String>,
     /// The changes of the tickets since they were locked.
     changes: Option<Vec<serde_json::Value>>,
+}
+
+/// A required question without an answer.
+#[derive(ToSchema)]
+#[schema(rename_all = "camelCase")]
+pub struct MissingAnswer {
+    question_id: String,
+    /// For a question that is asked for each ticket.
+    ticket_id: Option<EntityId>,
 }
 
 /// A price that takes effect at the next release.

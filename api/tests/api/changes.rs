@@ -17,11 +17,14 @@ const INSTRUCTIONS: &[&str] = &["isCorrection", "isOtherEvent", "newSecret", "pa
 const PERMANENT: &[&str] = &[
     "currency",
     "externalId",
+    "id",
+    "per",
     "productionId",
     "provider",
     "relaysEvents",
     "sellers",
     "delivery",
+    "methods",
     "enabled",
     "feePercent",
     "delayDays",
@@ -60,7 +63,11 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
     };
     let time = |day: u32| format!("2031-05-{day:02}T18:00:00.000Z");
     let body = match route {
-        "/api/operator/branding" => json!({"name": "Corn Exchange", "colour": "#8a1c3c", "languages": ["de", "en"]}),
+        "/api/operator/branding" => {
+            json!({"name": "Corn Exchange", "colour": "#8a1c3c", "languages": ["de", "en"], "legalNoticeUrl": "https://example.org/n"})
+        }
+        "/api/operator/payment-methods" => json!({"methods": ["card", "ideal"], "daysAheadMax": 30}),
+        "/api/orders/{id}/answers" => json!([]),
         "/api/operator/deployment" => json!({"provider": "sandbox", "relaysEvents": false}),
         "/api/operator/payout-policy" => {
             json!({"enabled": true, "feePercent": "7.5", "delayDays": 3, "ownSellers": [own_id], "paused": true, "refundsNeedCover": false})
@@ -91,12 +98,16 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "saleStartsAt": time(1), "refundsEndAt": time(2), "transfersEndAt": time(3), "saleEndsAt": time(4),
             "doorsAt": time(5), "startsAt": time(5), "endsAt": time(6), "asksName": true, "resaleAllowed": false,
             "ticketsPerBuyerMax": 3, "requiresVerifiedAccount": true, "taxRate": "7",
+            "questions": [{
+                "id": "meal", "label": "Meal", "kind": "choice", "per": "ticket", "required": true, "options": ["Fish"],
+                "categories": ["Floor"], "atDoor": true,
+            }, {"id": "name", "kind": "name"}],
         }),
         "/api/shows/{id}/categories/{categoryId}" => json!({
             "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19",
             "prices": [{
                 "name": "Crew", "price": 5, "from": time(1), "until": time(2), "followsStart": true, "limit": 2,
-                "code": "moth-lamp", "byNameOnly": true,
+                "fromFollowsStart": false, "code": "moth-lamp", "byNameOnly": true,
             }],
         }),
         "/api/shows/{id}/room" => json!({"mode": "account", "accountsCreatedBefore": time(1)}),

@@ -192,6 +192,11 @@ impl Things {
             let payment = format!("/api/payments/{}", buyer.pay(&order, "tok_visa").await.is(201).id());
             buyer.until(&payment, |seen| seen.body["status"] == "captured").await;
             things.order = Some(order);
+        } else if is_about("/answers") {
+            let mut show = Show::draft(&cast.person(Roles::default()).await.0, json!({"asksName": true})).await;
+            show.category(json!({"name": "Standing", "price": 20, "capacity": 1})).await;
+            show.publish().await;
+            things.order = Some(show.order(owner, json!({"quantity": 1})).await.is(201).id());
         } else if is_about("/orders") || is_about("/payments") {
             let (mut seller, _) = cast.person(Roles::default()).await;
             let held = seller.ticket("20").await;
@@ -264,7 +269,7 @@ impl Things {
             ("PUT", "/api/shows/{id}/orders/{orderId}/email" | "/api/orders/{id}/email") => {
                 json!({"email": new_email()})
             }
-            ("PUT", "/api/orders/{id}/answers") => json!([]),
+            ("PUT", "/api/orders/{id}/answers") => json!([{"questionId": "name", "value": "Ada"}]),
             ("PUT", "/api/orders/{id}/name") => json!({"name": "Ada Lovelace"}),
             ("POST", "/api/shows/{id}/waiting-list") => json!({"quantity": 1, "categoryId": seated}),
             ("PUT", "/api/shows/{id}/room") => json!({"mode": "account"}),
@@ -404,6 +409,9 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         _ if is_nobody => must(status == 401, "it needs somebody who is signed in"),
         _ if caller == "key:sell" && route.method == "DELETE" && route.path == "/api/orders/{id}" => {
             must(is_refused, "this scope releases only holds")
+        }
+        _ if caller == "key:sell" && route.path == "/api/orders/{id}/answers" => {
+            must(is_refused, "this scope has only the answers of the key's buyers")
         }
         _ if caller.starts_with("key:") => {
             must(is_refused != route.scopes.contains(&json!([&caller[4..]])), "a key gets what its scope allows")

@@ -16,8 +16,8 @@ use crate::matrix::{Cast, For, Route, Things, routes};
 /// Strings that have a form, such as an address or a time, or that name something in the ledger. Any other string of
 /// which a handler rejects some values must be an enumeration.
 const FORMS: &str = "after categoryId colour contactEmail corsOrigins country currency cursor email endsFrom feePercent \
-    from helpAddress language languages legalNoticeUrl maxPrice methods min-index minPrice password privacyUrl publicUrl receipt returnUrl \
-    rows seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
+    from helpAddress language languages legalNoticeUrl maxPrice methods min-index minPrice password privacyUrl publicUrl questionId \
+    receipt returnUrl rows seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
 /// Members that only some requests of a route need: those without an alternative, those of an account and not of a
 /// guest, and the first change of a profile.
 const SOMETIMES_NEEDED: [(&str, &str); 11] = [
@@ -77,7 +77,8 @@ impl<'a> Probe<'a> {
     /// Returns whether the handler rejects the value of `name` in the changed request.
     async fn rejects(&self, name: &str, change: Change<'_>) -> bool {
         let (response, ..) = self.send(change).await;
-        let is_about = |error: &Value| error["field"] == name && error["code"] != "ambiguous";
+        let fields = [json!(name), json!(format!("answers[0].{name}"))];
+        let is_about = |error: &Value| fields.contains(&error["field"]) && error["code"] != "ambiguous";
         let errors = response.body["errors"].as_array();
         response.status == 400
             && (response.code() == "malformed_json" || errors.is_some_and(|it| it.iter().any(is_about)))

@@ -45,6 +45,8 @@ pub struct Staff {
     /// `None` for the seller.
     pub gate: Option<(GateId, Gate)>,
     pub actor: Actor,
+    /// Whether they may find orders, and so see all answers.
+    pub finds_orders: bool,
 }
 
 impl Staff {
@@ -79,7 +81,8 @@ fn signed_in(state: &Ledger, show: ShowId, caller: &Caller) -> Result<Result<Sta
     let door = query::door_of_user(state, caller.principal(), show)?;
     let permitted = query::permit(state, caller.principal(), door.seller, Permission::Door)?;
     let show = permitted.and(query::show_of_door(state, door)?);
-    Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor() }))
+    let finds_orders = query::may(state, caller.principal(), door.seller, Permission::FindOrders)?;
+    Ok(show.map(|show| Staff { door, show, gate: None, actor: caller.actor(), finds_orders }))
 }
 
 fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Refusal>, StoreError> {
@@ -90,5 +93,5 @@ fn at_gate(state: &Ledger, show: ShowId, text: &str) -> Result<Result<Staff, Ref
     if !query::gate_is_open(state, &gate)? {
         return Ok(Err(Refusal::GateRevoked));
     }
-    Ok(Ok(Staff { door: gate.door, show, gate: Some((id, gate)), actor: Actor::Anonymous }))
+    Ok(Ok(Staff { door: gate.door, show, gate: Some((id, gate)), actor: Actor::Anonymous, finds_orders: false }))
 }

@@ -5,11 +5,13 @@ use holdfast_ledger::command::{Command, Seen, Wanted, WantedSeat};
 use holdfast_ledger::compat::{OrderItems, OrderRequest};
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::money::Decimal;
+use holdfast_ledger::version::Version;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use utoipa::ToSchema;
 
 use crate::routes::price_codes::read_code;
+use crate::versions;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
 use crate::wire::shapes::{Amount, EntityId};
@@ -42,6 +44,13 @@ pub struct PlaceBody<'a> {
     /// The code of the named prices that need one.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
+    /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
+    /// whose payment is in progress stays too. Ignored below cluster version 9.
+    #[schema(value_type = Option<bool>)]
+    replace: Raw<'a>,
+    /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
+    #[schema(value_type = Option<bool>)]
+    confirm: Raw<'a>,
 }
 
 impl Members for PlaceBody<'_> {}
@@ -102,6 +111,36 @@ impl PlaceLine<'_> {
     }
 }
 
+/// A command that locks tickets.
+pub struct Placing {
+    pub command: Command,
+    /// Whether a free order is completed at once.
+    pub confirms: bool,
+}
+
+/// The members that orders by seat and by quantity share.
+pub struct OrderOptions {
+    code: Option<String>,
+    replaces: bool,
+    confirms: bool,
+}
+
+impl OrderOptions {
+    pub fn read([code, replace, confirm]: [Raw<'_>; 3], errors: &mut FieldErrors) -> OrderOptions {
+        OrderOptions {
+            code: read_code(code, errors),
+            replaces: errors.flag(replace, "replace"),
+            confirms: confirm.is_none() || errors.flag(confirm, "confirm"),
+        }
+    }
+
+    pub fn placing(self, items: OrderItems<'_>, version: Version) -> Placing {
+        let replaces = self.replaces && versions::has_replaced_orders(version);
+        let command = OrderRequest { items, code: self.code.as_deref(), replaces }.into_command();
+        Placing { command, confirms: self.confirms }
+    }
+}
+
 /// Parses the price that the buyer saw: a number, or a string in an everyday notation such as `45,50`.
 pub fn seen_price(raw: Raw, field: &'static str, errors: &mut FieldErrors) -> Option<Decimal> {
     if let Some(price) = fields::decimal(raw) {
@@ -116,11 +155,10 @@ pub fn seen_price(raw: Raw, field: &'static str, errors: &mut FieldErrors) -> Op
 }
 
 impl<'a> PlaceBody<'a> {
-    pub fn command(self) -> Result<Command, ApiError> {
+    pub fn placing(self, version: Version) -> Result<Placing, ApiError> {
         let mut errors = FieldErrors::default();
-        let code = read_code(self.code, &mut errors);
-        let items = OrderItems::Seats(self.wanted(errors)?.into());
-        Ok(OrderRequest { items, code: code.as_deref() }.into_command())
+        let options = OrderOptions::read([self.code, self.replace, self.confirm], &mut errors);
+        Ok(options.placing(OrderItems::Seats(self.wanted(errors)?.into()), version))
     }
 
     fn wanted(self, mut errors: FieldErrors) -> Result<Vec<WantedSeat>, ApiError> {

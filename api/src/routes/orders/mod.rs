@@ -17,7 +17,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use self::body::PlaceBody;
-pub use self::body::seen_price;
+pub use self::body::{OrderOptions, Placing, seen_price};
 use crate::app::{App, Done, Ledger, Reading};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
@@ -56,7 +56,7 @@ pub fn routes() -> ApiRoutes {
 }
 
 /// `POST /api/orders`: locks all requested tickets, or none. If the total is 0 and the caller has an account, the order
-/// completes immediately.
+/// completes immediately, unless its show has a required question.
 #[utoipa::path(
     post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = PlaceBody,
@@ -77,8 +77,8 @@ pub async fn place(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let command = body.parse_known::<PlaceBody>()?.command()?;
-    lock(&app, &caller, limited, &headers, command).await
+    let placing = body.parse_known::<PlaceBody>()?.placing(app.cluster_version())?;
+    lock(&app, &caller, limited, &headers, placing).await
 }
 
 /// Proposes a command that locks tickets, and responds with the new order.
@@ -87,16 +87,19 @@ pub async fn lock(
     caller: &Caller,
     limited: Limited,
     headers: &HeaderMap,
-    command: Command,
+    Placing { command, confirms }: Placing,
 ) -> Result<Response, ApiError> {
     price_codes::check_order(app, limited, &command).await?;
     let done = address_quota::propose(app, caller, limited, headers, command).await??;
     let (id, mut seen) = result_of(app, &done).await?;
     let is_free =
         seen.value.as_ref().is_some_and(|order| order.status == OrderStatus::Created && order.total_minor() == 0);
-    // If this fails, as for a guest without an email address, the order stays locked and `POST /api/payments` completes
-    // it.
-    if is_free && let Ok(Ok(confirmed)) = app.propose(caller.actor(), None, Command::ConfirmOrder { order: id }).await {
+    // If this fails, as for a guest without an email address or for a required question, the order stays locked and
+    // `POST /api/payments` completes it.
+    if is_free
+        && confirms
+        && let Ok(Ok(confirmed)) = app.propose(caller.actor(), None, Command::ConfirmOrder { order: id }).await
+    {
         (_, seen) = result_of(app, &confirmed).await?;
     }
     let response = marked(respond(app, StatusCode::CREATED, id, seen, None).await?, done.replayed);

@@ -3,13 +3,14 @@
 use holdfast_intake::moment::Zone;
 use holdfast_intake::text::tidy;
 use holdfast_ledger::command::{ChangeFields, DateDetails, ShowChange};
-use holdfast_ledger::entities::{Show, ShowDetails, ShowFields, TaxRate, TaxRateError};
+use holdfast_ledger::entities::{Question, Show, ShowDetails, ShowFields, TaxRate, TaxRateError};
 use holdfast_ledger::identity::normalised;
 use holdfast_ledger::limits::{DESCRIPTION_CHARS_MAX, REFUND_RULE_CHARS_MAX, TEXT_CHARS_MAX};
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
+use super::questions::{self, QuestionBody};
 use crate::routes::door::entry_window::day_break_ms;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, filled};
@@ -46,10 +47,15 @@ pub struct ShowBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<Time>)]
     ends_at: Raw<'a>,
-    /// `true`: the checkout asks for the buyer's name.
+    /// `true`: the checkout asks for the buyer's name. It stands for the first question of kind `name` per `order`.
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     asks_name: Raw<'a>,
+    /// All that the checkout asks, up to 10. A published show hides a question that is left out, and keeps its answers.
+    /// Requires cluster version 9.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<Vec<QuestionBody>>)]
+    questions: Raw<'a>,
     /// With a new name. `true`: buyers get something else, so the show is moved. Otherwise the name is a correction.
     #[schema(value_type = Option<bool>)]
     is_other_event: Raw<'a>,
@@ -131,9 +137,12 @@ impl ShowBody<'_> {
             errors.require(raw, field, "A new show needs this field");
         }
         let currency = errors.require(self.currency(), "currency", "Currency must be an ISO 4217 code such as USD");
-        let date = self.applied_to_date(DateDetails::default(), false, &mut errors);
+        let mut date = self.applied_to_date(DateDetails::default(), false, &mut errors);
+        let mut questions = questions::read(self.questions, &[], &mut errors).filter(|questions| !questions.is_empty());
+        // A copy of a show that has only the flag needs no newer cluster.
+        date.extras.asks_name |= questions.take_if(|questions| *questions == [Question::implied()]).is_some();
         let tax_rate = tax_rate(filled(self.tax_rate), &mut errors).filter(|rate| *rate != TaxRate::ZERO);
-        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate })))
+        errors.settle(currency.map(|currency| (date, currency, ShowFields { tax_rate, questions })))
     }
 
     /// Returns this change of a show.
@@ -144,10 +153,22 @@ impl ShowBody<'_> {
         }
         let saved = DateDetails { details: show.details.clone(), extras: show.extras.clone(), production: None };
         let is_correction = errors.flag(self.is_correction, "isCorrection");
-        let date = self.applied_to_date(saved, is_correction, &mut errors);
+        let mut date = self.applied_to_date(saved, is_correction, &mut errors);
         let rate = self.tax_rate.map(|_| tax_rate(filled(self.tax_rate), &mut errors).unwrap_or_default());
         let tax_rate = rate.filter(|rate| *rate != show.tax_rate());
-        let tagged = ChangeFields { tax_rate, is_correction: is_correction.then_some(()), ..ChangeFields::default() };
+        let mut questions = questions::read(self.questions, &show.all_questions(), &mut errors);
+        if let Some(questions) = &mut questions {
+            if self.asks_name.is_some() {
+                questions::follow_flag(questions, date.extras.asks_name);
+            }
+            date.extras.asks_name = questions.iter().any(Question::asks_buyer_name);
+        }
+        // The flag alone needs no cluster version 9.
+        let is_flag =
+            |it: &[Question]| show.tagged.questions.is_none() && it.iter().all(|it| *it == Question::implied());
+        let questions = questions.filter(|questions| *questions != show.questions() && !is_flag(questions));
+        let tagged =
+            ChangeFields { tax_rate, questions, is_correction: is_correction.then_some(()), ..ChangeFields::default() };
         let is_other_event = errors.flag(self.is_other_event, "isOtherEvent");
         errors.settle(Some((ShowChange { date, is_other_event, terms: None }, tagged)))
     }

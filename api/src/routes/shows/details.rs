@@ -73,6 +73,12 @@ impl Detailed {
     pub fn view(&self, code: Option<&str>) -> ShowView<'_> {
         let mut view = ShowView::new(&self.stocked);
         view.seller.clone_from(&self.seller);
+        for question in self.stocked.show.all_questions().iter() {
+            match question.is_hidden {
+                false => view.questions.push(question.into()),
+                true => view.hidden_questions.extend(self.is_staff.then(|| question.into())),
+            }
+        }
         let audience = Audience { is_staff: self.is_staff, sees_codes: self.sees_codes, code, now_ms: self.now_ms };
         view.accepts_codes = self.categories.iter().flat_map(|(_, row)| &row.prices).any(|it| it.rules.code.is_some());
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
@@ -181,6 +187,9 @@ pub async fn revise(
     let (sent, id, expected) = (body.parse_known::<ShowBody>()?, path_id(&id, "id")?, if_match(&headers)?);
     let show = own_show(&app, &caller, id).await?;
     let mut change = sent.change(&show)?;
+    if let Some(questions) = &mut change.1.questions {
+        super::questions::name_categories(&app, &show, questions).await?;
+    }
     meaning.adapt(&app, &show, &mut change, query.is_set());
     // The command depends on the show's state, which differs on a retry. So the idempotency key covers the request
     // instead.

@@ -3,10 +3,11 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::command::{Command, Party, Preference};
-use holdfast_ledger::compat::{OrderItems, OrderRequest};
+use holdfast_ledger::command::{Party, Preference};
+use holdfast_ledger::compat::OrderItems;
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{PARTIES_PER_ORDER_MAX, PARTY_MAX, PREFERRED_CATEGORIES_MAX};
+use holdfast_ledger::version::Version;
 use http::HeaderMap;
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -16,8 +17,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText};
 use crate::model::orders::OrderView;
-use crate::routes::orders::{lock, seen_price};
-use crate::routes::price_codes::read_code;
+use crate::routes::orders::{OrderOptions, Placing, lock, seen_price};
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::shapes::{Amount, EntityId, IdempotencyParam, Problem};
@@ -53,6 +53,13 @@ pub struct PartyBody<'a> {
     /// Up to 10 parties. Each gets a category of its own, and all become one order.
     #[schema(value_type = Option<Vec<OneParty>>)]
     parties: Raw<'a>,
+    /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
+    /// whose payment is in progress stays too. Ignored below cluster version 9.
+    #[schema(value_type = Option<bool>)]
+    replace: Raw<'a>,
+    /// `false`: an order whose total is 0 stays locked until `POST /api/payments` confirms it.
+    #[schema(value_type = Option<bool>)]
+    confirm: Raw<'a>,
 }
 
 impl Members for PartyBody<'_> {}
@@ -81,15 +88,14 @@ struct OneParty {
 }
 
 impl PartyBody<'_> {
-    fn command(&self, show: ShowId) -> Result<Command, ApiError> {
+    fn placing(&self, show: ShowId, version: Version) -> Result<Placing, ApiError> {
         let mut errors = FieldErrors::default();
-        let code = read_code(self.code, &mut errors);
+        let options = OrderOptions::read([self.code, self.replace, self.confirm], &mut errors);
         let parties = match self.parties {
             None => self.party(show, &mut errors).map(|party| vec![party]),
             Some(_) => self.parties(show, &mut errors),
         };
-        let items = OrderItems::Parties(errors.settle(parties)?.into());
-        Ok(OrderRequest { items, code: code.as_deref() }.into_command())
+        Ok(options.placing(OrderItems::Parties(errors.settle(parties)?.into()), version))
     }
 
     fn parties(&self, show: ShowId, errors: &mut FieldErrors) -> Option<Vec<Party>> {
@@ -100,8 +106,8 @@ impl PartyBody<'_> {
         let sent = fields::array(self.parties, PARTIES_PER_ORDER_MAX).filter(|sent| !sent.is_empty());
         let sent = errors.require(sent, "parties", "Must be 1 to 10 parties")?;
         let read = |party: PartyBody, errors: &mut FieldErrors| {
-            if party.code.or(party.parties).is_some() {
-                errors.add("code", "invalid", "Give code and parties once, for the whole order");
+            if party.code.or(party.parties).or(party.replace).or(party.confirm).is_some() {
+                errors.add("code", "invalid", "Give code, parties, replace and confirm once, for the whole order");
             }
             party.party(show, errors)
         };
@@ -186,6 +192,6 @@ pub async fn place(
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
-    let command = body.parse_known::<PartyBody>()?.command(path_id(&id, "id")?)?;
-    lock(&app, &caller, limited, &headers, command).await
+    let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?, app.cluster_version())?;
+    lock(&app, &caller, limited, &headers, placing).await
 }

@@ -81,6 +81,8 @@ impl<'a> ShowView<'a> {
             tickets_per_buyer_max: show.organiser.map(|_| show.tickets_per_buyer_max()),
             requires_verified_account: details.verified_only.then_some(true),
             asks_name: show.extras.asks_name,
+            questions: Vec::new(),
+            hidden_questions: Vec::new(),
             picture: show.picture_version.map(|version| PicturePaths::new(*id, version)),
             successor_id: show.successor,
             categories: None,

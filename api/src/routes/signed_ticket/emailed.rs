@@ -92,6 +92,9 @@ struct PassView<'a> {
     currency: Currency,
     #[serde(flatten)]
     seat: SeatView<'a>,
+    /// The ticket's own name, if its show asks for one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    holder_name: Option<&'a str>,
     /// The string that is verified at the door.
     code: String,
     calendar: &'a CalendarKey,
@@ -147,6 +150,7 @@ impl Pass {
             price: held.paid_minor.map(|minor| Price::new(minor, held.ticket.currency)),
             currency: held.ticket.currency,
             seat: SeatView::new(&held.ticket),
+            holder_name: held.questions.name.as_deref(),
             code: code(app, held.code).unwrap_or_else(|| completion.token(app, held)),
             calendar,
         }

@@ -68,6 +68,8 @@ impl<'a> HeldView<'a> {
             currency,
             seat: SeatView::new(&held.ticket),
             category,
+            holder_name: held.questions.name.as_deref().map(Cow::from),
+            answered: held.questions.is_asked.then_some(!held.questions.lacks_answers),
             state: match held {
                 HeldTicket { admission: Some(_), .. } => HeldState::Admitted,
                 HeldTicket { resale: Some(_), .. } => HeldState::Listed,

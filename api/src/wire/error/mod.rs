@@ -12,6 +12,7 @@ use http::{HeaderValue, StatusCode, header};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 
+mod answer_refusals;
 pub mod code_groups;
 mod organiser_refusals;
 mod price_refusals;

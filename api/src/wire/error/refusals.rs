@@ -126,6 +126,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         EmailNotProven => (StatusCode::FORBIDDEN, "Open the link in the email with your tickets first"),
         NotAGuest => (StatusCode::CONFLICT, "This is only for guests; an account is changed by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
+        Answer(refusal) => super::answer_refusals::status_and_message(refusal),
         Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
         Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),
         Room(refusal) => super::room_refusals::status_and_message(refusal),
@@ -165,6 +166,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
         Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
         Bound::Exchanges => (StatusCode::CONFLICT, "This order has exchanged too many tickets"),
+        Bound::HiddenQuestions => (StatusCode::CONFLICT, "Too many questions were removed; change this one instead"),
         Bound::Names => (StatusCode::CONFLICT, "The show was renamed too often"),
         Bound::Dates => (StatusCode::CONFLICT, "The production has too many coming dates to change them at once"),
         Bound::Messages => (StatusCode::CONFLICT, "The buyers of this show have had too many messages"),
@@ -208,6 +210,8 @@ fn field_name(field: Field) -> &'static str {
         Field::Ends => "endsAt",
         Field::Order => "orderId",
         Field::Method => "method",
+        Field::PaymentMethods => "methods",
+        Field::Questions => "questions",
         Field::SaleStarts => "saleStartsAt",
         Field::Description => "description",
         Field::RefundRule => "refundRule",
@@ -240,6 +244,7 @@ pub fn field_error(refusal: &Refusal) -> FieldError {
         Refusal::Payout(PayoutRefusal::EventFixed) => Some("eventName".into()),
         Refusal::Price(refusal) => super::price_refusals::field(refusal).map(Into::into),
         Refusal::EmailRequired => Some("email".into()),
+        Refusal::Answer(refusal) => Some(super::answer_refusals::field(refusal).into()),
         Refusal::Organiser(refusal) => super::organiser_refusals::field(refusal).map(Into::into),
         Refusal::Transfer(refusal) => super::transfer_refusals::field(refusal).map(Into::into),
         _ => None,
@@ -263,6 +268,9 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
         }
         Refusal::TicketReservedByYou { ticket, order } => error.member("ticketId", ticket).member("orderId", order),
         Refusal::Organiser(refusal) => super::organiser_refusals::with_members(error, refusal),
+        Refusal::Answer(holdfast_ledger::outcome::AnswerRefusal::Required { missing }) => {
+            error.member("missing", &missing.iter().map(super::answer_refusals::missing).collect::<Vec<_>>())
+        }
         Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
         Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::Price(refusal) => super::price_refusals::with_members(error, refusal),

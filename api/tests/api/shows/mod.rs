@@ -12,5 +12,6 @@ mod open;
 mod organising;
 mod prices;
 mod productions;
+mod questions;
 
 pub use holdfast_testkit::shows::*;
