@@ -1,7 +1,7 @@
 // Forms: progress while one is sent, never twice at once, and answers that leave the rest of the page as it is.
 
 import { say } from "./clocks.js";
-import { followBank, isAway, keepDone, leadsAway, load, refresh, show } from "./live.js";
+import { followBank, isAway, keepDone, lacksScript, leadsAway, load, refresh, show } from "./live.js";
 import { t } from "./texts.js";
 
 /** A form that takes longer than this says so, in milliseconds. */
@@ -85,6 +85,10 @@ export async function send(event) {
     leave();
     return location.assign(found.answer.url);
   }
+  if (lacksScript(found.page)) {
+    leave();
+    return location.replace(location.pathname);
+  }
   // A purchase needs a sign-in first. Its page is another one, which the browser opens.
   if (found.page.getElementById("sign")) {
     leave();
@@ -120,61 +124,15 @@ function showQuestion(question) {
 }
 
 /**
- * Puts the provider's own card form into the page. The number goes from its frame to the provider, and the form sends the token that
- * comes back.
- * @param {HTMLFormElement} form
+ * Fills in the name of the first ticket while the buyer types their own, until they change it.
+ * @param {Event} event
  */
-export function cardForm(form) {
-  const place = /** @type {HTMLElement} */ (form.querySelector("[data-card-field]"));
-  if (place.childElementCount) return;
-  const token = /** @type {HTMLInputElement} */ (form.querySelector("input[name=token]"));
-  /** @param {string} message */
-  const tell = (message) => {
-    form.removeAttribute("aria-busy");
-    const wrong = /** @type {HTMLElement} */ (form.querySelector("#card-error"));
-    Object.assign(wrong, { textContent: message, hidden: false });
-  };
-  /** @type {any} */
-  const { Stripe } = window;
-  if (!Stripe) {
-    if (document.readyState === "complete") tell(t("order-payment-provider-card-form-does"));
-    else addEventListener("load", () => cardForm(form), { once: true });
-    return;
-  }
-  const { card, amount, currency } = form.dataset;
-  const provider = Stripe(card, { locale: document.documentElement.lang.split("-")[0] });
-  const elements = provider.elements({
-    mode: "payment",
-    amount: Number(amount),
-    currency,
-    captureMethod: "manual",
-    paymentMethodCreation: "manual",
-    paymentMethodTypes: ["card"],
-  });
-  const field = elements.create("payment");
-  field.mount(place);
-  // A token is that of the card that was typed before.
-  field.on?.("change", () => { token.value = ""; });
-  form.addEventListener("submit", async (event) => {
-    if (token.value) return;
-    event.preventDefault();
-    event.stopPropagation();
-    if (form.hasAttribute("aria-busy")) return;
-    form.setAttribute("aria-busy", "true");
-    form.querySelector("#card-error")?.setAttribute("hidden", "");
-    try {
-      const { error: unfit } = await elements.submit();
-      if (unfit) return tell(unfit.message);
-      const { error, paymentMethod } = await provider.createPaymentMethod({ elements });
-      if (error) return tell(error.message);
-      token.value = paymentMethod.id;
-    } catch {
-      return tell(t("order-payment-provider-does-not"));
-    }
-    form.removeAttribute("aria-busy");
-    // Not before this submission is over: a form that is being sent cannot be sent.
-    setTimeout(() => form.requestSubmit());
-  });
+export function copyBuyerName({ target }) {
+  if (!(target instanceof HTMLInputElement) || !("buyerName" in target.dataset)) return;
+  const first = /** @type {HTMLInputElement | null} */ (target.form?.querySelector("[data-follows-name]:enabled"));
+  if (!first || first.value !== first.dataset.followsName) return;
+  first.value = target.value;
+  first.dataset.followsName = target.value;
 }
 
 let typing = 0;

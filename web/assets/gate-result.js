@@ -49,7 +49,9 @@ export const price = ({ priceName = "", category }) => (priceName === category ?
 function details(ticket) {
   const kind = ticket.category ?? ticket.title;
   const isKnown = place(ticket).toLowerCase().includes(kind.toLowerCase());
-  return [ticket.name, !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
+  const answers = (ticket.answers ?? []).filter(({ value }) => value !== ticket.name);
+  const said = answers.map(({ label, value }) => (value === true ? label : [label, value].filter(Boolean).join(": ")));
+  return [ticket.name, ...said, !isKnown && kind, t("order-number-label", { number: ticket.orderNumber })].filter(Boolean).join(" · ");
 }
 
 /**

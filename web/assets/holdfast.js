@@ -27,8 +27,9 @@
 //   [data-waits]            the page of an outage: it is asked for again until there is another
 //   #pause, #waits          says that the service is away, and the words for it
 
+import { cardForm } from "./card-form.js";
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
-import { cardForm, sayPrice, send } from "./forms.js";
+import { copyBuyerName, sayPrice, send } from "./forms.js";
 import { keepLive, wait, wake } from "./live.js";
 import { describeChoice } from "./picker.js";
 import { startSeats } from "./seats.js";
@@ -74,6 +75,7 @@ if (page) history.replaceState(null, "", page.href);
 document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
+document.addEventListener("input", copyBuyerName);
 document.addEventListener("shown", dress);
 startSeats();
 dress();

@@ -163,6 +163,13 @@ export function followBank(page) {
   location.assign(link.href);
 }
 
+/**
+ * Whether a newer rendering needs the payment provider's script, which this page may not load.
+ * @param {Document} page
+ */
+export const lacksScript = (page) =>
+  [...page.querySelectorAll("head script[src^=http]")].some((script) => !document.querySelector(`head script[src="${script.getAttribute("src")}"]`));
+
 /** Asks for this page and shows what is new. */
 async function askForPage() {
   await new Promise((resume) => setTimeout(resume, Math.random() * SPREAD_MS));
@@ -185,9 +192,7 @@ async function askForPage() {
   followBank(found.page);
   // The answer to a form that is being sent brings the new content.
   if (document.querySelector("#main form[aria-busy]")) return;
-  // The card provider's script, which this page may not load.
-  const scripts = [...found.page.querySelectorAll("head script[src^=http]")].map((script) => script.getAttribute("src"));
-  if (scripts.some((src) => !document.querySelector(`head script[src="${src}"]`))) return location.replace(here);
+  if (lacksScript(found.page)) return location.replace(here);
   show(found.page);
   if (isPaused()) wait();
   else if (!stream && !timer) connect();

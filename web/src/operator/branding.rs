@@ -41,6 +41,7 @@ impl BrandingPage {
             ("name", &saved.brand.name),
             ("colour", saved.colour.as_deref().unwrap_or_default()),
             ("languages", &saved.brand.languages.join(", ")),
+            ("legalNoticeUrl", saved.brand.legal_notice_url.as_deref().unwrap_or_default()),
         ]);
         Ok(BrandingPage { chrome, desk, saved, form_state })
     }
@@ -66,7 +67,10 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
         }
         let given = |name: &str| Some(form.get(name)).filter(|text| !text.is_empty());
         let languages: Vec<&str> = form.get("languages").split([',', ';', ' ']).filter(|tag| !tag.is_empty()).collect();
-        let body = json!({ "name": given("name"), "colour": given("colour"), "languages": languages });
+        let mut body = json!({ "name": given("name"), "colour": given("colour"), "languages": languages });
+        if visit.version.has_questions() {
+            body["legalNoticeUrl"] = json!(given("legalNoticeUrl"));
+        }
         visit.api.put(PATH, body).send().await
     };
     let saved = saved.await;
@@ -74,7 +78,7 @@ pub async fn save(visit: Visit, uri: Uri, form: PictureForm) -> Result<Response,
     match saved {
         Ok(_) => done("/operator/branding", "saved"),
         Err(error) if error.is_correctable() => {
-            let form_state = form.only(&["name", "colour", "languages"]).refused(&error);
+            let form_state = form.only(&["name", "colour", "languages", "legalNoticeUrl"]).refused(&error);
             page(error.status, &BrandingPage { form_state, ..BrandingPage::read(&visit, &uri).await? })
         }
         Err(error) => Err(error),

@@ -41,6 +41,7 @@ const TABS: [(&str, &[Entry]); 4] = [
         &[
             ("cluster", "Cluster", "/operator/system"),
             ("settings", "Shop settings", "/operator/settings"),
+            ("payment-methods", "Ways to pay", "/operator/payment-methods"),
             ("branding", "Name and logo", "/operator/branding"),
             ("webhooks", "Webhooks", "/operator/webhooks"),
             ("outbox", "Outbox", "/operator/outbox"),

@@ -13,6 +13,7 @@ mod lost_charges;
 mod orders;
 mod overview;
 mod owed;
+mod payment_methods;
 mod payments;
 mod payouts;
 mod refunds;
@@ -56,6 +57,8 @@ pub fn routes() -> PageRoutes {
         .form("/operator/branding", "/remove-logo", Load::Exempt, branding::remove_logo)
         .page("/operator/settings", Load::Exempt, settings::show)
         .form("/operator/settings", "/save", Load::Exempt, settings::save)
+        .page("/operator/payment-methods", Load::Exempt, payment_methods::show)
+        .form("/operator/payment-methods", "/save", Load::Exempt, payment_methods::save)
         .page("/operator/rooms", Load::Exempt, rooms::show)
         .form("/operator/rooms", "/ceiling", Load::Exempt, rooms::set_ceiling)
         .page("/operator/outbox", Load::Exempt, health::outbox)

@@ -76,7 +76,15 @@ impl PayoutsPage {
 
 /// `GET /sell/payouts`
 async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
-    ok(&PayoutsPage::read(&visit, &uri).await?)
+    let mut shown = PayoutsPage::read(&visit, &uri).await?;
+    // The provider sends a seller here whose link was used or is too old, and expects a new one for them.
+    if let Some(country) =
+        shown.account.country.as_ref().filter(|_| uri.query().is_some_and(|it| it.contains("link=expired")))
+    {
+        let link = visit.api.post(ACCOUNT, json!({ "country": country })).json::<PayoutLinkView>().await;
+        shown.link = link.ok().map(|link| link.url);
+    }
+    ok(&shown)
 }
 
 /// `POST /sell/payouts/connect`

@@ -10,18 +10,22 @@ use crate::client::error::PageError;
 use crate::ui::form::Form;
 use crate::ui::visit::Visit;
 
-const FIELD: &str = "name";
+pub const FIELD: &str = "name";
+
+/// Returns the name in a form, if the form asks for one.
+pub fn typed(form: &Form) -> Result<Option<&str>, PageError> {
+    match form.get(FIELD) {
+        _ if form.fields().iter().all(|(field, _)| field != FIELD) => Ok(None),
+        "" => Err(PageError::field(FIELD, "required", t!("order-enter-your-name"))),
+        name => Ok(Some(name)),
+    }
+}
 
 /// Stores the name in a form, if the form asks for one.
 pub async fn save(visit: &Visit, order: &str, form: &Form) -> Result<(), PageError> {
-    if form.fields().iter().all(|(field, _)| field != FIELD) {
-        return Ok(());
-    }
-    if form.get(FIELD).is_empty() {
-        return Err(PageError::field(FIELD, "required", t!("order-enter-your-name")));
-    }
+    let Some(name) = typed(form)? else { return Ok(()) };
     let path = format!("/api/orders/{}/name", encoded(order));
-    visit.api.put(path, json!({ "name": form.get(FIELD) })).uncounted().send().await.map(drop)
+    visit.api.put(path, json!({ "name": name })).uncounted().send().await.map(drop)
 }
 
 /// `POST /orders/{id}/name`: for an order that was completed without the checkout, or to correct the name.

@@ -1,21 +1,24 @@
-//! Orders: the lock with its countdown, paying, and the bought tickets.
+//! An order's page: the lock with its countdown, the state of its payment, and the bought tickets.
 
 use askama::Template;
-use axum::extract::Path;
+use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::app::card_form::CardForm;
+use holdfast_api::model::questions::KindName;
 use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_language::t;
-use holdfast_ledger::id::TicketId;
+use holdfast_ledger::entities::PaymentMethod;
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
-use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
+use super::paying::{TO_BANK, TestCard, test_cards};
+use super::placing::IN_THE_WAY;
+use super::questions::{self, Field};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
@@ -24,59 +27,41 @@ use crate::ui::held::{Held, HeldExt};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::receipt::printed;
 use crate::ui::views::{
-    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, SeatExt, Unchanged,
-    decline_message,
+    Change, ChangeExt, LineExt, Order, OrderExt, OrderRefundsExt, Payment, PaymentExt, RefundExt, SeatExt,
 };
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
-/// The query that makes the order's page redirect to the 3-D Secure challenge.
-const TO_BANK: &str = "to=bank";
-/// The parameter that Stripe adds to the URL when the buyer returns from a 3-D Secure challenge.
-const FROM_BANK: &str = "payment_intent=";
-
-/// A test card of the sandbox provider.
-struct TestCard {
-    token: &'static str,
-    name: &'static str,
-    does: &'static str,
-}
-
-fn test_cards() -> [TestCard; 5] {
-    [
-        TestCard { token: "tok_visa", name: "Visa •••• 4242", does: t!("pays") },
-        TestCard { token: "tok_chargeDeclined", name: "Visa •••• 0002", does: t!("is-declined") },
-        TestCard {
-            token: "tok_chargeDeclinedInsufficientFunds",
-            name: "Visa •••• 9995",
-            does: t!("order-too-little-money-on"),
-        },
-        TestCard { token: "tok_3ds", name: "Visa •••• 3155", does: t!("order-asks-confirm-at-bank") },
-        TestCard { token: "tok_slow", name: "Visa •••• 0077", does: t!("order-pays-but-bank-takes") },
-    ]
-}
+/// The seconds after which a page looks again at an attempt that has outlived its order.
+const OPEN_ATTEMPT_S: u64 = 5;
 
 #[derive(Template)]
 #[template(path = "order.html")]
-struct OrderPage {
+pub(super) struct OrderPage {
     chrome: Chrome,
-    order: Order,
+    pub(super) order: Order,
     payment: Option<Payment>,
+    /// The ways in which it can be paid, by their names in the API.
+    methods: Vec<String>,
+    questions: Vec<Field>,
+    includes_tax: bool,
     bought: Vec<Held>,
     history: Vec<Change>,
     receipts: Vec<Receipt>,
-    form_state: FormState,
-    alert: String,
+    pub(super) form_state: FormState,
+    pub(super) alert: String,
     notice: &'static str,
-    cards: [TestCard; 5],
+    /// The buyer has tried to place another order, which this one prevents.
+    is_in_the_way: bool,
+    cards: Vec<TestCard>,
     /// The provider's own form in their place.
     card_form: Option<CardForm>,
     key: String,
     /// The number of seconds after which browsers without our script reload the page.
     refresh_s: Option<u64>,
-    /// Whether the page redirects to the 3-D Secure challenge, even in browsers without our script.
+    /// Whether the page redirects to the bank's, even in browsers without our script.
     leads_on: bool,
-    /// The buyer has just completed the 3-D Secure challenge, and the result is pending.
+    /// The buyer has just confirmed this payment at their bank, and the result is pending.
     has_answered: bool,
     /// The cluster version supports refund requests.
     takes_requests: bool,
@@ -92,7 +77,7 @@ impl OrderPage {
     }
 
     /// Returns the reason for the last decline.
-    fn decline(&self) -> &'static str {
+    pub(super) fn decline(&self) -> &'static str {
         let declined = self.payment.as_ref().filter(|payment| payment.status == PaymentStatus::Declined);
         declined.map_or("", Payment::reason)
     }
@@ -109,10 +94,30 @@ impl OrderPage {
         self.payment.as_ref().and_then(|payment| payment.attempts_left).unwrap_or_default()
     }
 
-    /// Returns the URL of the 3-D Secure challenge.
+    /// Returns the URL at which the buyer confirms the payment.
     fn bank_page(&self) -> Option<&str> {
         let action = self.payment.as_ref()?.next_action.as_ref().filter(|_| !self.has_answered);
         action.map(|action| &*action.url)
+    }
+
+    /// Returns whether the buyer may have chosen a method that takes their money before the order is complete.
+    fn may_take_at_once(&self) -> bool {
+        self.methods.iter().filter_map(|name| PaymentMethod::named(name)).any(|method| !method.can_hold())
+    }
+
+    fn is_cancelling(&self) -> bool {
+        self.payment.as_ref().is_some_and(|payment| payment.cancelling)
+    }
+
+    /// Returns the payment that the buyer can give up, to pay in another way.
+    fn waiting_payment(&self) -> Option<&Payment> {
+        let payment = self.payment.as_ref().filter(|_| self.chrome.version().has_payment_methods())?;
+        (payment.status == PaymentStatus::Requested && !payment.cancelling).then_some(payment)
+    }
+
+    /// Returns whether the order asks more than the buyer's name, which has a form of its own.
+    fn has_questions(&self) -> bool {
+        self.questions.iter().any(|question| !question.asked.is_buyer_name)
     }
 
     /// Returns the seconds until the pending authorisation is treated as late.
@@ -163,6 +168,10 @@ impl OrderPage {
         self.order.is_refunded() || (self.has_payment(PaymentStatus::Refunded) && self.order.refunds.is_empty())
     }
 
+    fn has_late_money(&self) -> bool {
+        self.payment.as_ref().is_some_and(Payment::is_late)
+    }
+
     fn has_payment(&self, status: PaymentStatus) -> bool {
         self.payment.as_ref().is_some_and(|payment| payment.status == status)
     }
@@ -187,6 +196,12 @@ impl OrderPage {
     }
 }
 
+/// The parameter that Stripe adds to the URL when the buyer returns from their bank.
+#[derive(Deserialize)]
+struct FromBank {
+    payment_intent: String,
+}
+
 /// `GET /orders/{id}`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let asked = uri.query().unwrap_or_default();
@@ -203,12 +218,15 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     };
     let mut order = found(&visit, &id, notice).await?;
     order.leads_on = asked == TO_BANK;
-    order.has_answered = asked.contains(FROM_BANK);
+    order.is_in_the_way = asked == IN_THE_WAY;
+    // The URL stays for the next attempt, whose bank has not been asked yet.
+    let intent = order.payment.as_ref().and_then(|payment| payment.intent_id.as_deref());
+    order.has_answered = Query::<FromBank>::try_from_uri(&uri).is_ok_and(|from| intent == Some(&from.payment_intent));
     shown(StatusCode::OK, &order)
 }
 
 /// Returns the order's page. If it has the provider's card form, its policy allows the form's files.
-fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
+pub(super) fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
     let mut response = page(status, order)?;
     if let Some(card_form) = order.card_form.as_ref().filter(|_| order.order.is_payable()) {
         response.extensions_mut().insert(card_form.policy());
@@ -216,13 +234,25 @@ fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, PageError> {
     Ok(response)
 }
 
-async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
+pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
     visit.buyer()?;
     let (whole, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/whole", encoded(id)), &[]).await;
-    let WholeOrder { order, show, payment, tickets: bought, history, receipts, email } = whole?.json()?;
+    let WholeOrder {
+        order,
+        show,
+        payment,
+        tickets: bought,
+        history,
+        receipts,
+        email,
+        payment_methods,
+        answers,
+        includes_tax,
+    } = whole?.json()?;
     let refresh_s = match order.status {
         OrderStatus::Created if order.expires_in_seconds > 0 => Some(order.expires_in_seconds + 1),
         OrderStatus::AwaitingPayment => Some(2),
+        _ if order.may_be_charged && payment.as_ref().is_some_and(|it| !it.is_late()) => Some(OPEN_ATTEMPT_S),
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
@@ -230,6 +260,10 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
     let name = order.name.as_deref().unwrap_or_default();
     let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
     Ok(OrderPage {
+        methods: payment_methods,
+        questions: questions::fields(answers),
+        includes_tax,
+        is_in_the_way: false,
         email,
         refund_rule,
         checkout,
@@ -250,77 +284,6 @@ async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPag
         has_answered: false,
         takes_requests: visit.version.has_refund_requests(),
     })
-}
-
-/// The response to a payment, or to the confirmation of a free order.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Started {
-    next_action: Option<IgnoredAny>,
-}
-
-/// A ticket in the rejection `ticket_changed`.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ChangedTicket {
-    ticket_id: TicketId,
-    before: Unchanged,
-}
-
-/// `POST /orders/{id}/pay`: pays for the order, or confirms a free one. The order's page shows the result, and
-/// redirects to the 3-D Secure challenge if there is one. Some browsers block a redirect from a form straight to
-/// another site.
-pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
-    let mut body = json!({ "orderId": id });
-    if form.get("free").is_empty() {
-        body["token"] = json!(form.get("token"));
-    }
-    if visit.buyer()?.guest {
-        body["email"] = json!(form.get("email"));
-    }
-    let here = format!("/orders/{}", encoded(&id));
-    // If the response to a first card gets lost, the buyer may choose another card in the same form.
-    let key = form.key_for(&["token", "email"]);
-    let started = match super::buyer_name::save(&visit, &id, &form).await {
-        Ok(()) => visit.api.post("/api/payments", body).once(&key).send().await,
-        Err(error) => Err(error),
-    };
-    match started {
-        Ok(response) => {
-            let has_challenge = response.json::<Started>()?.next_action.is_some();
-            Ok(go(&if has_challenge { format!("{here}?{TO_BANK}") } else { here }))
-        }
-        Err(error) if error.status == StatusCode::PAYMENT_REQUIRED => declined(&visit, &id, &form, &error).await,
-        Err(error) if error.is_correctable() => {
-            let mut order = found(&visit, &id, "").await?;
-            // Otherwise the order itself shows what has happened to it in between.
-            if order.order.is_payable() {
-                order.alert = refusal_message(&error);
-                order.form_state = form.refused(&error);
-                // The order no longer has what this rejection has reported.
-                for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
-                    if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
-                        line.was = Some(changed.before);
-                    }
-                }
-            }
-            shown(error.status, &order)
-        }
-        Err(error) => Err(error),
-    }
-}
-
-/// Returns the order's page after a decline.
-async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Result<Response, PageError> {
-    let mut order = found(visit, id, "").await?;
-    // The visit was opened before the payment stored the address.
-    order.form_state =
-        FormState::of(&[("token", test_cards()[0].token), ("email", form.get("email")), ("name", form.get("name"))]);
-    if order.decline().is_empty() {
-        let code = error.member("declineCode").unwrap_or_default();
-        order.alert = [t!("order-the-payment-was-declined"), decline_message(&code)].join(" ");
-    }
-    shown(error.status, &order)
 }
 
 /// `POST /orders/{id}/address`: corrects the address of a guest's order, which sends its tickets again.

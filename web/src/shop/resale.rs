@@ -15,8 +15,8 @@ use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Order, Show, Ticket};
-use crate::ui::visit::{Visit, go};
+use crate::ui::views::{Show, Ticket};
+use crate::ui::visit::Visit;
 
 /// The offers on a show's page.
 const ON_SHOW_PAGE: &str = "6";
@@ -62,14 +62,12 @@ struct OffersPage {
     chrome: Chrome,
     resale: ResaleOffers,
     alert: String,
-    /// The order that keeps the visitor from placing another.
-    order: Option<String>,
 }
 
 /// `GET /shows/{id}/resale`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let resale = read(&visit, &id, &[("limit", ON_OWN_PAGE), ("cursor", &cursor_of(&uri))]).await?;
-    page(StatusCode::OK, &OffersPage { chrome: Chrome::new(&visit, "home"), resale, alert: String::new(), order: None })
+    page(StatusCode::OK, &OffersPage { chrome: Chrome::new(&visit, "home"), resale, alert: String::new() })
 }
 
 /// `POST /shows/{id}/resale/hold`: locks the chosen offers at the prices that were shown.
@@ -84,16 +82,13 @@ async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, PageErro
     let tickets: Vec<_> = chosen.map(|(ticket, price)| json!({ "ticketId": ticket, "price": price })).collect();
     let locked = match tickets.is_empty() {
         true => Err(PageError::bad("invalid", t!("event-choose-at-least-one"))),
-        false => visit.api.post("/api/orders", json!({ "tickets": tickets })).once(&key).json::<Order>().await,
+        false => super::placing::adding(&visit, "/api/orders", json!({ "tickets": tickets }), &key).await,
     };
     match locked {
-        Ok(order) => Ok(go(&format!("/orders/{}", order.id))),
+        Ok(placed) => Ok(placed.lead_on(|_| "")),
         Err(error) if error.is_correctable() => {
             let (chrome, resale) = (Chrome::new(&visit, "home"), read(&visit, &id, &[("limit", ON_OWN_PAGE)]).await?);
-            page(
-                error.status,
-                &OffersPage { chrome, resale, alert: refusal_message(&error), order: error.member("orderId") },
-            )
+            page(error.status, &OffersPage { chrome, resale, alert: refusal_message(&error) })
         }
         Err(error) => Err(error),
     }

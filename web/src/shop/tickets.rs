@@ -156,15 +156,11 @@ pub async fn lock(visit: Visit, id: String, form: Form) -> Result<Response, Page
     }
     visit.buyer()?;
     let body = json!({ "ticketId": id, "price": form.get("price") });
-    let error = match visit.api.post("/api/orders", body).once(form.get("key")).send().await {
-        Ok(response) => return Ok(go(&format!("/orders/{}", response.json::<Order>()?.id))),
+    let error = match super::placing::adding(&visit, "/api/orders", body, form.get("key")).await {
+        Ok(placed) => return Ok(placed.lead_on(|_| "")),
         Err(error) => error,
     };
     match error.code() {
-        "ticket_reserved_by_you" => {
-            let order = error.member("orderId").unwrap_or_default();
-            Ok(go(&format!("/orders/{}", encoded(&order))))
-        }
         "price_changed" => price_changed(&visit, &id, &form, &error).await,
         _ if error.is_correctable() => {
             let lost = found(&visit, &id, refusal_message(&error), "").await?;

@@ -35,6 +35,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
     include_str!("../../assets/forms.js"),
+    include_str!("../../assets/card-form.js"),
     include_str!("../../assets/seats.js"),
     include_str!("../../assets/picker.js"),
     include_str!("../../assets/zoom.js"),

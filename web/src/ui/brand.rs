@@ -25,6 +25,8 @@ pub struct Brand {
     /// The default first. Empty for a shop that is English.
     #[serde(default)]
     pub languages: Vec<String>,
+    #[serde(rename = "legalNoticeUrl")]
+    pub legal_notice_url: Option<String>,
     #[serde(default)]
     pub sellers: holdfast_api::model::organisers::SellersName,
 }
@@ -50,6 +52,7 @@ impl Default for Brand {
             logo: None,
             accent: None,
             languages: Vec::new(),
+            legal_notice_url: None,
             sellers: Default::default(),
         }
     }

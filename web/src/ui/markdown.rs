@@ -41,6 +41,21 @@ pub fn html(description: &str) -> String {
     html
 }
 
+/// Returns a label of one line as HTML. Its links open in a new tab, so that the form around it stays.
+pub fn label_html(label: &str) -> String {
+    let (mut events, mut html) = (Vec::new(), String::new());
+    push_line(&mut events, label);
+    pulldown_cmark::html::push_html(&mut html, events.into_iter());
+    html.replace("<a ", "<a target=\"_blank\" ")
+}
+
+/// Returns the words of a label, without the addresses of its links.
+pub fn label_text(label: &str) -> String {
+    let mut events = Vec::new();
+    push_line(&mut events, label);
+    events.iter().filter_map(|event| if let Event::Text(text) = event { Some(&**text) } else { None }).collect()
+}
+
 /// Returns the text after a line's bullet. A line such as `* * *` or `- Interval -` is an ornament.
 fn item(line: &str) -> Option<&str> {
     let after = |bullet: &str| line.strip_prefix(bullet).filter(|_| !line.ends_with(&format!(" {}", bullet.trim())));

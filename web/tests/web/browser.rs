@@ -190,6 +190,13 @@ impl Browser {
         self.submit(page, &format!("{path}/{action}"), &[]).await.is(303).location
     }
 
+    /// Opens a show's page, sets its first line to two tickets, and continues. Returns the order's path.
+    pub async fn hold_two(&self, page: &str) -> String {
+        let open = self.get(page).await;
+        let first = format!("standard-{}", open.after("name=\"standard-"));
+        self.answer(open, &format!("{page}/best"), &[(&first, "2")]).await.is(303).location
+    }
+
     /// Creates an operator.
     pub async fn operator() -> Browser {
         let (browser, email) = Browser::signed_up().await;

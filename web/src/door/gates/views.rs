@@ -1,5 +1,6 @@
 //! A door, its guests and its conflicts as the API returns them, and the texts for a rejected ticket.
 
+use holdfast_api::model::questions::{AnswerValue, GuestAnswer};
 use holdfast_language::t;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -7,6 +8,7 @@ use serde_json::{Value, json};
 use crate::client::api::{Api, encoded, query};
 use crate::client::error::PageError;
 use crate::ui::form::Form;
+use crate::ui::markdown::label_text;
 use crate::ui::money::Count;
 use crate::ui::views::{Seat, SeatExt};
 use crate::ui::when::{Moment, MomentExt, VenueTime};
@@ -106,8 +108,10 @@ pub struct DoorTicket {
     pub title: String,
     category: Option<String>,
     price_name: Option<String>,
-    /// The name in its order.
+    /// The ticket's own name, or else the one in its order.
     pub name: Option<String>,
+    #[serde(default)]
+    pub answers: Vec<GuestAnswer>,
     #[serde(flatten)]
     pub seat: Seat,
     pub admitted_at: Option<Moment>,
@@ -135,7 +139,24 @@ impl DoorTicket {
     pub fn details(&self) -> String {
         let kind = Some(self.kind()).filter(|kind| !self.place().to_lowercase().contains(&kind.to_lowercase()));
         let order = t!("order-number", number = self.order_number).replace(' ', "\u{a0}");
-        [self.name.as_deref(), kind, Some(order.as_str())].into_iter().flatten().collect::<Vec<_>>().join(" · ")
+        let answers = self.answers_label();
+        let answers = Some(answers.as_str()).filter(|answers| !answers.is_empty());
+        [self.name.as_deref(), answers, kind, Some(order.as_str())]
+            .into_iter()
+            .flatten()
+            .collect::<Vec<_>>()
+            .join(" · ")
+    }
+
+    /// Returns the answers that its name does not repeat: `Meal: Fish · Wheelchair`.
+    pub fn answers_label(&self) -> String {
+        let label = |answer: &GuestAnswer| match &answer.value {
+            AnswerValue::Tick(_) => Some(label_text(&answer.label)),
+            AnswerValue::Text(text) if Some(text) == self.name.as_ref() => None,
+            AnswerValue::Text(text) if answer.label.is_empty() => Some(text.clone()),
+            AnswerValue::Text(text) => Some(format!("{}: {text}", label_text(&answer.label))),
+        };
+        self.answers.iter().filter_map(label).collect::<Vec<_>>().join(" · ")
     }
 
     /// Returns the holder's name, or else their address.

@@ -89,6 +89,8 @@ impl Details {
             }
         }
         new.0["productionId"] = like.0["productionId"].clone();
+        let is_kept = |it: &&Value| !form.get(ASKS_NAME).is_empty() || it["kind"] != "name" || it["per"] != "order";
+        new.0["questions"] = like.0["questions"].as_array().into_iter().flatten().filter(is_kept).cloned().collect();
         Ok(new)
     }
 

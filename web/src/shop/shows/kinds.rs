@@ -9,10 +9,11 @@ use serde_json::{Value, json};
 
 use super::code::{BuyersShow, CODE};
 use crate::client::error::PageError;
+use crate::shop::placing::{self, Placed};
 use crate::ui::form::Form;
 use crate::ui::money::{Amount, AmountExt};
 use crate::ui::steps::amounts;
-use crate::ui::views::{Category, NamedPrice, Order, Show};
+use crate::ui::views::{Category, NamedPrice, Show};
 use crate::ui::visit::Visit;
 
 /// The largest party that the ledger seats together.
@@ -41,7 +42,7 @@ pub struct Kind {
     /// The most tickets that its limit allows; 0 outside its period.
     pub most: usize,
     /// Whether anybody who sees it may take it, unlike a concession.
-    is_for_all: bool,
+    pub is_for_all: bool,
     pub needs_code: bool,
     /// The [amounts] of a party's first, second … ticket. Empty if the category has no steps.
     pub steps: String,
@@ -144,7 +145,7 @@ impl Kind {
         self.most > 0
     }
 
-    /// Returns the kind that a form starts with: the cheapest that is no concession.
+    /// Returns the kind that a ticked seat starts with: the cheapest that is no concession.
     pub fn suggested(kinds: &[Kind]) -> Option<&Kind> {
         kinds.iter().filter(|kind| kind.is_open() && kind.is_for_all).min_by_key(|kind| kind.minor)
     }
@@ -234,7 +235,7 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
 }
 
 /// Locks the tickets of a form, at the prices that it has shown. The second value tells whether some have a later step.
-pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Order, bool), PageError> {
+pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Placed, bool), PageError> {
     let BuyersShow { show, code, .. } = BuyersShow::read(visit, id).await?;
     if !code.problem.is_empty() {
         return Err(PageError::bad("wrong_code", code.problem));
@@ -253,6 +254,6 @@ pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Order, bool)
     }
     let body = json!({ "parties": parties, CODE: code.valid });
     let key = form.key_for(&["category", STANDARD, NAMED, SEEN, CODE]);
-    let order = visit.api.post(format!("/api{}/orders", show.path()), body).once(&key).json().await?;
-    Ok((order, passes_limit.contains(&true)))
+    let placed = placing::replacing(visit, &format!("/api{}/orders", show.path()), body, &key).await?;
+    Ok((placed, passes_limit.contains(&true)))
 }

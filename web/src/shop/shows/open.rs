@@ -20,13 +20,13 @@ use super::stock::{GROUPS_MAX, Stock, TOGETHER_MAX};
 use super::stock_cache::StockCache;
 use crate::client::api::{encoded, query};
 use crate::client::error::PageError;
-use crate::shop::guest;
 use crate::shop::listing_link::form_for;
+use crate::shop::{guest, placing};
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::{AmountExt, Count};
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Order, Seat, Show, Ticket};
+use crate::ui::views::{Seat, Show, Ticket};
 use crate::ui::visit::{Visit, go, sign_in_to};
 use crate::ui::when::MomentExt;
 
@@ -226,13 +226,8 @@ pub async fn lock(visit: &Visit, field: &str, key: &str) -> Result<Response, Pag
 }
 
 /// Sends an order for specific tickets, and leads to its page with `query`.
-pub async fn place(visit: &Visit, body: Value, key: &str, query: &str) -> Result<Response, PageError> {
-    let order = match visit.api.post("/api/orders", body).once(key).json::<Order>().await {
-        Ok(order) => order.id.to_string(),
-        Err(error) if error.code() == "ticket_reserved_by_you" => error.member("orderId").unwrap_or_default(),
-        Err(error) => return Err(error),
-    };
-    Ok(go(&format!("/orders/{}{query}", encoded(&order))))
+pub async fn place(visit: &Visit, body: Value, key: &str, query: &'static str) -> Result<Response, PageError> {
+    Ok(placing::replacing(visit, "/api/orders", body, key).await?.lead_on(|_| query))
 }
 
 /// `POST /shows/{id}/hold`: locks the chosen group. Tickets without seat numbers that another buyer has just taken are

@@ -62,11 +62,16 @@ impl OrganisedPage {
         if self.is_open() { party_max(&self.show).min(offer.largest).min(kind.most) } else { 0 }
     }
 
-    /// Returns the number that was sent. A new form has the whole party at the suggested kind.
+    /// Returns the number that was sent. In a new form, a single line has the whole party, and several all have 0.
     fn count(&self, offer: &Offer, kind: &Kind) -> usize {
-        let suggested = Kind::suggested(&offer.kinds).filter(|_| self.is_chosen(offer) && self.alert.is_empty());
-        let default = if suggested.is_some_and(|suggested| suggested.field == kind.field) { self.wanted } else { 0 };
+        let lines = self.offers.iter().flat_map(|offer| offer.kinds.iter().filter(|kind| self.most(offer, kind) > 0));
+        let is_single = lines.count() == 1 && kind.is_for_all && self.is_chosen(offer) && self.alert.is_empty();
+        let default = if is_single { self.wanted } else { 0 };
         self.form_state.value(&kind.field).parse().unwrap_or(default).min(self.most(offer, kind))
+    }
+
+    fn includes_tax(&self) -> bool {
+        self.show.categories.iter().any(|category| !category.tax_rate.is_empty())
     }
 
     fn colour(&self, offer: &Offer) -> Option<usize> {
@@ -190,11 +195,10 @@ pub async fn hold(parts: Parts, visit: Visit, Path(id): Path<String>, form: Form
             return Ok(go(&sign_in_to(&format!("{}?tickets={}", visit.page(), quantity(&form)))));
         }
         match order(&visit, &id, &form).await {
-            Ok((order, true)) => Ok(go(&format!("/orders/{}?done=next-price", order.id))),
-            Ok((order, _)) if has_other_seats(&order, &form) => {
-                Ok(go(&format!("/orders/{}?done=other-seats", order.id)))
+            Ok((placed, true)) => Ok(placed.lead_on(|_| "?done=next-price")),
+            Ok((placed, false)) => {
+                Ok(placed.lead_on(|order| if has_other_seats(order, &form) { "?done=other-seats" } else { "" }))
             }
-            Ok((order, _)) => Ok(go(&format!("/orders/{}", order.id))),
             Err(error) => rejected(&visit, &id, &form, error).await,
         }
     })

@@ -34,7 +34,6 @@ async fn a_guest_pays_with_an_address_and_later_makes_an_account() {
     let here = page(&Show::standing(SHARED_URL, 20, 10).await);
     let (guest, email) = (Browser::new(), new_email());
     let order = guest.hold(&here, "best").await;
-    guest.submit(&here, &format!("{here}/best"), &[]).await.is(409).has("You already hold tickets").has(&order);
     let pay = format!("{order}/pay");
     guest.get(&order).await.is(200).has("You need no account").has_not("type=\"password\"").has_not("Back office");
     let typo = guest.submit(&order, &pay, &[("token", "tok_visa"), ("email", "me@nowhere")]).await.is(400);

@@ -1,6 +1,7 @@
 //! The buyers' pages.
 
 mod buying;
+mod change_of_mind;
 mod derived;
 pub mod events;
 mod guests;
@@ -8,6 +9,7 @@ mod home;
 mod on_the_way;
 mod paying;
 mod prices;
+mod questions;
 mod refunds;
 mod reminders;
 mod room;

@@ -89,8 +89,29 @@ async fn the_page_leads_to_the_issuer_as_soon_as_it_asks() {
     assert!(started.elapsed() < settings().payment_wait / 2, "{:?}", started.elapsed());
     checkout.page("?to=bank").await.has(&format!("content=\"0; url={ISSUER}/sandbox/bank/"));
     // The buyer returns from 3-D Secure while the provider's result is still pending.
-    let returned = checkout.page("?payment_intent=pi_1&redirect_status=succeeded").await;
-    returned.has("Waiting for your bank</h2>").has_not(ISSUER);
+    let payment = checkout.browser.get(&format!("/api/payments/{}", checkout.payment("requested").await)).await;
+    let returned = format!("?payment_intent={}&redirect_status=succeeded", payment.after("\"intentId\":\""));
+    checkout.page(&returned).await.has("Waiting for your bank</h2>").has_not(ISSUER);
+    // They give that attempt up. The URL stays, and must not hide the next one's link.
+    checkout.browser.submit(&checkout.order, &format!("{}/another-way", checkout.order), &[]).await.is(303);
+    checkout.payment("voided").await;
+    checkout.pay("tok_bank").await.is(303);
+    checkout.page(&returned).await.has(&format!("id=\"bank-page\" href=\"{ISSUER}"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_open_attempt_and_late_money_are_not_called_nothing() {
+    let world = World::new(Policy::default()).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    let ticket = checkout.browser.get(&format!("/api{}", checkout.order)).await.after("\"tickets\":[{\"id\":\"");
+    checkout.pay("tok_bank_60000").await.is(303);
+    let order = checkout.order.trim_start_matches("/orders/").parse().unwrap();
+    world.as_system(Command::ReleaseLock { order }).await;
+    checkout.page("").await.has("Your payment is still open").has_not("Nothing was charged");
+    Client::signed_up(&world.url).await.order(&ticket).await;
+    tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+    checkout.payment("refunded").await;
+    checkout.page("").await.has("Your payment came too late").has("$20.00 went back").has_not("Nothing was charged");
 }
 
 #[tokio::test(start_paused = true)]

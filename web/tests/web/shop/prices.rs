@@ -161,8 +161,9 @@ async fn the_form_saves_the_rules_and_a_change_of_all_prices_keeps_them() {
 async fn a_concession_is_never_suggested() {
     let prices = json!([{"name": "Carer", "price": 0, "limit": 9}, {"name": "Young", "price": 5, "limit": 9, "byNameOnly": true}]);
     let (show, _) = theatre(json!({}), prices).await;
-    let browser = Browser::new();
-    browser.get(&browser.hold(&page(&show), "best").await).await.has("Pay $64.00");
+    let open = Browser::new().get(&page(&show)).await;
+    assert_eq!(open.html.matches(" selected>").count(), 1);
+    open.has("data-minor=\"3200\" selected>");
 }
 
 #[tokio::test(start_paused = true)]

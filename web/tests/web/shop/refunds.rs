@@ -25,7 +25,7 @@ async fn everybody_sees_a_refund_at_once() {
     let mut anybody = Client::new().await;
     anybody.until(&format!("/api/tickets/{ticket}"), |response| response.body["status"] == "withdrawn").await;
 
-    let shown = buyer.get(&order).await.is(200).has("<h2>Refunded</h2>").has("$20.00 went back to the card");
+    let shown = buyer.get(&order).await.is(200).has("<h2>Refunded</h2>").has("$20.00 went back the way that you paid");
     shown.has_not("class=\"qr\"").has_not("Ask for your money back").has_not("tickets.pdf");
     buyer.get("/orders").await.is(200).has(STATE);
     let operator = Browser::operator().await;

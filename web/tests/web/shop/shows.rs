@@ -33,7 +33,7 @@ async fn prices_are_visible_at_once_and_one_button_holds_the_best_seats() {
     let shown = shown.has(">Continue</button>").has("Refunds until 7 February.");
     let shown = shown.has("Front, row 1, seats 3–4");
     assert_eq!(shown.html.matches("id=\"hold\"").count(), 1);
-    let order = browser.hold(&here, "best").await;
+    let order = browser.hold_two(&here).await;
     let checkout = browser.get(&order).await.is(200).has(" · 2 tickets</h1>").has("Refunds until 7 February.");
     checkout.has("Front, row 1, seats 3–4").has("2 × $58.00").has("Release these seats").has("Pay $116.00");
     browser.get(&format!("{here}?tickets=7")).await.is(200).has("At most 6 seats together").has("max=\"6\"");
@@ -65,7 +65,7 @@ async fn a_new_price_is_shown_before_anything_is_held() {
     let asked = browser.answer(open, &best, &[(&child, "1")]).await.is(400).has("The price has changed").has("$30.00");
     assert_eq!(show.stock().await, [9, 0, 0]);
     let order = browser.answer(asked, &best, &[(&child, "1")]).await.is(303).location;
-    browser.get(&order).await.is(200).has("Child").has("Pay $65.00");
+    browser.get(&order).await.is(200).has("Child").has("Pay $5.00");
 }
 
 #[tokio::test(start_paused = true)]
@@ -73,6 +73,7 @@ async fn free_tickets_need_no_card() {
     let show = Show::standing(SHARED_URL, 0, 10).await;
     let (account, _) = Browser::signed_up().await;
     let order = account.hold(&page(&show), "best").await;
+    account.submit(&order, &format!("{order}/pay"), &[]).await.is(303);
     account.get(&order).await.is(200).has("The tickets are yours").has("class=\"qr\"").has_not("money back");
     let guest = Browser::new();
     let order = guest.hold(&page(&show), "best").await;

@@ -13,6 +13,7 @@ async fn the_page_of_a_free_order_says_that_its_email_is_withheld() {
     let order = buyer.hold(&page(&Show::standing(&world.url, 0, 2).await), "best").await;
     let id = order.split(['/', '?']).nth(2).unwrap();
     let path = format!("/orders/{id}");
+    buyer.submit(&path, &format!("{path}/pay"), &[]).await.is(303);
     let before = buyer.get(&path).await.is(200).has("The email with your").html;
     world.as_system(Command::RecordEmailWithheld { order: id.parse().unwrap() }).await;
     let after = buyer.get(&path).await.is(200).has("No email will come for this order").html;

@@ -7,14 +7,14 @@ use axum::http::header;
 use axum::response::Html;
 use axum::routing::get;
 use holdfast_api::server;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
 use super::{Storefront, buy};
 use crate::support::WAIT;
-use crate::support::browser::{Browser, DESK};
+use crate::support::browser::{Browser, DARK, DESK};
 
-/// The part of Stripe.js that the page uses. `told` collects the messages of the page and the frame.
+/// The part of Stripe.js that the page uses: <https://docs.stripe.com/js/elements_object/create_without_intent>. `told` collects the messages of the page and the frame.
 const SCRIPT: &str = r#"
 const home = document.currentScript.src;
 addEventListener("message", ({ data, origin }) => {
@@ -25,9 +25,11 @@ window.Stripe = (key) => {
   window.told = { key, frames: 0 };
   return {
     elements(options) {
+      if (options.paymentMethodTypes && options.allowedPaymentMethodTypes) throw new Error("give one list of methods");
       window.told.options = options;
       return {
         create: (kind) => ({
+          on: (event, listener) => addEventListener(`stripe-${event}`, listener),
           mount(place) {
             window.told.kind = kind;
             place.append(Object.assign(document.createElement("iframe"), { title: "Card", src: new URL("/frame", home) }));
@@ -37,6 +39,7 @@ window.Stripe = (key) => {
       };
     },
     createPaymentMethod: async ({ elements }) => ({ paymentMethod: { id: elements ? (window.nextCard ?? "tok_visa") : "" } }),
+    createConfirmationToken: async ({ elements }) => ({ confirmationToken: { id: elements ? (window.nextCard ?? "tok_visa") : "" } }),
   };
 };
 "#;
@@ -114,7 +117,11 @@ async fn a_card_is_given_to_the_provider_and_its_token_to_us() {
     assert_eq!((told["key"].as_str(), told["kind"].as_str()), (Some("pk_test_stand_in"), Some("payment")));
     let options = &told["options"];
     assert_eq!((options["amount"].as_u64(), options["currency"].as_str()), (Some(2_850), Some("usd")));
-    assert_eq!(options["captureMethod"], "manual");
+    assert_eq!((&options["allowedPaymentMethodTypes"], options.get("captureMethod")), (&json!(["card"]), None));
+    assert_eq!(options["appearance"]["theme"], "stripe");
+    browser.pretend(DARK).await;
+    browser.reload().await;
+    assert_eq!(frame_is_there(&browser, &origin).await["options"]["appearance"]["theme"], "night");
     assert!(!browser.has("main input[type=radio]").await, "no test cards beside it");
     assert_eq!(browser.violations().await, [""; 0]);
     // No other page may load anything of the provider's.
@@ -123,6 +130,8 @@ async fn a_card_is_given_to_the_provider_and_its_token_to_us() {
         assert!(!policy(&browser, other).await.contains(&origin), "{other}");
     }
 
+    browser.run("dispatchEvent(new Event('stripe-loaderror'))").await;
+    browser.wait_for("does not load").await;
     browser.run("window.refused = true").await;
     browser.css("#pay").await.click().await.expect("a click");
     browser.wait_for("Your card number is incomplete.").await;

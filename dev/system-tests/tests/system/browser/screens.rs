@@ -107,8 +107,7 @@ async fn take_shows(device: Device, shape: &str) {
         browser.go(path).await;
         take(&browser, name, shape).await;
     }
-    browser.click("#hold").await;
-    browser.wait_for("Time left to pay").await;
+    super::taps::choose(&browser, 2).await;
     take(&browser, "order-pay", shape).await;
     browser.fill("Email", "guest@shop.example").await;
     pay(&browser, "tok_visa").await;

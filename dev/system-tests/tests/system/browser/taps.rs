@@ -73,6 +73,13 @@ impl<'a> Taps<'a> {
     }
 }
 
+/// Sets the first line of a show's page to this many tickets, and continues to the checkout.
+pub async fn choose(browser: &Browser, tickets: u32) {
+    let mut taps = Taps { browser, count: 0 };
+    taps.pick(".stepper input", &tickets.to_string()).await;
+    taps.tap("#hold", "Time left to pay").await;
+}
+
 impl Storefront {
     /// Opens a browser in which the account with this address is signed in.
     pub(super) async fn signed_in(&self, device: Device, email: &str) -> Browser {

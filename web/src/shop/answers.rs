@@ -1,0 +1,77 @@
+//! The page on which a buyer, the holder of a ticket or staff change an order's answers.
+
+use askama::Template;
+use axum::extract::Path;
+use axum::response::Response;
+use holdfast_api::model::questions::KindName;
+use holdfast_language::t;
+use http::Uri;
+
+use super::questions::{Field, Sent, fields};
+use crate::client::api::encoded;
+use crate::client::error::PageError;
+use crate::ui::chrome::{Chrome, ok, page};
+use crate::ui::form::{Form, FormState};
+use crate::ui::refusal_message::refusal_message;
+use crate::ui::views::order_number;
+use crate::ui::visit::{Visit, go};
+
+#[derive(Template)]
+#[template(path = "order_answers.html")]
+struct AnswersPage {
+    chrome: Chrome,
+    path: String,
+    number: String,
+    questions: Vec<Field>,
+    form_state: FormState,
+    alert: String,
+    notice: &'static str,
+}
+
+impl AnswersPage {
+    async fn read(visit: &Visit, id: &str) -> Result<AnswersPage, PageError> {
+        visit.buyer()?;
+        let path = format!("/orders/{}/answers", encoded(id));
+        Ok(AnswersPage {
+            chrome: Chrome::new(visit, "orders"),
+            questions: fields(visit.api.get(format!("/api{path}")).json().await?),
+            path,
+            number: order_number(id),
+            form_state: FormState::default(),
+            alert: String::new(),
+            notice: "",
+        })
+    }
+
+    fn has_closed(&self) -> bool {
+        self.questions.iter().any(|question| question.is_closed)
+    }
+
+    fn has_open(&self) -> bool {
+        self.questions.iter().any(|question| !question.is_closed)
+    }
+}
+
+/// `GET /orders/{id}/answers`
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let notice = if uri.query() == Some("done=saved") { t!("order-answers-are-saved") } else { "" };
+    ok(&AnswersPage { notice, ..AnswersPage::read(&visit, &id).await? })
+}
+
+/// `POST /orders/{id}/answers`
+pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
+    let shown = AnswersPage::read(&visit, &id).await?;
+    let saved = async {
+        let sent = Sent::read(&form)?;
+        let response = visit.api.put(format!("/api{}", shown.path), sent.answers.clone().into()).send().await;
+        response.map_err(|error| sent.at_fields(error))
+    };
+    match saved.await {
+        Ok(_) => Ok(go(&format!("{}?done=saved", shown.path))),
+        Err(error) if error.is_correctable() => page(
+            error.status,
+            &AnswersPage { alert: refusal_message(&error), form_state: form.refused(&error), ..shown },
+        ),
+        Err(error) => Err(error),
+    }
+}

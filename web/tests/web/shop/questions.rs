@@ -1,0 +1,80 @@
+//! A show's questions, from the organiser's form to the checkout, a transfer and the guest list.
+
+use holdfast_testkit::shows::Show;
+use serde_json::json;
+
+use super::shows::page;
+use crate::browser::Browser;
+
+#[tokio::test(start_paused = true)]
+async fn a_free_order_of_an_account_goes_through_the_checkout() {
+    let (_, mut organiser) = Browser::with_client().await;
+    let profile = json!({"name": "Library", "termsUrl": "https://example.org/house-rules"});
+    organiser.put("/api/organisers/me", profile).await.is(200);
+    let mut show = Show::draft(&organiser, json!({"asksName": true})).await;
+    show.category(json!({"name": "Standing", "price": 0, "capacity": 9})).await;
+    show.publish().await;
+    let (visitor, _) = Browser::signed_up().await;
+    let order = visitor.hold(&page(&show), "best").await;
+    visitor.get(&order).await.has("house-rules").has("no right of withdrawal");
+    visitor.submit(&order, &format!("{order}/pay"), &[("name", " ")]).await.is(400).has("id=\"name-error\"");
+    assert_eq!(show.stock().await, [7, 2, 0]);
+    visitor.submit(&order, &format!("{order}/pay"), &[("name", "Ada")]).await.is(303);
+    assert_eq!(show.organiser.get(&show.path("/guests")).await.body[0]["name"], "Ada");
+}
+
+#[tokio::test(start_paused = true)]
+async fn answers_go_from_the_checkout_to_the_guest_list() {
+    let (office, organiser) = Browser::with_client().await;
+    let mut show = Show::draft(&organiser, json!({})).await;
+    show.category(json!({"name": "Standing", "price": 20, "capacity": 9})).await;
+    show.publish().await;
+    let editor = format!("/sell{}/questions", page(&show));
+    let rows = [
+        [("label0", ""), ("kind0", "name"), ("per0", "ticket"), ("required0", "yes")],
+        [("label1", "=Meal"), ("kind1", "choice"), ("per1", "order"), ("options1", "Fish\r\n\r\n Vegan <b>")],
+        [
+            ("label2", "I accept the [rules](https://example.org/r)"),
+            ("kind2", "tick"),
+            ("per2", "order"),
+            ("required2", "yes"),
+        ],
+    ];
+    office
+        .submit(&editor, &editor, &[("label0", "Meal"), ("kind0", "choice"), ("per0", "order")])
+        .await
+        .is(400)
+        .has("id=\"options0-error\"");
+    office.submit(&editor, &editor, &rows.concat()).await.is(303);
+    let questions = show.send("GET", "", json!(null)).await.body["questions"].clone();
+    let [name, meal, rules] = [0, 1, 2].map(|at| questions[at]["id"].as_str().unwrap().to_string());
+
+    let (buyer, mut client) = Browser::with_client().await;
+    let order = buyer.hold(&page(&show), "best").await;
+    buyer
+        .get(&order)
+        .await
+        .has("target=\"_blank\" href=\"https://example.org/r\"")
+        .has("Vegan &#60;b&#62;")
+        .has_not("value=\"yes\" checked");
+    let tickets = client.get(&format!("/api{order}")).await.body["tickets"].clone();
+    let [first, second] = [0, 1].map(|at| format!("answer.{name}.{}", tickets[at]["id"].as_str().unwrap()));
+    let (meal, rules, pay) = (format!("answer.{meal}"), format!("tick.{rules}"), format!("{order}/pay"));
+    let typed = [("token", "tok_visa"), (&first, "Ada"), (&meal, "Fish"), (&second, "Bob"), (&rules, "yes")];
+    let refused = buyer.submit(&order, &pay, &typed[..3]).await.is(409).has("value=\"Ada\"");
+    refused.has(&format!("id=\"{second}-error\"")).has(&format!("id=\"{rules}-error\""));
+    buyer.submit(&order, &pay, &typed).await.is(303);
+
+    let answers = format!("{order}/answers");
+    buyer.get(&order).await.has(&answers);
+    buyer.submit(&answers, &answers, &[(&second, "Bobby"), (&rules, "yes")]).await.is(303);
+    buyer.submit(&answers, &answers, &[]).await.is(409).has("Tick this to continue");
+    Browser::signed_up().await.0.get(&answers).await.has_not("Bobby");
+    office.submit(&answers, &answers, &[(&first, "Ada King"), (&rules, "yes")]).await.is(303);
+    // A removed question keeps its column.
+    office.submit(&editor, &editor, &[&rows.concat()[..], &[("remove1", "yes")]].concat()).await.is(303);
+    let file = office.get(&format!("/sell{}/guests.csv", page(&show))).await.is(200);
+    file.has(",name,ticket_name,I accept the [rules](https://example.org/r),'=Meal\r\n")
+        .has(",Ada King,Ada King,yes,Fish\r\n");
+    office.get(&format!("/sell{}/guests?q=bobby", page(&show))).await.has("<strong>Bobby").has_not("Ada King");
+}
