@@ -74,7 +74,12 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         storage: configuration.storage,
         links: schedule.cluster.links.clone(),
         network: Arc::new(NetworkFaults::new(schedule.seed, trace.clone())),
-        bank: Arc::new(SimProvider::new(schedule.seed.wrapping_add(unlike), trace.clone(), triggers.clone())),
+        bank: Arc::new(SimProvider::new(
+            schedule.seed.wrapping_add(unlike),
+            schedule.workload.at_once_percent,
+            trace.clone(),
+            triggers.clone(),
+        )),
         services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
         service_fault_permille: AtomicU32::new(0),
         triggers,

@@ -28,6 +28,12 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
         if is_charged_back_without_order(evidence, line) || has_reported_mishap(evidence, intent, line) {
             continue;
         }
+        if is_late(evidence, intent, line) {
+            wrong.extend(
+                late_problem(evidence, intent, line).map(|it| format!("{intent} of order {} {it}", line.order)),
+            );
+            continue;
+        }
         let problem = charge_problem(evidence, intent, line);
         wrong.extend(problem.map(|problem| format!("{intent} of order {} {problem}", line.order)));
         by_order.entry(&line.order).or_default().push(line);
@@ -38,6 +44,22 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
         wrong.extend(order_problem(evidence, order, &lines).map(|problem| format!("order {id} {problem}")));
     }
     wrong
+}
+
+/// Returns whether a method has taken money that pays for no order.
+fn is_late(evidence: &Evidence, intent: &str, line: &Line) -> bool {
+    let is_sold = evidence.orders.get(&line.order).is_some_and(|order| order.complete);
+    line.takes_at_once && line.captures > 0 && (!is_sold || evidence.reported_charges.contains(intent))
+}
+
+/// Such money ends in one full refund, or on the operators' list.
+fn late_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'static str> {
+    let is_back = line.standing == ChargeStatus::Refunded || line.dispute == Some(DisputeStatus::Lost);
+    let has_other_refunds = line.mishap_ns.is_some() || is_before_restore(evidence, line.created_ns);
+    match is_back {
+        false => (!evidence.reported_charges.contains(intent)).then_some("came too late, and its money was kept"),
+        true => (line.refunds.len() != 1 && !has_other_refunds).then_some("came too late, and was refunded in parts"),
+    }
 }
 
 /// Returns whether a restore has left a charge without a complete order, and a lost dispute has returned its money.
@@ -75,7 +97,7 @@ fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'st
         return (!evidence.reported_charges.contains(intent)).then_some("was lost by a restore, and nobody is told");
     }
     match line.standing {
-        ChargeStatus::Authorized => Some("was neither captured nor voided"),
+        ChargeStatus::Authorized | ChargeStatus::Processing => Some("was neither captured nor voided"),
         ChargeStatus::Captured if !evidence.orders.contains_key(&line.order) => {
             Some("was charged, and there is no order")
         }

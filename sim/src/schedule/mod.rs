@@ -123,6 +123,9 @@ pub struct Load {
     pub abandoned_percent: u32,
     /// Percentage of payments that the provider declines.
     pub declined_percent: u32,
+    /// Percentage of the other payments whose method takes the money at once, after any delay.
+    #[serde(default)]
+    pub at_once_percent: u32,
     /// The lifetime of a lock, in milliseconds.
     pub lock_ttl_ms: u64,
     /// The number of tickets at the start that one request creates.

@@ -69,7 +69,11 @@ impl World {
     /// Lets the first machine of a destroyed cluster create a new one from the backup. The others will join it.
     pub(super) fn restore_from(self: &Arc<World>, fault: u32, backup: Arc<Backup>, new_key: bool) {
         let numbers = self.env.members.all();
-        numbers.iter().for_each(|number| self.wipe(*number));
+        for number in &numbers {
+            // A machine may have arrived while the archive was replayed.
+            self.crash(*number, fault, false);
+            self.wipe(*number);
+        }
         {
             let mut records = self.records.lock();
             records.is_restoring = false;

@@ -111,6 +111,14 @@ fn work_that_never_ends_is_noticed_after_healing() {
 }
 
 #[test]
+fn late_money_that_is_kept_is_noticed_in_money_seeds() {
+    let size = Size { world: Some(WorldKind::Money), ..Size::default() };
+    let all = (0..).map(|seed| with_bug(Bug::KeepLateMoney, seed, size));
+    let schedules = all.filter(|it| it.workload.at_once_percent > 0).take(SEARCH_SEEDS as usize);
+    assert!(is_found(schedules, |finding| finding.text.contains("came too late, and its money was kept")));
+}
+
+#[test]
 fn planted_bugs_after_a_sale_are_noticed() {
     let mut schedule = Schedule::plain(0, 4_000);
     (schedule.workload.after_sale_ms, schedule.workload.refund_requests_percent) = (100, 80);

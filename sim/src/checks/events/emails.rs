@@ -7,6 +7,8 @@ use holdfast_ledger::entities::RefundChannel;
 use crate::checks::evidence::{Cause, Evidence, Row, SentEmail, Stage, Subject};
 use crate::checks::lineages;
 use crate::checks::trading::Model;
+use crate::clients::history::Call;
+use crate::clients::request::Request;
 use crate::schedule::Program;
 
 /// Returns the templates of the emails that an event requires, each with its reader. [`Context::excuses`] has the
@@ -100,7 +102,11 @@ impl<'a> Context<'a> {
     /// Returns whether a repeated email may differ, because it describes the seats and the show as they are by then.
     fn may_vary(&self, row: &'a Row) -> bool {
         let is_moved_show = matches!(&row.subject, Subject::Notice { show } if self.moved.contains(show.as_str()));
-        is_moved_show || self.tickets(row).iter().any(|ticket| self.has_moved(ticket))
+        // The email about an order's end says whether its payment is still open.
+        let is_paid_for = |call: &Call| matches!(&call.request, Request::Pay { order, .. } if *order == row.entity);
+        let may_be_charged =
+            row.kind == "order:cancelled" && self.evidence.calls.iter().chain(&self.evidence.lost).any(is_paid_for);
+        is_moved_show || may_be_charged || self.tickets(row).iter().any(|ticket| self.has_moved(ticket))
     }
 
     /// Returns whether an email may be missing.

@@ -53,6 +53,7 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
         amount_minor: 500,
         currency: "USD".into(),
         standing,
+        takes_at_once: false,
         captures: u32::from(standing == ChargeStatus::Captured),
         created_ns: 42,
         asked_ns: 45,

@@ -24,6 +24,8 @@ const SHORT_MS_MAX: u64 = 1_500;
 const LONG_MS: RangeInclusive<u64> = 2_000..=4_000;
 /// The duration of a copy that follows a failure, in milliseconds.
 const COPY_MS: u64 = 5_000;
+/// The interval at which the operator of a calm run tries to hand the leadership to a copy, in milliseconds.
+const TRANSFER_MS: u64 = 400;
 /// The number of restores in one run.
 const RESTORES_MAX: usize = 2;
 /// The number of steps that belong to the nodes. The others are those of the services and the provider.
@@ -39,6 +41,11 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
     // People start a copy because its original seems lost. So a copy follows each failure with these odds.
     let has_copies =
         has_spare && rng.random_ratio(if schedule.safety_only { 85 } else { [30, 0, 10][world as usize] }, 100);
+    // A copy needs seconds to take its original's place, and further faults mostly end it before. So some runs have
+    // only one or two long failures.
+    let is_calm = has_copies && !lasting && stream(schedule.seed, "calm").random_ratio(1, 4);
+    let is_failure = |family: &&Family| family.kinds.iter().any(|kind| FAILURES.contains(kind));
+    let families = if is_calm { FAMILIES.iter().filter(is_failure).collect() } else { families };
     let copy_percent = if has_copies { rng.random_range(50..=100) } else { 0 };
     let mut dice = Dice {
         rng: stream(schedule.seed, "kinds of faults"),
@@ -52,13 +59,13 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
     let (aimed_percent, steps) = ([0, 30, 60][rng.random_range(0..3)], steps(rng, world, has_copies));
     let long_percent = [0, 50, 90][rng.random_range(0..3)];
     let pause_ms = magnitude(rng, [500..=1_400, 300..=1_500, 600..=2_500][world as usize].clone());
-    let count = if lasting { rng.random_range(1..=2) } else { schedule.duration_ms / pause_ms };
+    let count = if lasting || is_calm { rng.random_range(1..=2) } else { schedule.duration_ms / pause_ms };
     let mut restores = 0;
     for _ in 0..count {
         // A fault that happens at once takes nothing from the cluster, so there can be more of them.
         let weight = |family: &&Family| if family.least_ms == 0 { 2 } else { 1 };
         let family = *families.choose_weighted(rng, weight).expect("a seed has a family");
-        let is_long = rng.random_ratio(long_percent, 100);
+        let is_long = rng.random_ratio(long_percent, 100) || is_calm;
         let (at_ms, for_ms) = times(rng, family, schedule.duration_ms, (is_long, lasting));
         dice.is_aimed = !lasting && rng.random_ratio(aimed_percent, 100);
         let what = (family.draw)(&mut dice);
@@ -69,6 +76,9 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
         if FAILURES.contains(&what.name()) && rng.random_ratio(copy_percent, 100) {
             let copy = FaultKind::Copy { node: Target::There, apart: rng.random_ratio(5, 6) };
             aim(schedule, (at_ms - 1, COPY_MS), "machine_fails", copy);
+            for after_ms in (TRANSFER_MS..for_ms).step_by(TRANSFER_MS as usize).filter(|_| is_calm) {
+                push(schedule, at_ms + after_ms, 1, FaultKind::Transfer { node: Target::Copy });
+            }
         }
         match dice.is_aimed {
             true => aim(schedule, (at_ms, for_ms), steps.choose(rng).expect("a seed has a step"), what),

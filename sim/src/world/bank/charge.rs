@@ -12,6 +12,8 @@ use crate::world::clocks::EPOCH_MS;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChargeStatus {
     Created,
+    /// The buyer's bank is about to pay it, and it cannot be cancelled.
+    Processing,
     Authorized,
     Declined,
     Captured,
@@ -31,6 +33,8 @@ pub struct Line {
     pub amount_minor: u64,
     pub currency: String,
     pub standing: ChargeStatus,
+    /// Whether it is paid by a method that cannot hold money.
+    pub takes_at_once: bool,
     /// The number of captures. More than one is an error of the caller.
     pub captures: u32,
     /// The times of the requests for its first and its last step, since the run began.
@@ -82,6 +86,7 @@ impl Line {
             amount_minor: charge.amount_minor,
             currency: charge.currency.to_string(),
             standing: ChargeStatus::Created,
+            takes_at_once: false,
             captures: 0,
             created_ns: asked_ns,
             asked_ns,
@@ -100,6 +105,12 @@ impl Line {
 
     pub fn arrived_minor(&self) -> u64 {
         self.refunds.iter().filter(|refund| refund.state == Refund::Arrived).map(|refund| refund.amount_minor).sum()
+    }
+
+    pub(super) fn advance(&mut self, to: ChargeStatus) {
+        self.standing = to;
+        self.captures += u32::from(to == ChargeStatus::Captured);
+        self.captured_ns = self.captured_ns.or_else(|| (to == ChargeStatus::Captured).then(super::now_ns));
     }
 
     pub(super) fn find_refund(&self, state: &Refund) -> Option<usize> {
@@ -155,6 +166,7 @@ impl Line {
     pub(super) fn intent(&self, id: &str) -> Intent {
         let standing = match self.standing {
             ChargeStatus::Created => provider::ChargeStatus::Created,
+            ChargeStatus::Processing => provider::ChargeStatus::Processing,
             ChargeStatus::Authorized => provider::ChargeStatus::Held,
             ChargeStatus::Declined => provider::ChargeStatus::Declined,
             ChargeStatus::Captured => provider::ChargeStatus::Captured,

@@ -19,8 +19,8 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_services::payments::payout_provider::{ListedTransfer, PayoutProvider};
 use holdfast_services::payments::provider::{
-    Authorization, Charge, Intent, MoneyBack, NewRefund, PaymentProvider, ProviderError, ProviderRefund, Refund,
-    Submission,
+    Authorization, Charge, Intent, MoneyBack, MoneyBackEvent, NewRefund, PaymentProvider, ProviderError,
+    ProviderRefund, Refund, Submission,
 };
 use parking_lot::{Mutex, MutexGuard};
 use rand::RngExt;
@@ -70,6 +70,7 @@ pub struct SimProvider {
     triggers: Arc<Triggers>,
     lost_answers_percent: u32,
     slow_one_in: u32,
+    at_once_percent: u32,
     accounts: Arc<Mutex<Accounts>>,
 }
 
@@ -92,7 +93,7 @@ struct Accounts {
 }
 
 impl SimProvider {
-    pub fn new(seed: u64, trace: Arc<Trace>, triggers: Arc<Triggers>) -> SimProvider {
+    pub fn new(seed: u64, at_once_percent: u32, trace: Arc<Trace>, triggers: Arc<Triggers>) -> SimProvider {
         let accounts = Accounts {
             rng: stream(seed, "bank"),
             outages: 0,
@@ -109,6 +110,7 @@ impl SimProvider {
         SimProvider {
             trace,
             triggers,
+            at_once_percent,
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
             accounts: Arc::new(Mutex::new(accounts)),
@@ -225,12 +227,39 @@ impl SimProvider {
             if !allowed.contains(&line.standing) {
                 return Err(UNEXPECTED.into());
             }
-            (line.standing, line.asked_ns) = (to, asked_ns);
-            line.captures += u32::from(to == ChargeStatus::Captured);
-            line.captured_ns = line.captured_ns.or_else(|| (to == ChargeStatus::Captured).then(now_ns));
+            line.advance(to);
+            line.asked_ns = asked_ns;
             if to == ChargeStatus::Declined { Err("generic_decline".into()) } else { Ok(String::new()) }
         });
         step.map(|result| result.map(drop)).boxed()
+    }
+
+    /// Lets the buyer's bank pay a charge: with the response, or at any time up to long after the lock.
+    fn take_at_once(&self, key: &str, intent_id: &str) -> BoxFuture<'_, Result<Authorization, ProviderError>> {
+        let (intent, shared) = (intent_id.to_string(), self.accounts.clone());
+        let step = self.step(key, PLAIN_STEP, move |accounts, asked_ns| {
+            let line =
+                accounts.lines.get_mut(&intent).filter(|it| it.standing == ChargeStatus::Created).ok_or(UNEXPECTED)?;
+            line.asked_ns = asked_ns;
+            if accounts.is_healed || accounts.rng.random_ratio(1, 4) {
+                line.advance(ChargeStatus::Captured);
+                return Ok("taken".into());
+            }
+            line.advance(ChargeStatus::Processing);
+            let delay = Duration::from_millis(magnitude(&mut accounts.rng, STEP_MS_MAX..=SLOW_STEP_MS_MAX));
+            accounts.in_flight += 1;
+            outside().spawn(async move {
+                sleep(delay).await;
+                let accounts = &mut *shared.lock();
+                accounts.in_flight -= 1;
+                accounts.lines.get_mut(&intent).expect("charges stay").advance(ChargeStatus::Captured);
+            });
+            Ok(String::new())
+        });
+        let state = |taken: String| {
+            if taken.is_empty() { Authorization::Waits { action_url: None } } else { Authorization::Taken }
+        };
+        step.map(move |result| result.map(state)).boxed()
     }
 
     /// Returns a refund in its current state, as a client reads it after a repeated response.
@@ -259,10 +288,11 @@ impl PaymentProvider for SimProvider {
     }
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
-        let charge = charge.clone();
-        self.step(key, PLAIN_STEP, move |Accounts { lines, .. }, asked_ns| {
+        let (charge, percent) = (charge.clone(), self.at_once_percent);
+        self.step(key, PLAIN_STEP, move |Accounts { lines, rng, .. }, asked_ns| {
             let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
-            lines.insert(id.clone(), Line::new(&charge, asked_ns));
+            let takes_at_once = percent > 0 && charge.token == GOOD_TOKEN && rng.random_ratio(percent, 100);
+            lines.insert(id.clone(), Line { takes_at_once, ..Line::new(&charge, asked_ns) });
             Ok(id)
         })
     }
@@ -274,6 +304,9 @@ impl PaymentProvider for SimProvider {
         token: &'a str,
         _return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
+        if self.accounts().lines.get(intent_id).is_some_and(|line| line.takes_at_once) {
+            return self.take_at_once(key, intent_id);
+        }
         let to = if token == GOOD_TOKEN { ChargeStatus::Authorized } else { ChargeStatus::Declined };
         let delay = self.accounts().authorisation_delay;
         let step = self.advance((key, delay), intent_id, &[ChargeStatus::Created], to);
@@ -335,14 +368,18 @@ impl PaymentProvider for SimProvider {
         self.read(&intent.id, Line::money_back).boxed()
     }
 
-    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<String>, ProviderError>> {
+    fn given_back(&self, since_s: u64) -> BoxFuture<'_, Result<Vec<MoneyBackEvent>, ProviderError>> {
         async move {
             self.take_time_up_to(SLOW_STEP_MS_MAX).await?;
             let is_recent = |refund: &SimRefund| epoch_s(refund.at_ns) >= since_s;
             let has_mishap = |line: &Line| line.mishap_ns.is_some_and(|at_ns| epoch_s(at_ns) >= since_s);
             let refunded =
                 self.lines().into_iter().filter(|(_, it)| it.refunds.iter().any(is_recent) || has_mishap(it));
-            Ok(refunded.map(|(id, _)| id).collect())
+            let event = |(intent_id, it): (String, Line)| MoneyBackEvent {
+                id: format!("{intent_id} {} {:?}", it.refunds.len(), it.mishap_ns),
+                intent_id,
+            };
+            Ok(refunded.map(event).collect())
         }
         .boxed()
     }

@@ -10,12 +10,20 @@ use super::*;
 fn a_request_outlives_its_caller_and_an_expired_key_pays_again() {
     madsim::runtime::Runtime::new().block_on(async {
         madsim::runtime::Handle::current().create_node().name("operator").build();
-        let provider = SimProvider::new(1, Arc::default(), Arc::default());
+        let provider = SimProvider::new(1, 0, Arc::default(), Arc::default());
         provider.heal();
         let currency = "USD".parse().expect("a currency");
         let (payment, order, token) = (PaymentId::default(), OrderId::default(), GOOD_TOKEN.into());
-        let charge =
-            Charge { payment, order, ledger: "key".into(), amount_minor: 500, currency, token, guest_email: None };
+        let charge = Charge {
+            payment,
+            order,
+            ledger: "key".into(),
+            amount_minor: 500,
+            currency,
+            token,
+            methods: Vec::new(),
+            guest_email: None,
+        };
         let intent = provider.create_intent("create", &charge).await.expect("a charge");
         provider.authorize("authorize", &intent, GOOD_TOKEN, None).await.expect("a good card");
         provider.capture("capture", &intent).await.expect("the money is reserved");
