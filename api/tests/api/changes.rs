@@ -107,7 +107,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
             "name": "Pit", "price": 30, "capacity": 12, "byNameOnly": true, "codeOnly": true, "taxRate": "19",
             "prices": [{
                 "name": "Crew", "price": 5, "from": time(1), "until": time(2), "followsStart": true, "limit": 2,
-                "fromFollowsStart": false, "code": "moth-lamp", "byNameOnly": true,
+                "fromFollowsStart": true, "code": "moth-lamp", "byNameOnly": true,
             }],
         }),
         "/api/shows/{id}/room" => json!({"mode": "account", "accountsCreatedBefore": time(1)}),

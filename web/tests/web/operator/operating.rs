@@ -154,3 +154,28 @@ async fn only_a_locked_order_has_a_hold_and_events_are_shows() {
     operator.get(&desk).await.is(200).has_not("Holds until");
     operator.get("/operator/system").await.is(200).has("Changes announced").has_not("<dt>Events");
 }
+
+#[tokio::test(start_paused = true)]
+async fn every_footer_links_to_the_legal_notice() {
+    let world = World::fresh().await;
+    let (_, operator) = operator_of(&world).await;
+    let (page, save) = ("/operator/branding", "/operator/branding/save");
+    operator.submit(page, save, &[("legalNoticeUrl", "javascript:alert(1)")]).await.is(400).has("legalNoticeUrl-error");
+    operator.submit(page, save, &[("languages", "de"), ("legalNoticeUrl", "https://example.org/n")]).await.is(303);
+    Browser::at(&world.url).get("/").await.has("<a href=\"https://example.org/n\">Impressum</a>");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_ways_to_pay_reach_the_order() {
+    let world = World::fresh().await;
+    let (mut client, operator) = operator_of(&world).await;
+    let (page, save) = ("/operator/payment-methods", "/operator/payment-methods/save");
+    operator.submit(page, save, &[("daysAheadMax", "soon")]).await.is(400).has("daysAheadMax-error");
+    operator.submit(page, save, &[("method", "paypal"), ("method", "ideal"), ("daysAheadMax", "")]).await.is(303);
+    operator.get(page).await.has("value=\"ideal\" checked").has("Stripe keeps its fee");
+    let order = Show::standing(&world.url, 20, 1).await.order(&client, json!({"quantity": 1})).await.is(201).id();
+    let whole = client.get(&format!("/api/orders/{order}/whole")).await.is(200).body;
+    assert_eq!(whole["paymentMethods"], json!(["card", "paypal", "ideal"]));
+    let without_cards = client.put("/api/operator/payment-methods", json!({"methods": ["ideal"]})).await;
+    rejected(&without_cards, 400, "invalid", Some("methods"));
+}
