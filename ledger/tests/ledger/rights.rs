@@ -70,7 +70,10 @@ fn each_command_has_its_senders() {
     for (name, commands) in &samples {
         let is_rejected = |actor: &Actor, command: &Command| {
             let mut copy = State::open(state.store().clone()).expect("a store in memory");
-            matches!(send(&mut copy, actor.clone(), command.clone()), Err(Refusal::Forbidden | Refusal::NotSignedIn))
+            let refusal = send(&mut copy, actor.clone(), command.clone()).err();
+            // A sign-in with an outdated epoch is rejected for what it names.
+            let is_sign_in = matches!(command, Command::SignIn { .. });
+            refusal == Some(Refusal::Forbidden) || (refusal == Some(Refusal::NotSignedIn) && !is_sign_in)
         };
         let allowed = senders.iter().filter(|(_, it)| !commands.iter().take(SAMPLES).any(|one| is_rejected(it, one)));
         table.entry(allowed.map(|(who, _)| *who).collect::<Vec<_>>().join(", ")).or_default().insert(name);

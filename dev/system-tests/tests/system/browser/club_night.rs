@@ -97,7 +97,7 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     taps.fill("Name, email or order number", "okafor\n").await;
     office.wait_until("the search", |output| output.contains("Chidi Okafor") && !output.contains("Fay Fan")).await;
     assert_accessible(&office).await;
-    taps.press("Chidi Okafor", "Card, online").await;
+    taps.press("Chidi Okafor", "Online").await;
     taps.press("Refund tickets", "The money goes back to the buyer’s card").await;
     assert_accessible(&office).await;
     taps.press("Refund 1 ticket · £12.00", "The tickets are no longer valid").await;

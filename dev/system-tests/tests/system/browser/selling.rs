@@ -20,20 +20,20 @@ async fn a_seller_creates_edits_and_withdraws() {
     browser.press("Put it on sale").await;
     browser.wait_for("Price must be greater than 0").await;
     browser.fill("Price", "15").await;
-    browser.wait_for("fifteen dollars").await;
+    browser.wait_for("fifteen pounds").await;
     browser.press("Put it on sale").await;
     // Markup in a title stays text.
     browser.wait_for("<b>Bold</b> & \"quoted\"").await;
-    browser.wait_for("$15.00").await;
+    browser.wait_for("£15.00").await;
     let path = browser.wait_for_path(|path| path.starts_with("/tickets/") && !path.contains("new"), "the ticket").await;
     let ticket = path.trim_start_matches("/tickets/").split('?').next().unwrap_or_default().to_string();
     browser.press("Edit").await;
     browser.fill("Price", "17.50").await;
-    browser.wait_for("seventeen dollars").await;
+    browser.wait_for("seventeen pounds").await;
     browser.press("Save").await;
-    browser.wait_for("$17.50").await;
+    browser.wait_for("£17.50").await;
     browser.go("/sell").await;
-    browser.wait_for("$17.50").await;
+    browser.wait_for("£17.50").await;
     browser.go(&format!("/tickets/{ticket}")).await;
     browser.press("Take it off sale").await;
     browser.press("Take off sale").await;

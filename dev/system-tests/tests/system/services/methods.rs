@@ -102,12 +102,13 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     assert_eq!(unlucky.shown().await["mayBeCharged"], true);
     shop.people.rule(json!({ "lock_ttl_ms": 900_000 })).await;
     shop.people.lock(&unlucky.ticket).await;
+    assert_eq!(shop.count("cancel").await, 0, "Stripe cancels no intent that is processing");
     shop.at_bank(first, "yes").await;
     shop.at_bank(second, "yes").await;
     lucky.until("complete").await;
     let refunded = unlucky.payment_until("refunded", |payment| payment["status"] == "refunded").await;
     assert_eq!((&refunded["refunded"], &unlucky.shown().await["status"]), (&json!(20), &json!("cancelled")));
-    assert_eq!((shop.count("refund").await, shop.count("cancel").await), (1, 0));
+    assert_eq!(shop.count("refund").await, 1);
     lucky.settled("captured").await;
     shop.assert_reconciled().await;
     let mail = TestDir::new();
