@@ -86,7 +86,15 @@ async fn a_buyer_leaves_their_bank_and_pays_another_way() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn late_money_gets_free_tickets_or_one_full_refund() {
-    let shop = Shop::with_methods().await;
+    let mut shop = Shop::with_methods().await;
+    let mail = TestDir::new();
+    let (nats, flags) = (shop.deployment.broker.url(), ["--outbox".into(), mail.path().display().to_string()]);
+    shop.deployment.add_service("notifications", 1, &nats, &flags).await.expect("the service starts");
+    let mails_with = |words: &str| {
+        let files =
+            std::fs::read_dir(mail.path()).unwrap().filter_map(|file| std::fs::read_to_string(file.ok()?.path()).ok());
+        files.filter(|file| file.replace("=\r\n", "").contains(words)).count()
+    };
     shop.short_locks().await;
     let mut late = Vec::new();
     for _ in 0..2 {
@@ -102,6 +110,7 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     assert_eq!(unlucky.shown().await["mayBeCharged"], true);
     shop.people.rule(json!({ "lock_ttl_ms": 900_000 })).await;
     shop.people.lock(&unlucky.ticket).await;
+    until("both buyers are told", async || mails_with("Your payment is still open") == 2).await;
     assert_eq!(shop.count("cancel").await, 0, "Stripe cancels no intent that is processing");
     shop.at_bank(first, "yes").await;
     shop.at_bank(second, "yes").await;
@@ -111,15 +120,6 @@ async fn late_money_gets_free_tickets_or_one_full_refund() {
     assert_eq!(shop.count("refund").await, 1);
     lucky.settled("captured").await;
     shop.assert_reconciled().await;
-    let mail = TestDir::new();
-    let mut shop = shop;
-    let (nats, flags) = (shop.deployment.broker.url(), ["--outbox".into(), mail.path().display().to_string()]);
-    shop.deployment.add_service("notifications", 1, &nats, &flags).await.expect("the service starts");
-    let mails_with = |words: &str| {
-        let files =
-            std::fs::read_dir(mail.path()).unwrap().filter_map(|file| std::fs::read_to_string(file.ok()?.path()).ok());
-        files.filter(|file| file.replace("=\r\n", "").contains(words)).count()
-    };
     until("the buyer is told", async || mails_with("Your money arrived when") == 1).await;
     assert_eq!(mails_with("You have paid nothing"), 0);
 }
