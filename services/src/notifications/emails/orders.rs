@@ -1,7 +1,7 @@
 //! Emails about the end of a lock: the confirmation with its tickets, the seller's notice, and a lock that has ended
 //! unpaid.
 
-use holdfast_events::wire::types::CancelReason;
+use holdfast_events::wire::types::{CancelReason, OrderStatus};
 use serde::Deserialize;
 
 use super::prelude::*;
@@ -44,31 +44,39 @@ pub(super) async fn handle(mailer: &Mailer, received: &Received, about: About<'_
             )
         }
         (EventType::OrderCancelled, _) if body.hold.is_some() => Ok(()),
-        (EventType::OrderCancelled, Some(CancelReason::Expired)) => {
-            let doubt = doubt(mailer, id, is_restored).await?;
-            mailer.tell_buyer(id, |order| expired(about, order.purchase(), doubt)).await
-        }
+        (EventType::OrderCancelled, Some(CancelReason::Expired)) => tell_end(mailer, about, is_restored, expired).await,
         (EventType::OrderCancelled, Some(CancelReason::Withdrawn)) => {
-            let doubt = doubt(mailer, id, is_restored).await?;
-            mailer.tell_buyer(id, |order| unavailable(about, order.purchase(), doubt)).await
+            tell_end(mailer, about, is_restored, unavailable).await
         }
         _ => Ok(()),
     }
 }
 
-/// Returns the message that says why the buyer of an ended order may have paid, or `None` if they have not.
-async fn doubt(mailer: &Mailer, id: OrderId, is_restored: bool) -> Result<Option<&'static str>, HandlerError> {
+/// Tells the buyer that their lock has ended. `email` gets the message that says why they may have paid all the same.
+async fn tell_end(
+    mailer: &Mailer,
+    about: About<'_>,
+    is_restored: bool,
+    email: fn(About<'_>, Purchase, Option<&'static str>) -> EmailContent,
+) -> Result<(), HandlerError> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
-    struct Unpaid {
+    struct Ended {
+        status: Option<OrderStatus>,
         #[serde(default)]
         may_be_charged: bool,
     }
-    if is_restored {
-        return Ok(Some(MAY_HAVE_PAID));
-    }
-    let order: Option<Unpaid> = found(mailer.api.get(&format!("/api/services/orders/{id}")).await)?;
-    Ok(order.is_some_and(|order| order.may_be_charged).then_some("email-payment-may-still-arrive"))
+    let id = OrderId(about.entity);
+    let doubt = match is_restored {
+        true => Some(MAY_HAVE_PAID),
+        false => match found::<Ended>(mailer.api.get(&format!("/api/services/orders/{id}")).await)? {
+            // Late money has completed the order since, and its confirmation says so.
+            Some(Ended { status: Some(OrderStatus::Complete | OrderStatus::Refunded), .. }) => return Ok(()),
+            Some(order) if order.may_be_charged => Some("email-payment-may-still-arrive"),
+            _ => None,
+        },
+    };
+    mailer.tell_buyer(id, |order| email(about, order.purchase(), doubt)).await
 }
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {

@@ -144,6 +144,18 @@ async fn a_lost_dispute_is_mailed_once() {
     assert_eq!(returned, 1, "{:?}", post.names());
 }
 
+#[tokio::test(start_paused = true)]
+async fn an_expiry_is_not_mailed_once_late_money_has_completed_the_order() {
+    let routes = Routes::with_buyer("Floor");
+    routes.change(format!("GET /api/services/orders/{}", order()), json!({ "status": "complete" }));
+    let post = SentEmails::default();
+    let mut running = Running::start(&routes, Arc::new(post.clone()), SentLog::memory(100), false).await;
+    running.publish(&expired()).await;
+    running.has_handled_all().await;
+    running.end().await;
+    assert_eq!(post.names(), [""; 0]);
+}
+
 /// Each seller of an order learns of their own tickets only.
 #[tokio::test(start_paused = true)]
 async fn sellers_of_one_order_get_separate_emails() {

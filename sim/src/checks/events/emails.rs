@@ -113,9 +113,12 @@ impl<'a> Context<'a> {
     fn excuses(&self, template: &str, row: &'a Row) -> bool {
         let is_cancelled = |ticket: &String| self.sales.cancellation_of(self.evidence, ticket).is_some();
         let is_change = |it: &&Row| it.seq > row.seq && matches!(it.kind.as_str(), "show:moved" | "show:cancelled");
+        let is_paid_later =
+            |it: &Row| it.entity == row.entity && matches!(it.kind.as_str(), "order:completed" | "order:reinstated");
         let is_confirmed_hold = template == "confirmed" && self.evidence.venue.holds.contains(&row.entity);
         match (template, &row.subject) {
             _ if self.at_counter.contains(row.user.as_str()) && !is_confirmed_hold => true,
+            ("expired", _) if self.evidence.events.rows.iter().any(is_paid_later) => true,
             // A guest who has not paid may have no address. A waiting room creates guests too.
             ("expired", _) => !self.evidence.events.addresses.contains_key(&row.user),
             // The notice of the cancellation, or of a later move, has to stay the newest email.
