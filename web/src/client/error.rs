@@ -24,6 +24,14 @@ pub struct FieldError {
     pub code: String,
 }
 
+impl FieldError {
+    /// Returns the position and the member of a field such as `list[3].member`. The member may be empty.
+    pub fn in_list(&self, list: &str) -> Option<(usize, &str)> {
+        let (at, member) = self.field.strip_prefix(list)?.strip_prefix('[')?.split_once(']')?;
+        Some((at.parse().ok()?, member.trim_start_matches('.')))
+    }
+}
+
 /// An error of the API, or of a page.
 #[derive(Debug, Clone)]
 pub struct PageError {

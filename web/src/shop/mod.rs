@@ -23,6 +23,7 @@ mod resale;
 pub mod room;
 pub mod shows;
 pub mod sign;
+mod test_cards;
 pub mod tickets;
 
 use crate::ui::routes::{Load, PageRoutes};

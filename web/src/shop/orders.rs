@@ -16,9 +16,9 @@ use serde_json::json;
 
 use super::checkout::Checkout;
 use super::order_changes::OrderChangesExt;
-use super::paying::{TO_BANK, TestCard, test_cards};
 use super::placing::IN_THE_WAY;
 use super::questions::{self, Field};
+use super::test_cards::{TestCard, test_cards};
 use crate::client::api::{encoded, read_or_stale};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
@@ -32,6 +32,8 @@ use crate::ui::views::{
 use crate::ui::visit::{Visit, go};
 use crate::ui::when::MomentExt;
 
+/// The query that makes the order's page redirect to the bank's.
+pub const TO_BANK: &str = "to=bank";
 /// The seconds after which a page looks again at an attempt that has outlived its order.
 const OPEN_ATTEMPT_S: u64 = 5;
 
@@ -48,8 +50,8 @@ pub(super) struct OrderPage {
     bought: Vec<Held>,
     history: Vec<Change>,
     receipts: Vec<Receipt>,
-    pub(super) form_state: FormState,
-    pub(super) alert: String,
+    form_state: FormState,
+    alert: String,
     notice: &'static str,
     /// The buyer has tried to place another order, which this one prevents.
     is_in_the_way: bool,
@@ -72,6 +74,11 @@ pub(super) struct OrderPage {
 }
 
 impl OrderPage {
+    /// Shows a rejected form as it was sent, below an alert unless that is empty.
+    pub(super) fn reject(&mut self, form_state: FormState, alert: String) {
+        (self.form_state, self.alert) = (form_state, alert);
+    }
+
     fn delivery_notes(&self) -> std::collections::BTreeSet<&'static str> {
         self.order.tickets.iter().filter_map(|line| line.seat.delivery_note()).collect()
     }

@@ -10,36 +10,15 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use super::buyer_name;
-use super::orders::{found, shown};
+use super::orders::{TO_BANK, found, shown};
 use super::questions::{Sent, TEXT, TICK};
+use super::test_cards::test_cards;
 use crate::client::api::{ApiResponse, encoded};
 use crate::client::error::PageError;
 use crate::ui::form::{Form, FormState};
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::{OrderExt, Unchanged, decline_message};
 use crate::ui::visit::{Visit, go};
-
-/// The query that makes the order's page redirect to the bank's.
-pub const TO_BANK: &str = "to=bank";
-
-/// A way to pay that the sandbox provider offers.
-pub struct TestCard {
-    pub token: &'static str,
-    pub name: &'static str,
-    pub does: &'static str,
-}
-
-pub fn test_cards() -> Vec<TestCard> {
-    let cards = [
-        ("tok_visa", "Visa •••• 4242", t!("pays")),
-        ("tok_chargeDeclined", "Visa •••• 0002", t!("is-declined")),
-        ("tok_chargeDeclinedInsufficientFunds", "Visa •••• 9995", t!("order-too-little-money-on")),
-        ("tok_3ds", "Visa •••• 3155", t!("order-asks-confirm-at-bank")),
-        ("tok_slow", "Visa •••• 0077", t!("order-pays-but-bank-takes")),
-        ("tok_bank", t!("order-online-banking"), t!("order-leads-to-bank-pays-at-once")),
-    ];
-    cards.into_iter().map(|(token, name, does)| TestCard { token, name, does }).collect()
-}
 
 /// The response to a payment, or to the confirmation of a free order.
 #[derive(Deserialize)]
@@ -87,8 +66,7 @@ pub async fn pay(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Res
             let mut order = found(&visit, &id, "").await?;
             // Otherwise the order itself shows what has happened to it in between.
             if order.order.is_payable() {
-                order.alert = refusal_message(&error);
-                order.form_state = form.refused(&error);
+                order.reject(form.refused(&error), refusal_message(&error));
                 // The order no longer has what this rejection has reported.
                 for changed in error.member_as::<Vec<ChangedTicket>>("changes").unwrap_or_default() {
                     if let Some(line) = order.order.tickets.iter_mut().find(|line| line.id == changed.ticket_id) {
@@ -107,11 +85,12 @@ async fn declined(visit: &Visit, id: &str, form: &Form, error: &PageError) -> Re
     let mut order = found(visit, id, "").await?;
     // The visit was opened before the payment stored the address.
     let typed = [("token", test_cards()[0].token), ("email", form.get("email")), ("name", form.get("name"))];
-    order.form_state = FormState::of(&typed);
-    if order.decline().is_empty() {
-        let code = error.member("declineCode").unwrap_or_default();
-        order.alert = [t!("order-the-payment-was-declined"), decline_message(&code)].join(" ");
-    }
+    let code = error.member("declineCode").unwrap_or_default();
+    let alert = match order.decline() {
+        "" => [t!("order-the-payment-was-declined"), decline_message(&code)].join(" "),
+        _ => String::new(),
+    };
+    order.reject(FormState::of(&typed), alert);
     shown(error.status, &order)
 }
 

@@ -134,8 +134,7 @@ impl Sent {
     /// Returns the error with each complaint about an answer at its field.
     pub fn at_fields(&self, mut error: PageError) -> PageError {
         for field_error in &mut error.field_errors {
-            let at = field_error.field.strip_prefix("answers[").and_then(|rest| rest.split(']').next()?.parse().ok());
-            if let Some(name) = at.and_then(|at: usize| self.names.get(at)) {
+            if let Some(name) = field_error.in_list("answers").and_then(|(at, _)| self.names.get(at)) {
                 field_error.field.clone_from(name);
             }
         }

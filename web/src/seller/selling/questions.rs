@@ -110,9 +110,8 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         Ok(response) => Ok(saved_for(&id, &form, &[response])),
         Err(mut error) if error.is_correctable() => {
             for field_error in &mut error.field_errors {
-                let place = field_error.field.strip_prefix("questions[").and_then(|rest| rest.split_once("]."));
-                let field =
-                    place.and_then(|(at, name)| Some(format!("{name}{}", rows.get(at.parse::<usize>().ok()?)?)));
+                let place = field_error.in_list("questions").filter(|(_, member)| !member.is_empty());
+                let field = place.and_then(|(at, member)| Some(format!("{member}{}", rows.get(at)?)));
                 field_error.field = field.unwrap_or_default();
             }
             let (alert, form_state) = (refusal_message(&error), form.refused(&error));
