@@ -411,10 +411,12 @@ impl AccountWatch {
 
 /// Returns whether the ledger can record the news of a charge only after the payment's next step. A dispute may be
 /// faster than the record of its capture, and it may be opened while a refund is pending. Money that a void finds
-/// captured may become a lost charge.
+/// captured may become a lost charge. After a restore, or with a method that takes the money at once, a refund may even
+/// come before the record of the authorisation.
 fn is_early(row: &PaymentRow, step: PaymentStep, intent: &Intent) -> bool {
     let is_orphan = step == PaymentStep::Void && intent.standing == ChargeStatus::Captured;
-    step == PaymentStep::Capture || is_orphan || (intent.disputed && row.dispute.is_none())
+    let is_unrecorded = step == PaymentStep::Capture || step == PaymentStep::Authorize && intent.refunded_minor > 0;
+    is_unrecorded || is_orphan || (intent.disputed && row.dispute.is_none())
 }
 
 /// Returns whether the provider has another refund or a dispute, in a cluster that records neither.
@@ -454,6 +456,12 @@ mod tests {
         assert!(is_early(&row, PaymentStep::Refund, &intent(1999, true)));
         let row = PaymentRow { dispute: Some(DisputeStatus::Opened), ..row };
         assert!(!is_early(&row, PaymentStep::Refund, &intent(1999, true)), "it is recorded");
+    }
+
+    #[test]
+    fn a_refund_waits_for_the_record_of_its_payment() {
+        assert!(is_early(&row::requested(1), PaymentStep::Authorize, &intent(500, false)));
+        assert!(!is_early(&row::requested(1), PaymentStep::Authorize, &intent(0, false)));
     }
 
     /// A cluster at version 1 has no other record of a refund that comes back.
