@@ -156,11 +156,18 @@ impl<'a> Model<'a> {
         // Money that names no ticket may complete the price of any of the order's.
         let tickets: Vec<&str> =
             self.sales.iter().filter(|sale| sale.order == refund.order).map(|sale| sale.ticket).collect();
+        // The ledger takes one report of the provider as a whole, in which a refund may arrive and another one fail.
+        let fails_with_it = |it: &Row| match &it.subject {
+            Subject::Refund(other) => it.index == row.index && other.order == refund.order && other.has_failed,
+            _ => false,
+        };
+        let is_settled = !evidence.events.rows.iter().any(|it| it.seq > row.seq && fails_with_it(it));
         for ticket in tickets {
             let Some(sale) = self.sale(ticket, &refund.order) else { continue };
             let done = || self.refunds_of(sale).filter(|(refund, _)| refund.is_done);
             // A reseller keeps the retired ticket while a cancellation would still owe them something.
-            let is_paid_out = done().any(|(refund, _)| refund.cause == Cause::Resale)
+            let is_paid_out = is_settled
+                && done().any(|(refund, _)| refund.cause == Cause::Resale)
                 && done().map(|(_, amount_minor)| amount_minor).sum::<u64>() == sale.price_minor;
             let is_taken = takes_tickets(refund) && refund.is_done && refund.amount_of(ticket).is_some();
             let is_retired = is_recovered && refund.cause == Cause::Resale && refund.amount_of(ticket).is_some();
