@@ -42,7 +42,7 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
     let has_copies =
         has_spare && rng.random_ratio(if schedule.safety_only { 85 } else { [30, 0, 10][world as usize] }, 100);
     // A copy needs seconds to take its original's place, and further faults mostly end it before. So some runs have
-    // only one or two long failures.
+    // only one or two long failures, at a time and not at a step, in a cluster that neither grows nor upgrades.
     let is_calm = has_copies && !lasting && stream(schedule.seed, "calm").random_ratio(1, 4);
     let is_failure = |family: &&Family| family.kinds.iter().any(|kind| FAILURES.contains(kind));
     let families = if is_calm { FAMILIES.iter().filter(is_failure).collect() } else { families };
@@ -53,7 +53,7 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
         // The first machine leads at the start.
         focus: if rng.random() { 1 } else { rng.random_range(1..=schedule.nodes) },
         services: schedule.cluster.services.clone().unwrap_or(Program::ALL.into()),
-        has_copies,
+        has_copies: has_copies && !is_calm,
         is_aimed: false,
     };
     let (aimed_percent, steps) = ([0, 30, 60][rng.random_range(0..3)], steps(rng, world, has_copies));
@@ -67,7 +67,7 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
         let family = *families.choose_weighted(rng, weight).expect("a seed has a family");
         let is_long = rng.random_ratio(long_percent, 100) || is_calm;
         let (at_ms, for_ms) = times(rng, family, schedule.duration_ms, (is_long, lasting));
-        dice.is_aimed = !lasting && rng.random_ratio(aimed_percent, 100);
+        dice.is_aimed = !lasting && !is_calm && rng.random_ratio(aimed_percent, 100);
         let what = (family.draw)(&mut dice);
         restores += usize::from(family.name == "restore");
         if family.name == "restore" && restores > RESTORES_MAX || what.loses_a_node() && !has_spare {
@@ -85,7 +85,7 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
             false => push(schedule, at_ms, for_ms, what),
         }
     }
-    if world != WorldKind::Money && !lasting {
+    if world != WorldKind::Money && !lasting && !is_calm {
         add_course(rng, schedule);
     }
     let has_archive = ["restore_archive", "store_away", "store_faults", "store_loses_segment"];
