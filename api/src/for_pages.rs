@@ -32,6 +32,11 @@ pub mod middleware {
     pub use crate::middleware::outermost;
 }
 
+/// The read index that the requests of one page share.
+pub mod reads {
+    pub use crate::app::page_reads::{local, shared};
+}
+
 /// How typed words match names and dates.
 pub mod search {
     pub use crate::routes::shows::matching::{FILLERS, INITIALS_MAX, MONTHS, WEEKDAYS, is_almost};

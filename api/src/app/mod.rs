@@ -15,6 +15,7 @@ pub mod metering;
 pub mod monitor;
 pub mod observations;
 pub mod once_a_minute;
+pub(crate) mod page_reads;
 pub mod password;
 pub mod priority;
 pub(crate) mod proposed;
@@ -298,6 +299,11 @@ impl App {
         self.node.cluster_version()
     }
 
+    /// Returns whether this node has completed a linearizable read lately, and may get requests.
+    pub fn is_ready(&self) -> bool {
+        self.node.readiness().is_ready()
+    }
+
     /// Returns whether this node has known no leader for some seconds, so that its state may be far behind.
     pub fn is_cut_off(&self) -> bool {
         !self.leader_contact.is_recent() && self.node.status().leader.is_none()
@@ -375,6 +381,7 @@ impl App {
         if self.node.is_removed() {
             return Err(Unavailable::Removed.into());
         }
+        let consistency = page_reads::remaining(consistency)?;
         match consistency {
             // Usually the node has applied it already, and no timer is needed.
             Consistency::AtLeast(index) if self.has_applied(index)? => Ok(()),
@@ -382,7 +389,12 @@ impl App {
                 Ok(result) => Ok(result?),
                 Err(_) => Err(self.behind(index).await),
             },
-            _ => Ok(self.node.catch_up(consistency).await?),
+            Consistency::Stale => Ok(self.node.catch_up(consistency).await?),
+            Consistency::Linearizable => {
+                let result = self.node.catch_up(consistency).await;
+                page_reads::note_read(&result);
+                Ok(result?)
+            }
         }
     }
 
@@ -459,6 +471,7 @@ impl App {
             results = self.node.propose_many(commands) => results,
             () = self.removed() => Err(Unavailable::Unknown),
         };
+        page_reads::note_write(results.as_ref().ok().and_then(|results| results.last()).map(|last| last.index));
         let mut results = results.inspect_err(|_| count("unavailable"))?;
         let result = results.pop().ok_or(Unavailable::Unknown)?;
         results.iter().filter(|earlier| earlier.outcome.settled.is_ok()).for_each(|_| count("done"));

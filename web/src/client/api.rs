@@ -1,6 +1,6 @@
 //! The API client of the pages: in-process requests to the router, and their responses.
 
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use axum::Router;
 use axum::body::Body;
@@ -8,7 +8,7 @@ use axum::extract::Query;
 use bytes::Bytes;
 use holdfast_api::app::limits::Peer;
 use holdfast_api::app::visitor;
-use holdfast_api::for_pages::{NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag};
+use holdfast_api::for_pages::{NEXT_CURSOR, ORGANISER_ID, REQUEST_ID, Tag, reads};
 use holdfast_ledger::id::UserId;
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
@@ -32,6 +32,20 @@ const CARRIED: [HeaderName; 7] = [
     visitor::FORWARDED_FOR,
 ];
 
+/// The state that a client's reads see.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Reads {
+    /// Linearizable. All reads of a page share one read index.
+    #[default]
+    Confirmed,
+    /// This node's state, until a form makes its write. The ledger checks the command that results from them.
+    BeforeWrite,
+    /// This node's state.
+    Local,
+    /// This node's state, because the cluster is unavailable.
+    Paused,
+}
+
 /// An API client that acts for one visitor.
 #[derive(Clone)]
 pub struct Api {
@@ -44,6 +58,7 @@ pub struct Api {
     organiser: Arc<Mutex<Option<UserId>>>,
     /// The reason why this visitor's form may change nothing.
     barred: Arc<OnceLock<PageError>>,
+    reads: Arc<Mutex<Reads>>,
 }
 
 /// A successful API response.
@@ -132,7 +147,42 @@ impl Api {
             cookies: Arc::default(),
             organiser: Arc::default(),
             barred: Arc::default(),
+            reads: Arc::default(),
         }
+    }
+
+    /// Returns an anonymous client that reads the same state as this one.
+    pub fn public(&self) -> Api {
+        Api { reads: self.reads.clone(), ..Api::anonymous(self.router.clone()) }
+    }
+
+    /// Returns the same client, which reads this node's state and never waits for the cluster.
+    pub fn local(&self) -> Api {
+        Api { reads: Arc::new(Mutex::new(Reads::Local)), ..self.clone() }
+    }
+
+    /// Reads this node's state until the first write.
+    pub fn expect_write(&self) {
+        *self.reads() = Reads::BeforeWrite;
+    }
+
+    /// Reads this node's state from now on, because the cluster is unavailable.
+    pub fn pause(&self) {
+        *self.reads() = Reads::Paused;
+    }
+
+    fn reads(&self) -> MutexGuard<'_, Reads> {
+        self.reads.lock().expect("no panic while the state of reads is held")
+    }
+
+    /// Makes the further reads of a form linearizable, and returns whether they were not.
+    fn confirm_reads(&self) -> bool {
+        let mut reads = self.reads();
+        let was_before_write = *reads == Reads::BeforeWrite;
+        if was_before_write {
+            *reads = Reads::Confirmed;
+        }
+        was_before_write
     }
 
     /// Returns the same client with an additional header in each request.
@@ -262,12 +312,27 @@ impl<'a> ApiCall<'a> {
 
     /// Sends the request. Any unsuccessful status is an error.
     pub async fn send(self) -> Result<ApiResponse, PageError> {
-        let api = self.api;
-        if let Some(error) = api.barred.get().filter(|_| !self.method.is_safe()) {
-            return Err(error.clone());
+        if !self.method.is_safe() {
+            self.api.confirm_reads();
+            if let Some(error) = self.api.barred.get() {
+                return Err(error.clone());
+            }
         }
-        let mut request = Request::new(Body::from(self.body));
-        *request.method_mut() = self.method;
+        let is_local = self.method.is_safe() && *self.api.reads() != Reads::Confirmed;
+        if is_local {
+            match reads::local(self.attempt()).await {
+                // It may have been created through another node a moment ago.
+                Err(error) if error.status == StatusCode::NOT_FOUND && self.api.confirm_reads() => {}
+                response => return response,
+            }
+        }
+        self.attempt().await
+    }
+
+    async fn attempt(&self) -> Result<ApiResponse, PageError> {
+        let api = self.api;
+        let mut request = Request::new(Body::from(self.body.clone()));
+        *request.method_mut() = self.method.clone();
         *request.uri_mut() = self.path.parse().map_err(|_| PageError::no_page())?;
         *request.headers_mut() = api.carried.clone();
         request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(self.content_type));
@@ -306,16 +371,16 @@ impl<'a> ApiCall<'a> {
     }
 }
 
-/// Makes a linearizable read, or a stale one while the cluster is unavailable. The second value tells which.
+/// Makes a linearizable read. While the cluster is unavailable, this and all further reads of the page are stale. The
+/// second value tells which.
 pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<ApiResponse, PageError>, bool) {
-    match api.get(format!("{path}{}", query(pairs))).send().await {
-        Err(error) if error.is_unavailable() => {
-            let mut pairs = pairs.to_vec();
-            pairs.push(("consistency", "stale"));
-            (api.get(format!("{path}{}", query(&pairs))).send().await, true)
-        }
-        response => (response, false),
+    let read = || api.get(format!("{path}{}", query(pairs))).send();
+    let mut response = read().await;
+    if response.as_ref().is_err_and(PageError::is_unavailable) {
+        api.pause();
+        response = read().await;
     }
+    (response, *api.reads() == Reads::Paused)
 }
 
 pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {

@@ -110,7 +110,7 @@ fn nodes(cluster: &Cluster) -> (bool, String) {
 
 /// Returns the checklist; empty if its facts cannot be read.
 pub async fn checks(visit: &Visit, cluster: &Cluster) -> Vec<Check> {
-    let facts = visit.api.get("/api/operator/go-live?consistency=stale").uncounted().json::<GoLiveView>().await;
+    let facts = visit.api.local().get("/api/operator/go-live").uncounted().json::<GoLiveView>().await;
     let Ok(facts) = facts else { return Vec::new() };
     vec![
         Check::new("sellers", "Who may sell", sellers(&facts)),

@@ -69,7 +69,7 @@ impl OverviewPage {
 /// Returns the length of a list's first page, and whether there are more. `list` ends where a parameter can follow.
 /// These reads fail only if the node stops.
 async fn count(api: &Api, list: &str) -> (usize, bool) {
-    let path = format!("/api/operator/{list}limit={COUNTED_MAX}&consistency=stale");
+    let path = format!("/api/operator/{list}limit={COUNTED_MAX}");
     let Ok(response) = api.get(path).uncounted().send().await else { return (0, false) };
     (response.json::<Vec<IgnoredAny>>().unwrap_or_default().len(), response.next_cursor().is_some())
 }
@@ -86,7 +86,7 @@ fn requests(count: usize, has_more: bool) -> Option<String> {
 
 /// Describes the sellers whose money is due, and who have no account to transfer it to.
 async fn payouts_by_hand(api: &Api) -> Option<String> {
-    let asked = [("state", "due"), ("consistency", "stale")];
+    let asked = [("state", "due")];
     let (due, is_whole) = api.rows::<BalanceView>("/api/operator/balances", &asked, DUE_PAGES_MAX).await.ok()?;
     let by_hand = due.iter().filter(|it| it.due.is_positive() && it.account != Some(PayoutAccountStatus::Ready));
     let sellers = match (by_hand.map(|it| it.seller_id).collect::<BTreeSet<_>>().len(), is_whole) {
@@ -118,10 +118,12 @@ async fn tasks(api: &Api) -> Vec<Task> {
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = OperatorLayout::new(&visit, "overview", &uri)?;
     let cluster = visit.api.get("/api/operator/cluster").json().await?;
-    let today = visit.api.get("/api/operator/takings?consistency=stale").uncounted().json().await.ok();
+    // This page is needed most while the cluster is unavailable.
+    let local = visit.api.local();
+    let today = local.get("/api/operator/takings").uncounted().json().await.ok();
     let checks = super::go_live::checks(&visit, &cluster).await;
     let problems = visit.api.get("/api/operator/problems").uncounted().json().await?;
-    ok(&OverviewPage { chrome, desk, cluster, problems, checks, today, tasks: tasks(&visit.api).await })
+    ok(&OverviewPage { chrome, desk, cluster, problems, checks, today, tasks: tasks(&local).await })
 }
 
 #[cfg(test)]

@@ -61,15 +61,7 @@ impl PayoutsPage {
         let policy: PayoutPolicyView = visit.api.get(POLICY).json().await?;
         let mut own = Vec::new();
         for id in &policy.own_sellers {
-            own.extend(
-                visit
-                    .api
-                    .get(format!("/api/operator/users/{id}?consistency=stale"))
-                    .uncounted()
-                    .json::<User>()
-                    .await?
-                    .email,
-            );
+            own.extend(visit.api.get(format!("/api/operator/users/{id}")).uncounted().json::<User>().await?.email);
         }
         let mut seller = String::new();
         if !asked.q.is_empty() {

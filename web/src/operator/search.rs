@@ -59,9 +59,7 @@ pub struct OrderRow {
 impl OrderRow {
     pub async fn all(api: &Api, orders: Vec<Order>) -> Vec<OrderRow> {
         let ids: BTreeSet<UserId> = orders.iter().map(|order| order.user_id).collect();
-        let read = |id: UserId| {
-            api.get(format!("/api/operator/users?q={id}&consistency=stale")).uncounted().json::<Vec<User>>()
-        };
+        let read = |id: UserId| api.get(format!("/api/operator/users?q={id}")).uncounted().json::<Vec<User>>();
         let reads: Vec<_> = ids.into_iter().map(read).collect();
         let users = join_all(reads).await.into_iter().flatten().flatten();
         let names: BTreeMap<UserId, String> = users.map(|user| (user.id, user.name().to_string())).collect();

@@ -50,8 +50,7 @@ impl TypedPeriod {
     async fn of(visit: &Visit, uri: &Uri) -> TypedPeriod {
         let mut typed: TypedPeriod = Query::try_from_uri(uri).map(|Query(typed)| typed).unwrap_or_default();
         if typed.zone.trim().is_empty() {
-            let shows =
-                visit.api.get("/api/sales/shows?limit=100&consistency=stale").uncounted().json::<Vec<Seat>>().await;
+            let shows = visit.api.get("/api/sales/shows?limit=100").uncounted().json::<Vec<Seat>>().await;
             let zones: Vec<String> = shows.unwrap_or_default().iter().filter_map(|show| show.zone_name()).collect();
             let commonest = zones.iter().max_by_key(|zone| zones.iter().filter(|other| other == zone).count());
             typed.zone = commonest.map_or("UTC", String::as_str).into();

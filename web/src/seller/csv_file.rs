@@ -57,9 +57,7 @@ struct Download<R> {
 impl<R: CsvRows> Download<R> {
     /// Returns the lines of the page at `cursor`, and the cursor of the next one.
     async fn page(&mut self, cursor: &str) -> Result<(Vec<u8>, Option<String>), PageError> {
-        // This node's state only moves forward, so only the first page needs a linearizable read.
-        let consistency = if cursor.is_empty() { "" } else { "stale" };
-        let mut pairs = vec![("limit", "100"), ("cursor", cursor), ("consistency", consistency)];
+        let mut pairs = vec![("limit", "100"), ("cursor", cursor)];
         for (name, value) in &self.list.filter {
             pairs.push((*name, value.as_str()));
         }
@@ -80,6 +78,8 @@ pub async fn download<R: CsvRows>(
 ) -> Result<Response, PageError> {
     let mut download = Download { api: api.clone(), list, rows };
     let (first, next) = download.page("").await?;
+    // The rest is read after the page has ended, from a state that is at least as new.
+    download.api = api.local();
     let rest = stream::try_unfold((download, next), |(mut download, cursor)| async move {
         let Some(cursor) = cursor else { return Ok(None) };
         let page = download.page(&cursor).await;

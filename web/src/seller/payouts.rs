@@ -28,7 +28,7 @@ pub fn routes() -> PageRoutes {
 }
 
 pub async fn terms(visit: &Visit) -> Result<PayoutTermsView, PageError> {
-    visit.api.get("/api/sales/terms?consistency=stale").uncounted().json().await
+    visit.api.get("/api/sales/terms").uncounted().json().await
 }
 
 #[derive(Template)]

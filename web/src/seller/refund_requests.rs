@@ -83,7 +83,7 @@ async fn read(visit: &Visit, cursor: &str) -> Result<RequestsPage, PageError> {
 
 /// Returns how many requests wait for the visitor, in words; empty if none does, or if they cannot be read.
 pub async fn count(visit: &Visit) -> String {
-    match visit.api.rows::<serde::de::IgnoredAny>("/api/refund-requests", &[("consistency", "stale")], 1).await {
+    match visit.api.rows::<serde::de::IgnoredAny>("/api/refund-requests", &[], 1).await {
         Ok((requests, _)) if requests.is_empty() => String::new(),
         Ok((requests, true)) => requests.len().to_string(),
         Ok((requests, false)) => format!("more than {}", requests.len()),

@@ -126,7 +126,5 @@ impl Catalogue {
 }
 
 async fn page(api: &Api, search: &[(&str, &str)], cursor: &str) -> Result<Option<ShowList>, PageError> {
-    // The first page has brought this node up to date.
-    let consistency = if cursor.is_empty() { "" } else { "stale" };
-    ShowList::read(api, &[search, &[("limit", "100"), ("cursor", cursor), ("consistency", consistency)]].concat()).await
+    ShowList::read(api, &[search, &[("limit", "100"), ("cursor", cursor)]].concat()).await
 }

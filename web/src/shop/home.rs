@@ -215,7 +215,8 @@ async fn after_the_shows(visit: &Visit, search: &Search, has_no_shows: bool) -> 
         // A title or a section may match where no show's name does.
         return tickets(visit, search, if has_no_shows { "" } else { "none" }).await;
     }
-    let loose = visit.pages.cache::<Cached<LooseTickets>>().get(|_| LooseTickets::read(visit.public_api())).await?;
+    let loose =
+        visit.pages.cache::<Cached<LooseTickets>>().get(|_| LooseTickets::read(visit.public_api().local())).await?;
     let next = loose.cursor.as_ref().map(|cursor| search.at(&[("show", "none"), ("cursor", cursor)]));
     Ok(Results { tickets: loose.tickets.clone(), next, ..Results::default() })
 }
@@ -235,7 +236,7 @@ async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, 
     let looks_for_held = tickets.is_empty() && show.is_empty() && !search.is_further() && !search.q.trim().is_empty();
     if looks_for_held {
         // Visitors can wait in line for these.
-        let asked = query(&[asked, vec![("held", "true"), ("consistency", "stale")]].concat());
+        let asked = query(&[asked, vec![("held", "true")]].concat());
         tickets = visit.api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
         tickets.retain(Ticket::is_held);
     }

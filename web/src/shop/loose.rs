@@ -22,7 +22,7 @@ impl LooseTickets {
         let (mut tickets, mut cursor): (Vec<Ticket>, Option<String>) = (Vec::new(), None);
         for _ in 0..REQUESTS_MAX {
             let (limit, after) = ((TICKETS_MAX - tickets.len()).to_string(), cursor.unwrap_or_default());
-            let asked = query(&[("show", "none"), ("consistency", "stale"), ("limit", &limit), ("cursor", &after)]);
+            let asked = query(&[("show", "none"), ("limit", &limit), ("cursor", &after)]);
             let response = api.get(format!("/api/tickets{asked}")).uncounted().send().await?;
             tickets.extend(response.json::<Vec<Ticket>>()?);
             cursor = response.next_cursor();

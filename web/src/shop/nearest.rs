@@ -35,7 +35,7 @@ async fn stock(visit: &Visit, of: &Ticket) -> Option<Arc<Stock>> {
         let named = event::on_sale(&visit.public_api(), name, &start).await.ok()?;
         return Some(Arc::new(Stock::new(named.tickets, named.is_cut)));
     };
-    let show: Show = visit.api.get(format!("/api/shows/{show}?consistency=stale")).uncounted().json().await.ok()?;
+    let show: Show = visit.api.get(format!("/api/shows/{show}")).uncounted().json().await.ok()?;
     if show.is_organised() {
         return None;
     }

@@ -88,7 +88,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let places = match further {
         true => Vec::new(),
         // The page works without the lines.
-        false => visit.api.get("/api/line?consistency=stale").json().await.unwrap_or_default(),
+        false => visit.api.get("/api/line").json().await.unwrap_or_default(),
     };
     let waiting = if further { Vec::new() } else { Waiting::all(&visit.api).await };
     let (mut to_pay, mut upcoming, mut past) = (Vec::new(), Vec::new(), Vec::new());

@@ -39,7 +39,7 @@ pub async fn resale_offers(visit: &Visit, show: &Show) -> Result<ResaleOffers, P
     if !visit.version.has_transfers() || !show.may_have_resale_offers {
         return Ok(ResaleOffers::default());
     }
-    match read(visit, &show.id, &[("limit", ON_SHOW_PAGE), ("consistency", "stale")]).await {
+    match read(visit, &show.id, &[("limit", ON_SHOW_PAGE)]).await {
         Ok(offers) => {
             Ok(ResaleOffers { more: offers.more.as_ref().map(|_| format!("{}/resale", offers.show)), ..offers })
         }

@@ -96,19 +96,18 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
     let path = format!("/api/tickets/{}", encoded(id));
     let (ticket, paused) = read_or_stale(&visit.api, &path, &[]).await;
     let ticket: Ticket = ticket?.json()?;
-    let freshness = if paused { "?consistency=stale" } else { "" };
     // The rest is optional: the page works without it.
-    let history = visit.api.get(format!("{path}/history{freshness}")).json().await.unwrap_or_default();
+    let history = visit.api.get(format!("{path}/history")).json().await.unwrap_or_default();
     let signed_in = visit.viewer.is_some();
     let mine = visit.may(&ticket.user_id, holdfast_ledger::entities::Permission::Shows);
     let (mut order, mut place, mut watching) = (None, None, false);
     if signed_in && !mine {
         if let Some(order_id) = &ticket.order_id {
-            order = visit.api.get(format!("/api/orders/{}{freshness}", encoded(order_id))).json().await.ok();
+            order = visit.api.get(format!("/api/orders/{}", encoded(order_id))).json().await.ok();
         }
-        let found = visit.api.get(format!("{path}/line{freshness}")).json::<Place>().await.ok();
+        let found = visit.api.get(format!("{path}/line")).json::<Place>().await.ok();
         place = found.filter(|place| place.status != Standing::Elsewhere);
-        let found = visit.api.get(format!("{path}/watch{freshness}")).json::<Watching>().await;
+        let found = visit.api.get(format!("{path}/watch")).json::<Watching>().await;
         watching = found.is_ok_and(|found| found.watching);
     }
     let is_lost = !mine && order.is_none() && !ticket.is_on_sale() && !place.as_ref().is_some_and(Place::is_offered);

@@ -62,8 +62,8 @@ impl Brand {
     /// Returns the brand from this node's cache. If it cannot be read, the previous one is used, so no page fails.
     pub async fn current(pages: &Pages) -> Arc<Brand> {
         let read = |last: Option<Arc<Brand>>| async move {
-            let api = Api::anonymous(pages.api.clone());
-            let brand = api.get("/api/branding?consistency=stale").json().await;
+            let api = Api::anonymous(pages.api.clone()).local();
+            let brand = api.get("/api/branding").json().await;
             Ok(brand.unwrap_or_else(|_| last.as_deref().cloned().unwrap_or_default()))
         };
         pages.cache::<Cached<Brand>>().get(read).await.unwrap_or_default()

@@ -154,9 +154,8 @@ pub struct ShowFacts {
 }
 
 impl ShowFacts {
-    /// Reads a show from this node's own state.
     pub async fn read(api: &Api, id: &str) -> Result<ShowFacts, PageError> {
-        api.get(format!("/api/shows/{}?consistency=stale", crate::client::api::encoded(id))).uncounted().json().await
+        api.get(format!("/api/shows/{}", crate::client::api::encoded(id))).uncounted().json().await
     }
 
     pub fn is_cancelled(&self) -> bool {

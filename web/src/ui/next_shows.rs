@@ -31,8 +31,7 @@ impl NextShows {
         if let Some((_, shows)) = self.0.get(user).filter(|(until_ms, _)| now_ms < *until_ms) {
             return shows;
         }
-        let (tickets, _) =
-            Held::all(api, &[("consistency", "stale"), ("signed", "false")], false).await.unwrap_or_default();
+        let (tickets, _) = Held::all(api, &[("signed", "false")], false).await.unwrap_or_default();
         self.note(user, &Group::all(tickets), now_ms)
     }
 

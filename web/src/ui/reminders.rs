@@ -13,8 +13,8 @@ use super::when;
 use crate::client::api::Api;
 
 /// Those of the newest orders that wait for payment.
-const ORDERS: &str = "/api/orders?limit=10&locked=true&consistency=stale";
-const LINES: &str = "/api/line?consistency=stale";
+const ORDERS: &str = "/api/orders?limit=10&locked=true";
+const LINES: &str = "/api/line";
 const REMINDERS_MAX: usize = 3;
 
 /// One thing that waits for the visitor.

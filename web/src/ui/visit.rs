@@ -8,6 +8,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 use holdfast_api::app::card_form::CardForm;
 use holdfast_api::for_pages::csrf::{self, FormToken};
+use holdfast_api::for_pages::reads;
 use holdfast_api::for_pages::session::{self, CurrentAccount, Identity};
 use holdfast_ledger::id::{OrderId, UserId};
 use holdfast_ledger::version::FIRST;
@@ -154,7 +155,7 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
     let visit = Visit::new(&pages, &parts, form_page(&pages, &parts.extensions, parts.uri.path())).await;
     workplace::take(&mut parts.uri);
     parts.extensions.insert(visit.clone());
-    let mut response = next.run(Request::from_parts(parts, body)).await;
+    let mut response = reads::shared(next.run(Request::from_parts(parts, body))).await;
     // A purchase right after the sign-in is a separate visit. The page is that of the later one.
     let later = response.extensions_mut().remove::<Visit>();
     for visit in [Some(visit), later].into_iter().flatten() {
@@ -169,6 +170,10 @@ pub async fn open(State(pages): State<Pages>, request: Request, next: Next) -> R
 impl Visit {
     async fn new(pages: &Pages, parts: &Parts, form_page: &str) -> Visit {
         let api = Api::new(pages.api.clone(), parts);
+        // A node that is not ready may be far behind.
+        if !parts.method.is_safe() && pages.app.is_ready() {
+            api.expect_write();
+        }
         let version = ClusterVersion::from(pages.app.cluster_version());
         api.act_for(workplace::take(&mut parts.uri.clone()).filter(|_| version.has_named_organisers()));
         let identity = parts.extensions.get::<Identity>().cloned().unwrap_or(Identity::Anonymous);
@@ -188,8 +193,9 @@ impl Visit {
         let is_payment = parts.method == Method::POST && parts.uri.path().ends_with("/pay");
         let reminders = match viewer.as_ref().filter(|it| !is_payment && !it.has_nothing_but(parts.uri.path())) {
             Some(viewer) => {
-                let shows = pages.cache::<NextShows>().of(&api, &viewer.id, now_ms).await;
-                Reminders::read(&api, !viewer.guest, shows, now_ms).await
+                let local = api.local();
+                let shows = pages.cache::<NextShows>().of(&local, &viewer.id, now_ms).await;
+                Reminders::read(&local, !viewer.guest, shows, now_ms).await
             }
             None => Reminders::default(),
         };
@@ -268,7 +274,7 @@ impl Visit {
 
     /// Returns an anonymous client, for data that all visitors share.
     pub fn public_api(&self) -> Api {
-        Api::anonymous(self.pages.api.clone())
+        self.api.public()
     }
 
     /// Returns the URL of the sign-in that leads back here: to this page, or to that of the form.

@@ -15,7 +15,7 @@ const PAGES_MAX: usize = 20;
 /// Returns the other dates of a show's production that start at `from_ms` or later, the soonest first.
 pub async fn other_dates(visit: &Visit, show: &Show, from_ms: u64) -> Result<Vec<Show>, PageError> {
     let (path, from) = (format!("/api{}/dates", show.path()), moment::rfc3339(from_ms).unwrap_or_default());
-    let (mut dates, _) = visit.api.rows::<Show>(&path, &[("from", &from), ("consistency", "stale")], PAGES_MAX).await?;
+    let (mut dates, _) = visit.api.rows::<Show>(&path, &[("from", &from)], PAGES_MAX).await?;
     dates.retain(|date| date.id != show.id);
     Ok(dates)
 }

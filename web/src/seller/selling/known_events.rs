@@ -62,6 +62,6 @@ impl KnownEvents {
 
 /// Returns the cheapest tickets of an open show, for a seller to compare with. None if they cannot be read.
 pub async fn cheapest(visit: &Visit, show: &str) -> Vec<Ticket> {
-    let path = format!("/api/shows/{}/tickets?limit={NEXT_MAX}&consistency=stale", encoded(show));
+    let path = format!("/api/shows/{}/tickets?limit={NEXT_MAX}", encoded(show));
     if show.is_empty() { Vec::new() } else { visit.public_api().get(path).json().await.unwrap_or_default() }
 }

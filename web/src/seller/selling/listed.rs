@@ -32,7 +32,7 @@ pub fn is_past(visit: &Visit, show: &Show) -> bool {
 pub async fn own_shows(visit: &Visit, with_past: bool) -> Result<(Vec<Show>, bool), PageError> {
     let [from, ends_from] =
         [LONGEST_MS, CURRENT_MS].map(|ms| moment::rfc3339(visit.now_ms().saturating_sub(ms)).unwrap_or_default());
-    let asked = [("seller", "me"), ("consistency", "stale"), ("from", &from), ("endsFrom", &ends_from)];
+    let asked = [("seller", "me"), ("from", &from), ("endsFrom", &ends_from)];
     let (mut shows, is_whole) = visit.api.rows::<Show>("/api/shows", &asked, PAGES_MAX).await?;
     if !with_past {
         return Ok((shows, is_whole));
@@ -143,7 +143,7 @@ impl Listed {
 
     /// Derives the events from the tickets, in a cluster without shows.
     async fn derived(visit: &Visit) -> Result<Listed, PageError> {
-        let asked = [("seller", "me"), ("consistency", "stale")];
+        let asked = [("seller", "me")];
         let (tickets, is_whole) = visit.api.rows::<Ticket>("/api/tickets", &asked, PAGES_MAX).await?;
         let shows = Overview::all(tickets.iter()).iter().filter_map(ListedEvent::derived).collect();
         Ok(Listed { shows, is_cut: !is_whole, ..Listed::default() })

@@ -103,8 +103,8 @@ impl Totals {
     /// Reads the ledger's counters.
     pub async fn read(api: &Api) -> Result<Totals, PageError> {
         let all: Vec<Row> = api.get("/api/sales/totals").uncounted().json().await?;
-        let (events, _) = api.rows::<Row>("/api/sales/shows", &[("consistency", "stale")], 1).await?;
-        let (days, is_whole) = api.rows::<Row>("/api/sales/days", &[("consistency", "stale")], DAY_PAGES_MAX).await?;
+        let (events, _) = api.rows::<Row>("/api/sales/shows", &[], 1).await?;
+        let (days, is_whole) = api.rows::<Row>("/api/sales/days", &[], DAY_PAGES_MAX).await?;
         let [all, events] = [all, events].map(|rows| rows.into_iter().map(Total::from).collect());
         Ok(Totals::new(all, events, months(days, is_whole)))
     }

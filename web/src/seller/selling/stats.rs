@@ -21,7 +21,7 @@ const HOUR_PAGES_MAX: usize = 200;
 pub async fn takings(visit: &Visit, dates: &[Show]) -> Result<Vec<Vec<Takings>>, PageError> {
     let mut all = Vec::new();
     for date in dates {
-        let read = visit.api.get(format!("/api{}/takings?consistency=stale", date.path())).uncounted();
+        let read = visit.api.get(format!("/api{}/takings", date.path())).uncounted();
         all.push(match visit.may_here(Permission::Sales) && !date.is_draft() {
             true => read.json::<ShowMoneyView>().await?.totals,
             false => Vec::new(),
@@ -75,7 +75,7 @@ impl SalesStats {
             if !totals.is_empty() && date.currency == dates[0].currency {
                 let (path, pages) =
                     (format!("/api{}/takings/hours", date.path()), HOUR_PAGES_MAX.div_ceil(dates.len()));
-                let (rows, is_whole) = visit.api.rows(&path, &[("consistency", "stale")], pages).await?;
+                let (rows, is_whole) = visit.api.rows(&path, &[], pages).await?;
                 hours.extend::<Vec<Takings>>(rows);
                 is_cut |= !is_whole;
             }

@@ -21,7 +21,7 @@ pub struct Tasks {
 
 impl Tasks {
     pub async fn read(visit: &Visit) -> Tasks {
-        let path = "/api/sales/deliveries?consistency=stale&limit=20";
+        let path = "/api/sales/deliveries?limit=20";
         let mut deliveries: Vec<DeliveriesView<'static>> = visit.api.get(path).uncounted().json_or_default().await;
         let has_more_deliveries = deliveries.len() > DELIVERIES_MAX;
         deliveries.truncate(DELIVERIES_MAX);
@@ -36,8 +36,7 @@ impl Tasks {
 }
 
 async fn bank_account(visit: &Visit) -> Option<String> {
-    let balances: Vec<BalanceView> =
-        visit.api.get("/api/sales/balance?consistency=stale").uncounted().json_or_default().await;
+    let balances: Vec<BalanceView> = visit.api.get("/api/sales/balance").uncounted().json_or_default().await;
     let due = balances.iter().filter(|it| it.due.is_positive()).map(|it| money::signed(&it.due, &it.currency));
     let due: Vec<String> = due.collect();
     if due.is_empty() && !balances.iter().any(|it| it.pending.is_positive()) {

@@ -28,7 +28,7 @@ pub async fn on_sale(api: &Api, name: &str, start: &str) -> Result<Named, PageEr
 
 /// Returns the tickets that buyers hold, or none if they cannot be read.
 pub async fn held(api: &Api, name: &str, start: &str) -> Vec<Ticket> {
-    let asked = query(&[("event", name.trim()), ("held", "true"), ("consistency", "stale")]);
+    let asked = query(&[("event", name.trim()), ("held", "true")]);
     let mut tickets: Vec<Ticket> = api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
     tickets.retain(|ticket| ticket.is_held() && ticket.seat.is_for(name, start));
     tickets

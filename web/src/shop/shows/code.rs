@@ -104,7 +104,7 @@ pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
     if code.is_empty() {
         return None;
     }
-    let path = format!("/api{}?{CODE}={}&consistency=stale", date.path(), encoded(code));
+    let path = format!("/api{}?{CODE}={}", date.path(), encoded(code));
     let mut date: Show = visit.api.get(path).uncounted().json().await.ok()?;
     hide_closed(&mut date);
     open_presale(&mut date);

@@ -29,13 +29,7 @@ pub async fn coming(
         true => (format!("/api{}/dates", show.path()), ""),
         false => ("/api/shows".to_string(), show.name.as_str()),
     };
-    let asked = query(&[
-        ("name", name),
-        ("from", now.as_str()),
-        ("limit", limit),
-        ("cursor", cursor),
-        ("consistency", "stale"),
-    ]);
+    let asked = query(&[("name", name), ("from", now.as_str()), ("limit", limit), ("cursor", cursor)]);
     let response = visit.api.get(format!("{list}{asked}")).uncounted().send().await?;
     let mut dates: Vec<Show> = response.json()?;
     let is_listed = |date: &Show| !(date.is_deserted() || date.is_draft() || date.is_cancelled());

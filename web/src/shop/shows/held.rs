@@ -14,7 +14,7 @@ use crate::ui::when::MomentExt;
 pub const SHOWN_MAX: usize = 10;
 
 /// The visitor's newest orders, among which are those that hold tickets.
-const ORDERS: &str = "/api/orders?limit=20&consistency=stale";
+const ORDERS: &str = "/api/orders?limit=20";
 
 /// The page on which a visitor continues with a ticket that they hold, wait for or sell. They cannot join its line.
 pub struct OwnPage {
@@ -38,7 +38,7 @@ impl HeldTickets {
         tickets.truncate(SHOWN_MAX);
         for ticket in &mut tickets {
             // A list does not say until when.
-            let path = format!("/api/tickets/{}?consistency=stale", encoded(&ticket.id));
+            let path = format!("/api/tickets/{}", encoded(&ticket.id));
             if let Ok(found) = visit.api.get(path).uncounted().json().await {
                 *ticket = found;
             }
@@ -67,7 +67,7 @@ async fn own_pages(visit: &Visit, tickets: &[Ticket]) -> BTreeMap<String, OwnPag
     let sold = tickets.iter().filter(|ticket| ticket.user_id == viewer.id);
     let mut own: BTreeMap<String, OwnPage> =
         sold.map(|ticket| of_ticket(&ticket.id, t!("event-you-sell-it"))).collect();
-    let places: Vec<Place> = visit.api.get("/api/line?consistency=stale").uncounted().json().await.unwrap_or_default();
+    let places: Vec<Place> = visit.api.get("/api/line").uncounted().json().await.unwrap_or_default();
     for place in places.iter().filter(|place| place.status != Standing::Elsewhere) {
         let words = if place.is_offered() { t!("event-it-is-your-turn") } else { t!("event-your-place-in-line") };
         own.extend([of_ticket(&place.ticket_id, words)]);

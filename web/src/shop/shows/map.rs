@@ -195,7 +195,7 @@ impl SeatMap {
         let others: Vec<String> = tickets.iter().filter(|id| !drawn.contains(id)).cloned().collect();
         self.elsewhere.clear();
         for id in others.into_iter().take(ORDER_TICKETS_MAX) {
-            let path = format!("/api/tickets/{}?consistency=stale", encoded(&id));
+            let path = format!("/api/tickets/{}", encoded(&id));
             let Ok(ticket) = visit.api.get(path).uncounted().json::<Ticket>().await else { continue };
             if ticket.seat.show_id.is_some_and(|show| self.path == format!("/shows/{show}/seats")) {
                 let seat = &ticket.seat;

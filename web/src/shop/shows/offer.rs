@@ -27,7 +27,7 @@ impl BestSeats {
             return Vec::new();
         }
         let quantity = quantity.to_string();
-        let pairs = [("quantity", quantity.as_str()), ("code", code), ("consistency", "stale")];
+        let pairs = [("quantity", quantity.as_str()), ("code", code)];
         let path = format!("/api/shows/{}/offers{}", show.id, query(&pairs));
         visit.api.get(path).uncounted().json().await.unwrap_or_default()
     }

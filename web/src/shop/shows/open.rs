@@ -61,8 +61,7 @@ impl OpenShow {
             paused,
         };
         if listing.free <= listing.own(visit) && show.counts.locked.0 > 0 && show.closed.is_none() {
-            let path =
-                format!("/api/shows/{}/tickets?status=locked&consistency=stale&limit={}", show.id, held::SHOWN_MAX);
+            let path = format!("/api/shows/{}/tickets?status=locked&limit={}", show.id, held::SHOWN_MAX);
             let tickets = visit.api.get(path).uncounted().json().await.unwrap_or_default();
             listing.held = HeldTickets::of(visit, tickets, show.counts.locked).await;
         }

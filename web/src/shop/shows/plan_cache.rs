@@ -61,7 +61,7 @@ pub async fn read_plan(api: &Api, show: &str, section: Option<&str>) -> Result<P
     // The empty name is a section too, so `query` cannot write it.
     let filter = section.map(|name| format!("&section={}", encoded(name))).unwrap_or_default();
     for _ in 0..if section.is_some() { SECTION_PAGES_MAX } else { WHOLE_PAGES_MAX } {
-        let asked = query(&[("limit", "100"), ("consistency", "stale"), ("cursor", &cursor)]);
+        let asked = query(&[("limit", "100"), ("cursor", &cursor)]);
         let response = api.get(format!("/api/shows/{}/seats{asked}{filter}", encoded(show))).uncounted().send().await?;
         segments.append(&mut response.json()?);
         let Some(next) = response.next_cursor() else { break };
@@ -74,9 +74,9 @@ pub async fn read_plan(api: &Api, show: &str, section: Option<&str>) -> Result<P
 
 pub async fn read_sections(api: &Api, show: &str) -> Result<Vec<SectionStock>, PageError> {
     let path = format!("/api/shows/{show}/sections");
-    Ok(api.rows(&path, &[("consistency", "stale")], SECTION_PAGES_MAX as usize).await?.0)
+    Ok(api.rows(&path, &[], SECTION_PAGES_MAX as usize).await?.0)
 }
 
 pub async fn read_venue(api: &Api, show: &str) -> Result<MapView, PageError> {
-    api.get(format!("/api/shows/{}/map?consistency=stale", encoded(show))).uncounted().json().await
+    api.get(format!("/api/shows/{}/map", encoded(show))).uncounted().json().await
 }

@@ -106,7 +106,7 @@ pub fn lacks_price(form: &Form, seats: &str) -> bool {
 
 /// Returns `None` for a ticket that cannot be read, which the order then reports.
 async fn read_ticket(visit: &Visit, id: &str) -> Option<Ticket> {
-    visit.api.get(format!("/api/tickets/{}?consistency=stale", encoded(id))).uncounted().json().await.ok()
+    visit.api.get(format!("/api/tickets/{}", encoded(id))).uncounted().json().await.ok()
 }
 
 /// Returns the `tickets` of an order: each seat at its chosen price, or else at the current one that the page has shown.

@@ -37,6 +37,6 @@ impl StockCache {
 
 async fn read(api: Api, show: &str) -> Result<Stock, PageError> {
     let path = format!("/api/shows/{show}/tickets");
-    let (tickets, is_whole) = api.rows(&path, &[("consistency", "stale")], PAGES_MAX).await?;
+    let (tickets, is_whole) = api.rows(&path, &[], PAGES_MAX).await?;
     Ok(Stock::new(tickets, !is_whole))
 }

@@ -473,6 +473,6 @@ pub trait WaitingExt {
 
 impl WaitingExt for Waiting {
     async fn all(api: &Api) -> Vec<Waiting> {
-        api.get("/api/users/me/waiting-list?consistency=stale").uncounted().json_or_default().await
+        api.get("/api/users/me/waiting-list").uncounted().json_or_default().await
     }
 }

@@ -47,7 +47,7 @@ pub(super) async fn read(visit: &Visit, id: &str) -> Result<(Vec<ReceiptView>, b
 /// `GET /orders/{id}/receipts`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let (views, paused) = read(&visit, &id).await?;
-    let is_buyer = visit.api.get(format!("/api/orders/{}?consistency=stale", encoded(&id))).send().await.is_ok();
+    let is_buyer = visit.api.get(format!("/api/orders/{}", encoded(&id))).send().await.is_ok();
     let (chrome, documents) = (Chrome::new(&visit, "orders").paused(paused), views.iter().map(printed).collect());
     ok(&DocumentsPage { chrome, number: order_number(&id), order_id: id, documents, is_buyer })
 }

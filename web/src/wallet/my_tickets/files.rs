@@ -176,7 +176,7 @@ async fn calendar_of(visit: &Visit, mut tickets: Vec<Held>) -> Result<Response, 
 }
 
 async fn key_of_loose(visit: &Visit, ticket: &Held) -> Result<CalendarKey, PageError> {
-    let path = format!("/api/tickets/{}?consistency=stale", ticket.ticket_id);
+    let path = format!("/api/tickets/{}", ticket.ticket_id);
     let Ticket { version, .. } = visit.api.get(path).uncounted().json().await?;
     Ok(CalendarKey::of_ticket(&ticket.order_id.to_string(), &ticket.ticket_id.to_string(), version))
 }

@@ -12,7 +12,7 @@ use crate::ui::views::{Order, OrderExt, SeatExt};
 use crate::ui::visit::Visit;
 
 /// The newest orders, among which those for a cancelled show are named.
-const ORDERS: &str = "/api/orders?limit=50&consistency=stale";
+const ORDERS: &str = "/api/orders?limit=50";
 
 #[derive(Template)]
 #[template(path = "my_tickets.html")]
@@ -39,7 +39,7 @@ pub async fn show(visit: Visit) -> Result<Response, PageError> {
 }
 
 async fn has_guest_orders(visit: &Visit) -> bool {
-    let request = visit.api.get("/api/users/me/guest-orders?consistency=stale").uncounted();
+    let request = visit.api.get("/api/users/me/guest-orders").uncounted();
     visit.account().is_some() && request.json::<GuestOrdersView>().await.is_ok_and(|orders| orders.found)
 }
 

@@ -122,7 +122,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
 
 /// Responds with 404, on which the service worker deletes its copy.
 async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
-    let ticket = visit.api.get(format!("/api/tickets/{}?consistency=stale", encoded(id))).uncounted().json::<Seat>();
+    let ticket = visit.api.get(format!("/api/tickets/{}", encoded(id))).uncounted().json::<Seat>();
     let show = ticket.await.ok().and_then(|seat| seat.show_id).map(|id| id.to_string());
     let cancelled =
         ShowFacts::read(&visit.api, show.as_deref().unwrap_or(id)).await.ok().filter(ShowFacts::is_cancelled);

@@ -20,7 +20,8 @@ impl Wallet {
         let user = &visit.buyer()?.id;
         let ((tickets, is_whole), paused) = match Held::all(&visit.api, &[], true).await {
             Err(error) if error.is_unavailable() => {
-                (Held::all(&visit.api, &[("consistency", "stale")], false).await?, true)
+                visit.api.pause();
+                (Held::all(&visit.api, &[], false).await?, true)
             }
             found => (found?, false),
         };

@@ -16,7 +16,7 @@ const RECENT_MS: u64 = 365 * 24 * 3_600_000;
 /// Returns the values of an empty form.
 pub async fn empty_form(visit: &Visit, headers: &HeaderMap) -> FormState {
     let from = moment::rfc3339(visit.now_ms().saturating_sub(RECENT_MS)).unwrap_or_default();
-    let asked = [("seller", "me"), ("from", from.as_str()), ("consistency", "stale")];
+    let asked = [("seller", "me"), ("from", from.as_str())];
     let (shows, _) = visit.api.rows::<Show>("/api/shows", &asked, 1).await.unwrap_or_default();
     // Ids are ordered by creation.
     let last = shows.iter().filter(|show| show.is_organised()).max_by_key(|show| &show.id);
