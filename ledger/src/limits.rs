@@ -311,3 +311,6 @@ pub const PROGRESS_ITEMS_MAX: usize = 1_024;
 
 /// The languages that a shop can turn on.
 pub const LANGUAGES_MAX: usize = 32;
+
+/// Nodes that are preferred as the leader.
+pub const PREFERRED_LEADERS_MAX: usize = 16;

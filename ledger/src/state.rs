@@ -2,7 +2,7 @@
 //!
 //! `apply.rs` applies entries, and `rows.rs` writes and hashes rows.
 
-use crate::entities::{Deployment, Quotas, ShopSettings};
+use crate::entities::{Deployment, PreferredLeaders, Quotas, ShopSettings};
 #[cfg(feature = "planted")]
 use crate::planted::{Bug, at_work};
 use crate::storage::event_row::Front;
@@ -78,6 +78,11 @@ impl<S: Read> State<S> {
     /// Returns the settings of the shop that buyers see.
     pub fn shop_settings(&self) -> Result<ShopSettings, StoreError> {
         Ok(self.row(Table::ShopSettings, &[])?.unwrap_or_default())
+    }
+
+    /// Returns the ids of the nodes that an operator wants to lead, the first choice first.
+    pub fn preferred_leaders(&self) -> Result<Vec<u64>, StoreError> {
+        Ok(self.row::<PreferredLeaders>(Table::PreferredLeaders, &[])?.unwrap_or_default().nodes)
     }
 
     /// Returns the bounds on what one account may add.

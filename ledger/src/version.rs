@@ -230,6 +230,8 @@ features! {
     StatedTimes = 9,
     /// A party that is larger than every segment of a category cannot join its waiting list.
     SeatableParties = 9,
+    /// Operators name the nodes that should lead.
+    PreferredLeaders = 9,
 }
 
 impl Feature {

@@ -1209,6 +1209,11 @@ pub enum Command {
         code: Option<String>,
         tagged: NoFields,
     },
+    /// Names the nodes that should lead, or none. Replies `Done` or `Unchanged`. Actor: the system.
+    PreferLeaders {
+        nodes: Vec<u64>,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -352,6 +352,7 @@ impl Command {
             SetAnswers { .. } => since(Feature::Questions),
             ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),
             ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
+            PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -183,6 +183,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RevokeApiKey { key } => accounts::revoke_api_key::run(entry, caller, *key),
         Command::SetQuotas(quotas) => cluster::set_quotas::run(entry, caller, quotas),
+        Command::PreferLeaders { nodes, .. } => cluster::prefer_leaders::run(entry, caller, nodes),
         Command::SetVisitorQuotas(quotas) => cluster::set_visitor_quotas::run(entry, caller, quotas),
         Command::RecordEmailWithheld { order } => orders::record_email_withheld::run(entry, caller, *order),
         Command::SetShopSettings { changes, .. } => cluster::set_shop_settings::run(entry, caller, changes),

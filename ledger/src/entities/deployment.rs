@@ -6,6 +6,7 @@ use super::journal::{ChargeFields, Journal};
 use super::{Dispute, OrderRefund};
 use crate::id::{OrderId, RefundId};
 use crate::money::Currency;
+use crate::storage::tagged::NoFields;
 
 /// The payment provider of a cluster, from play money to real money.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -38,6 +39,14 @@ pub struct Deployment {
     /// The time of the last restore, in milliseconds since the Unix epoch; 0 if there was none since version 7.
     #[serde(skip)]
     pub restored_ms: u64,
+}
+
+/// The nodes that an operator wants to lead.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PreferredLeaders {
+    /// Their ids, the first choice first.
+    pub nodes: Vec<u64>,
+    pub tagged: NoFields,
 }
 
 /// Money at the provider that a restored ledger did not know, and that could not complete its order.

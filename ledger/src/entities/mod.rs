@@ -77,7 +77,7 @@ pub use category::{
 };
 pub use change::Change;
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
-pub use deployment::{Deployment, LostCharge, LostChargeStatus, Provider};
+pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use import_key::ImportKey;
 pub use journal::{

@@ -375,6 +375,8 @@ tables! {
     Progress = 238,
     /// `()` → [`ShopSettings`](crate::entities::ShopSettings). At most one row.
     ShopSettings = 133,
+    /// `()` → [`PreferredLeaders`](crate::entities::PreferredLeaders), while there are any. At most one row.
+    PreferredLeaders = 134,
     /// provider, its id of an account → seller, also for former accounts. Since version 9, like the next six.
     PayoutAccountOwners = 249,
     /// provider, its id of a transfer → the amount that is booked as reversed.

@@ -294,7 +294,7 @@ impl View {
     }
 
     /// Checks that the member can take over leadership at once. Writes pause until it has the leader's whole log.
-    fn can_lead(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+    pub(crate) fn can_lead(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
         self.voting(node_id)?;
         self.working(node_id)?;
         match (self.weaknesses.get(&node_id), self.lag_entries.get(&node_id)) {

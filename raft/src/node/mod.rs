@@ -11,6 +11,7 @@ mod grants;
 mod health;
 mod inquiries;
 mod membership;
+mod preference;
 mod problem;
 mod receive_snapshot;
 mod serve;

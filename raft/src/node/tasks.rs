@@ -15,6 +15,7 @@ use tokio::sync::Semaphore;
 
 use super::accept::PeerAcceptor;
 use super::core::Core;
+use super::preference::Preference;
 use super::{addresses, commits, failover, health};
 use crate::fault::StorageFault;
 use crate::format;
@@ -192,10 +193,12 @@ fn is_due(core: &Core) -> bool {
     has_due || deadline_ms.is_some_and(|deadline_ms| core.guard.stamp() >= Some(deadline_ms))
 }
 
-/// Promotes learners that have caught up, while this node leads. On every node, makes a snapshot after a certain number
-/// of logged bytes, however few entries they are. Also closes the links to nodes that have left.
+/// Promotes learners that have caught up and hands over to a preferred voter, while this node leads. On every node,
+/// makes a snapshot after a certain number of logged bytes, however few entries they are. Also closes the links to nodes
+/// that have left.
 async fn housekeeping(core: Arc<Core>) {
     let (mut led_by, mut left) = (None, None);
+    let mut preference = Preference::default();
     while core.sleep(Duration::from_millis(core.settings.housekeeping_interval_ms)).await {
         let leader = core.metrics().current_leader;
         if leader.is_some() && leader != led_by {
@@ -209,6 +212,7 @@ async fn housekeeping(core: Arc<Core>) {
             }
             false => left = None,
         }
+        core.follow_preference(&mut preference).await;
         if core.logged_bytes.load(Ordering::Relaxed) >= core.settings.snapshot_bytes {
             core.logged_bytes.store(0, Ordering::Relaxed);
             let _ = core.raft.trigger().snapshot().await;

@@ -16,6 +16,7 @@ mod leader;
 mod leaderless;
 mod meet;
 mod node_name;
+mod prefer;
 mod raise;
 mod recover;
 mod rejoin;
@@ -56,6 +57,8 @@ pub enum ClusterCommand {
     Remove(OneArgs),
     /// Transfer leadership to a voter
     Transfer(OneArgs),
+    /// Name the voters that should lead; leadership returns to them after a failure or a restart
+    Prefer(prefer::PreferArgs),
     /// Show the cluster version, and the versions that each member supports
     Version(raise::VersionArgs),
     /// Raise the cluster version, once every member runs a build that supports it; this cannot be undone
@@ -149,6 +152,7 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
         ClusterCommand::Version(args) => (args.reach.json, raise::version(&args).await),
         ClusterCommand::Raise(args) => (args.reach.json, raise::raise(&args).await),
         ClusterCommand::ClaimToken(args) => (args.reach.json, claim_token::run(&args).await),
+        ClusterCommand::Prefer(args) => (args.reach.json, prefer::run(&args).await),
         ClusterCommand::Meet(args) => (args.reach.json, meet::run(&args).await),
         ClusterCommand::Token(args) => (args.reach.json, token::run(&args).await),
         ClusterCommand::Rejoin(args) => (args.reach.json, rejoin::run(&args).await),

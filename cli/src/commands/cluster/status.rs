@@ -8,7 +8,7 @@ use holdfast_raft::node::{Health, Problem};
 use serde_json::{Value, json};
 
 use super::leader::planned;
-use super::{cut_off, emptied, leaderless, show};
+use super::{cut_off, emptied, leaderless, prefer, show};
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::HealthView;
 use crate::operator_client::{OperatorArgs, Operators};
@@ -29,9 +29,13 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         }
         Err(failure) => (None, Some(failure)),
     };
+    let preferred = if failure.is_none() { prefer::read(reach).await } else { Vec::new() };
     if reach.json {
         let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
         all["problems"] = json!(problems);
+        if failure.is_none() {
+            all["preferred"] = json!(preferred);
+        }
         if plan.is_some() {
             all["outlook"] = outlook.into();
         }
@@ -45,6 +49,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         say!("{}", show::members(plan));
         say!("{}", show::version(plan));
         say!("{}", show::tolerance(&plan.before));
+        prefer::describe(&preferred, plan).into_iter().for_each(|sentences| say!("{sentences}"));
         show::plan(plan);
     }
     problems.iter().for_each(|problem| say!("{}", show::problem(problem)));

@@ -18,6 +18,7 @@ mod inspect;
 mod join;
 mod members;
 mod policy;
+mod preference;
 mod profile;
 mod service_keys;
 mod stall;
@@ -36,6 +37,7 @@ pub use health::HealthView;
 pub use inspect::{AuditPage, ScanView};
 pub use join::request_join;
 pub use members::{Asked, Drain, Draining};
+pub use preference::Preferred;
 pub use service_keys::service_named;
 pub use stall::stall_routes;
 pub use tokens::{JoinTokens, TokenView};
@@ -81,6 +83,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/cluster/plan", post(members::plan))
         .route("/cluster/change", post(members::change))
         .route("/cluster/drain", post(members::drain))
+        .route("/cluster/preferred", get(preference::show).post(preference::replace))
         .route("/cluster/version", get(version::show))
         .route("/cluster/raise", post(version::raise))
         .route("/cluster/policy", get(policy::get).put(policy::put))

@@ -5,6 +5,7 @@ pub(super) mod disable_webhook;
 pub(super) mod enable_webhook;
 pub(super) mod note_operation;
 pub(crate) mod organiser_webhooks;
+pub(super) mod prefer_leaders;
 pub(super) mod put_webhook;
 pub(super) mod raise_lineage;
 pub(super) mod raise_version;

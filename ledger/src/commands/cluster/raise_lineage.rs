@@ -23,6 +23,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, lineage: u16)
         deployment.restored_ms = entry.now_ms();
         entry.state.put(Table::Deployment, &[], &deployment)?;
     }
+    super::prefer_leaders::forget(entry)?;
     if entry.state.fronts.has_payouts {
         let restored_ms = entry.previous_ms;
         entry.change_payout_control(|control| {

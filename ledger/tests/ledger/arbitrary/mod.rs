@@ -802,9 +802,11 @@ fn about_shop_settings() -> BoxedStrategy<Command> {
     use holdfast_ledger::entities::{ShopSetting, ShopSettings};
     let setting = proptest::sample::select(ShopSetting::ALL.to_vec());
     let value = prop_oneof![text(), Just("https://shop.example".to_string())];
-    proptest::collection::btree_map(setting, value, 0..3)
-        .prop_map(|values| Command::SetShopSettings { changes: ShopSettings(values), tagged: Default::default() })
-        .boxed()
+    let settings = proptest::collection::btree_map(setting, value, 0..3)
+        .prop_map(|values| Command::SetShopSettings { changes: ShopSettings(values), tagged: Default::default() });
+    let leaders = proptest::collection::vec(0..3u64, 0..3)
+        .prop_map(|nodes| Command::PreferLeaders { nodes, tagged: Default::default() });
+    prop_oneof![3 => settings, 1 => leaders].boxed()
 }
 
 /// Generates the settings of version 6, and the reconciliation of a restored ledger.

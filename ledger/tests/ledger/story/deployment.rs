@@ -7,6 +7,7 @@
 //! | `payments: lost_charge pi_1 o1 2000`, `payments: reconciled 2` | a charge in US cents that a restore lost; the end of the comparison |
 //! | `invitations 2 [50]`, `withhold o1` | sets a sender's invitations and an address's share; withholds an order's email |
 //! | `emailed 1 3 [0]` | the emails of events 1 to 3, in lineage 0, are done |
+//! | `prefer "1,2"`, `prefer none` | names the nodes that should lead |
 //! | `settle pi_1 refunding\|refunded\|kept` | decides about a lost charge |
 
 use holdfast_ledger::command::Command;
@@ -29,6 +30,10 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
                 _ => Provider::Sandbox,
             };
             Command::SetDeployment { provider: Some(provider), relays_events: None }
+        }
+        "prefer" => {
+            let nodes = first.split(',').filter(|id| *id != "none").map(str::parse).collect::<Result<_, _>>()?;
+            Command::PreferLeaders { nodes, tagged: Default::default() }
         }
         "provider_rate" => Command::RecordProviderRate { payments_per_s: first.parse()? },
         "emailed" => {

@@ -3,6 +3,7 @@
 mod bad_input;
 mod degraded;
 mod places;
+mod preference;
 mod problems;
 mod quorum;
 mod removal;

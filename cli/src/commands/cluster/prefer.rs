@@ -1,0 +1,69 @@
+//! `holdfast cluster prefer`: names the voters that should lead.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use holdfast_raft::membership_plan::Plan;
+use serde_json::{Value, json};
+
+use super::leader::planned;
+use super::node_name::NodeName;
+use super::show;
+use crate::failure::Failure;
+use crate::node::operator::Preferred;
+use crate::operator_client::{OperatorArgs, Operators};
+
+const PATH: &str = "/cluster/preferred";
+
+#[derive(Debug, Args)]
+pub struct PreferArgs {
+    /// The voters by their ids or addresses, the first choice first
+    #[arg(value_name = "NODE", required_unless_present = "none")]
+    nodes: Vec<NodeName>,
+    /// Prefer no voter any more
+    #[arg(long, conflicts_with = "nodes")]
+    none: bool,
+    #[command(flatten)]
+    pub reach: OperatorArgs,
+}
+
+pub async fn run(args: &PreferArgs) -> Result<(), Failure> {
+    let operators = Operators::new(&args.reach)?;
+    let mut nodes = Vec::new();
+    for name in &args.nodes {
+        nodes.push(name.id(&operators).await?);
+    }
+    let preferred: Preferred = operators.request(PATH, &Preferred { nodes }).await?;
+    if args.reach.json {
+        say!("{}", json!({ "preferred": preferred.nodes }));
+        return Ok(());
+    }
+    let plan = planned(&operators, None).await?;
+    say!("{}", describe(&preferred.nodes, &plan).unwrap_or("No voter is preferred as the leader.".into()));
+    Ok(())
+}
+
+/// Returns the preferred voters. A cluster of an older build has none.
+pub async fn read(reach: &OperatorArgs) -> Vec<u64> {
+    let Ok(operators) = Operators::new(reach) else { return Vec::new() };
+    let response = operators.request_first::<Preferred>(PATH, None::<&Value>).await;
+    response.map(|(_, preferred)| preferred.nodes).unwrap_or_default()
+}
+
+/// Describes the preference and its effect, if there is one.
+pub fn describe(preferred: &[u64], plan: &Plan) -> Option<String> {
+    if preferred.is_empty() {
+        return None;
+    }
+    let (voters, gone): (BTreeSet<u64>, BTreeSet<u64>) =
+        preferred.iter().partition(|id| plan.before.voters.contains(id));
+    let mut sentences = format!("Preferred as the leader: {}.", show::nodes(&(&voters | &gone)));
+    if !voters.is_empty() && !plan.members.iter().any(|member| member.leads && voters.contains(&member.node_id)) {
+        sentences += " Leadership moves there once that has been up and caught up for a while.";
+    }
+    if !gone.is_empty() {
+        sentences +=
+            &format!(" The voters do not include {}: run `holdfast cluster prefer` again.", show::nodes(&gone));
+    }
+    Some(sentences)
+}
