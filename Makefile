@@ -213,7 +213,7 @@ bench-build: setup-release tools-bench tools-run
 # Holdfast, PostgreSQL and etcd in turns. ONLY=standing,adjacent measures single workloads, and only prints their tables.
 bench-compare: bench-build
 	"$(RELEASE)/holdfast-bench" compare --holdfast "$(MEASURED)" \
-		$(if $(QUICK),--rounds 3 --minutes 6) $(if $(ONLY),--only $(ONLY),$(WRITE))
+		$(if $(QUICK),--rounds 2 --clients 64) $(if $(ONLY),--only $(ONLY),$(WRITE))
 
 # The provider allows 19 purchases per second, so only a sale without its latencies has a whole stadium.
 bench-sale: bench-build

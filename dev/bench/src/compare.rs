@@ -2,7 +2,8 @@
 //!
 //! In each round every system has one turn, and each round begins with another one. So a slow minute of the machine
 //! hits all of them, and ratios within a round are fair. A turn waits until the machine is idle, because systems defer
-//! work. The other systems stay idle meanwhile.
+//! work. The other systems stay idle meanwhile. Before the rounds, each system tries several numbers of clients, and
+//! keeps its best.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,7 +20,7 @@ use crate::Outcome;
 use crate::load::{Measured, Turn};
 use crate::machine::{WorkDir, processors, whole_path};
 use crate::report::{Results, Round, Series, median, table};
-use crate::systems::{DIRECT_CLIENTS, Lane, Systems};
+use crate::systems::{Lane, Systems};
 use crate::work::{Work, hall_pairs};
 
 /// Pieces for each second of a system's first turn, which is not counted. It shows how many tickets the next one needs.
@@ -44,15 +45,15 @@ pub struct CompareArgs {
     /// The program `holdfast`
     #[arg(long, value_name = "FILE")]
     holdfast: PathBuf,
-    /// Turns of each system with one lock a request; other work has half as many
-    #[arg(long, default_value_t = 5, value_name = "N", value_parser = value_parser!(u32).range(1..=100))]
+    /// Turns of each system with each kind of work
+    #[arg(long, default_value_t = 7, value_name = "N", value_parser = value_parser!(u32).range(1..=100))]
     rounds: u32,
     /// Length of a turn with one lock a request, at any rate; other work takes half as long
     #[arg(long, default_value_t = 3_000, value_name = "MS", value_parser = value_parser!(u32).range(100..=60_000))]
     turn_ms: u32,
-    /// Length of the run: where it would take longer, some work has fewer rounds, but at least one
-    #[arg(long, default_value_t = 13, value_name = "MIN", value_parser = value_parser!(u32).range(1..=600))]
-    minutes: u32,
+    /// Numbers of clients that each system tries
+    #[arg(long, default_value = "16,64,256", value_name = "N", value_delimiter = ',', value_parser = value_parser!(u16).range(1..=256))]
+    clients: Vec<u16>,
     /// Measure only this work, such as standing,adjacent
     #[arg(long, value_name = "WORK", value_delimiter = ',', conflicts_with = "write")]
     only: Vec<Work>,
@@ -85,15 +86,14 @@ pub async fn run(mut args: CompareArgs) -> Outcome<()> {
 }
 
 async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
-    let started = Instant::now();
     let systems = Systems::start(&args.holdfast, dir).await?;
     let mut comparison = Comparison {
         args,
         dir,
-        started,
         systems,
         at_rest: 0.0,
         rates: BTreeMap::new(),
+        clients: BTreeMap::new(),
         rounds: BTreeMap::new(),
         fdatasyncs_us: Vec::new(),
     };
@@ -113,12 +113,13 @@ async fn compare(args: &CompareArgs, dir: &Path) -> Outcome<Results> {
 struct Comparison<'a> {
     args: &'a CompareArgs,
     dir: &'a Path,
-    started: Instant,
     systems: Systems,
     /// The share of one CPU that all systems together use without requests.
     at_rest: f64,
-    /// Pieces a second in the last turn.
+    /// The most pieces a second of any turn so far.
     rates: BTreeMap<(Work, Lane), f64>,
+    /// The best number of clients.
+    clients: BTreeMap<(Work, Lane), usize>,
     rounds: BTreeMap<(Work, Lane), Vec<Round>>,
     fdatasyncs_us: Vec<f64>,
 }
@@ -126,51 +127,46 @@ struct Comparison<'a> {
 impl Comparison<'_> {
     /// Measures all systems with one kind of work.
     async fn measure(&mut self, work: Work) -> Outcome<()> {
-        let lanes = self.lanes(work);
-        let (rounds, duration_ms) = match work {
-            Work::Lock => (self.args.rounds, self.args.turn_ms),
-            // One request in a thousand has to be told apart.
-            Work::HalfRate => (self.args.rounds.div_ceil(2), self.args.turn_ms),
-            _ => (self.args.rounds.div_ceil(2), self.args.turn_ms / 2),
-        };
-        let duration = Duration::from_millis(duration_ms.into());
-        if work.takes_tickets() && !matches!(work, Work::HalfRate | Work::Adjacent) {
-            for lane in &lanes {
-                self.turn(*lane, work, duration).await?;
-            }
+        let lanes: Vec<Lane> = self.systems.lanes().into_iter().filter(|lane| lane.does(work)).collect();
+        // At half of the rate, one request in a thousand has to be told apart.
+        let is_long = matches!(work, Work::Lock | Work::HalfRate);
+        let duration = Duration::from_millis(self.args.turn_ms.into()) / if is_long { 1 } else { 2 };
+        eprintln!("{}: the number of clients …", work.title());
+        for lane in &lanes {
+            let clients = self.best_clients(*lane, work, duration).await?;
+            self.clients.insert((work, *lane), clients);
         }
-        let end = Duration::from_secs(60 * u64::from(self.args.minutes)).mul_f64(work.ends_at());
-        let mut last_took = Duration::ZERO;
-        for round in 0..rounds as usize {
-            // A round of the usual length would end more than half of it too late.
-            if round > 0 && self.started.elapsed() + last_took / 2 > end {
-                eprintln!("{}: its time is over after {round} of {rounds} rounds", work.title());
-                break;
-            }
+        let rounds = self.args.rounds as usize;
+        for round in 0..rounds {
             eprintln!("{}: round {} of {rounds} …", work.title(), round + 1);
-            let began = Instant::now();
             let fdatasync_us = disk::probe(self.dir, DISK_DURATION)?.median_us as f64;
             self.fdatasyncs_us.push(fdatasync_us);
             for at in 0..lanes.len() {
                 let lane = lanes[(at + round) % lanes.len()];
-                let measured = self.turn(lane, work, duration).await?;
+                let measured = self.turn(lane, work, self.clients[&(work, lane)], duration).await?;
                 self.rounds.entry((work, lane)).or_default().push(Round::of(&measured, fdatasync_us));
             }
-            last_took = began.elapsed();
         }
         Ok(())
     }
 
-    /// Returns the systems that do this work, and of PostgreSQL's direct ones only the better at locks, unless the work
-    /// has other contention.
-    fn lanes(&self, work: Work) -> Vec<Lane> {
-        let rate = |clients: usize| self.median_rate(Work::Lock, Lane::Direct(clients));
-        let best = DIRECT_CLIENTS.into_iter().max_by(|one, other| rate(*one).total_cmp(&rate(*other)));
-        let counts = |lane: &Lane| match lane {
-            Lane::Direct(clients) => work == Work::Lock || work.is_best_available() || Some(*clients) == best,
-            _ => true,
-        };
-        self.systems.lanes().into_iter().filter(|lane| lane.does(work) && counts(lane)).collect()
+    /// Warms a system up, and returns the number of clients with which it is fastest.
+    async fn best_clients(&mut self, lane: Lane, work: Work, duration: Duration) -> Outcome<usize> {
+        if work == Work::HalfRate {
+            return Ok(self.clients[&(Work::Lock, lane)]);
+        }
+        let choices: Vec<usize> = self.args.clients.iter().map(|clients| usize::from(*clients)).collect();
+        if work.takes_tickets() && work != Work::Adjacent {
+            self.turn(lane, work, choices[choices.len() / 2], duration).await?;
+        }
+        if let [only] = choices[..] {
+            return Ok(only);
+        }
+        let mut rates = Vec::new();
+        for clients in choices {
+            rates.push((clients, self.turn(lane, work, clients, duration).await?.per_second()));
+        }
+        Ok(rates.into_iter().max_by(|one, other| one.1.total_cmp(&other.1)).expect("the flag has a value").0)
     }
 
     fn median_rate(&self, work: Work, lane: Lane) -> f64 {
@@ -179,7 +175,7 @@ impl Comparison<'_> {
     }
 
     /// Gives one system a turn on an idle machine.
-    async fn turn(&mut self, lane: Lane, work: Work, duration: Duration) -> Outcome<Measured> {
+    async fn turn(&mut self, lane: Lane, work: Work, clients: usize, duration: Duration) -> Outcome<Measured> {
         let seconds = duration.as_secs_f64();
         let rate = (work == Work::HalfRate).then(|| self.median_rate(Work::Lock, lane) / 2.0);
         let pieces = match (rate, self.rates.get(&(work, lane))) {
@@ -190,16 +186,16 @@ impl Comparison<'_> {
             (None, None) => (WARM_UP_RATE * seconds).ceil() as usize,
         };
         self.wait_until_idle(IDLE_TIMEOUT.min(2 * duration)).await?;
-        let turn = Turn { work, clients: lane.clients(), pieces: pieces.max(lane.clients()), duration, rate };
+        let turn = Turn { work, clients, pieces: pieces.max(clients), duration, rate };
         let limit = TURN_TIMEOUT + 10 * duration;
         let measured = timeout(limit, self.systems.turn(lane, &turn)).await;
         let measured = measured.map_err(|_| format!("{}: {}: no end after {limit:?}", lane.name(), work.title()))?;
         let measured = measured.map_err(|error| format!("{}: {error}", lane.name()))?;
-        let completed = measured.done + measured.refused;
-        if completed == 0 {
+        if measured.done + measured.refused == 0 {
             return Err(format!("{}: {}: nothing was done: {:?}", lane.name(), work.title(), measured.failed).into());
         }
-        self.rates.insert((work, lane), completed as f64 / measured.took.as_secs_f64());
+        let highest = self.rates.entry((work, lane)).or_default();
+        *highest = highest.max(measured.per_second());
         Ok(measured)
     }
 
@@ -229,13 +225,19 @@ impl Comparison<'_> {
 
     fn results(self) -> Results {
         let (processors, model) = processors();
-        let series = self.rounds.into_iter();
+        let series = self.rounds.into_iter().map(|((work, lane), rounds)| Series {
+            work,
+            lane,
+            system: lane.name(),
+            clients: self.clients[&(work, lane)],
+            rounds,
+        });
         Results {
             processors,
             model,
             versions: self.systems.versions.clone(),
             fdatasync_us: median(self.fdatasyncs_us.iter().copied()),
-            series: series.map(|((work, lane), rounds)| Series { work, lane, system: lane.name(), rounds }).collect(),
+            series: series.collect(),
         }
     }
 }

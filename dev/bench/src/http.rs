@@ -48,6 +48,13 @@ impl Http {
         self.send(Method::POST, path, session, body).await
     }
 
+    /// Sends JSON with an idempotency key.
+    pub async fn post_once(&mut self, path: &str, session: &HeaderValue, key: &str, body: String) -> Outcome<Reply> {
+        let mut request = http::request(&self.host, Method::POST, Uri::try_from(path)?, Some(session), body.into());
+        request.headers_mut().insert("idempotency-key", HeaderValue::try_from(format!("\"{key}\""))?);
+        Ok(http::exchange(&mut self.sender, request).await?)
+    }
+
     /// Changes something of a node, as its operator.
     pub async fn put(&mut self, path: &str, body: String) -> Outcome<Reply> {
         self.send(Method::PUT, path, None, body).await

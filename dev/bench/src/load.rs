@@ -75,6 +75,11 @@ impl Measured {
         }
     }
 
+    /// Returns the responses per second, including rejections.
+    pub fn per_second(&self) -> f64 {
+        (self.done + self.refused) as f64 / self.took.as_secs_f64()
+    }
+
     fn count(&mut self, response: Response, latency: Duration) {
         match response {
             Response::Done => self.done += 1,

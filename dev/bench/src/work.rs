@@ -1,4 +1,4 @@
-//! The work that the systems are measured with. It is the same for all of them.
+//! The work that the systems are measured with.
 
 use clap::ValueEnum;
 use serde::Serialize;
@@ -38,6 +38,8 @@ pub enum Work {
     Page,
     /// Reads a ticket, locks it and pays for it.
     Purchase,
+    /// Holds a standing ticket and confirms it. Each step has an idempotency record and its events.
+    Hold,
     /// Locks one standing ticket of a show.
     Standing,
     /// Locks the best two adjacent seats in a hall that is filling up.
@@ -47,13 +49,14 @@ pub enum Work {
 }
 
 impl Work {
-    pub const ALL: [Work; 9] = [
+    pub const ALL: [Work; 10] = [
         Work::Lock,
         Work::HalfRate,
         Work::Hot,
         Work::Ticket,
         Work::Page,
         Work::Purchase,
+        Work::Hold,
         Work::Standing,
         Work::Adjacent,
         Work::Nothing,
@@ -68,6 +71,7 @@ impl Work {
             Work::Ticket => "A ticket",
             Work::Page => "A page of 20 tickets",
             Work::Purchase => "A whole purchase",
+            Work::Hold => "Hold and confirm",
             Work::Standing => "A standing ticket",
             Work::Adjacent => "Two adjacent seats in a filling hall",
             Work::Nothing => "A request that does nothing",
@@ -81,7 +85,12 @@ impl Work {
 
     /// Returns whether the system chooses the tickets.
     pub fn is_best_available(self) -> bool {
-        matches!(self, Work::Standing | Work::Adjacent)
+        self.is_standing() || self == Work::Adjacent
+    }
+
+    /// Returns whether the tickets are a number, and no seats.
+    pub fn is_standing(self) -> bool {
+        matches!(self, Work::Hold | Work::Standing)
     }
 
     /// Returns whether the work locks tickets.
@@ -89,25 +98,10 @@ impl Work {
         self.takes_tickets() || self == Work::Hot
     }
 
-    /// Returns the part of a run after which no further round of this work begins.
-    pub fn ends_at(self) -> f64 {
-        match self {
-            Work::Lock => 0.3,
-            Work::HalfRate => 0.42,
-            Work::Hot => 0.5,
-            Work::Ticket => 0.55,
-            Work::Page => 0.6,
-            Work::Purchase => 0.72,
-            Work::Standing => 0.85,
-            Work::Adjacent => 0.97,
-            Work::Nothing => 1.0,
-        }
-    }
-
     /// Returns how many new tickets a turn needs.
     pub fn tickets(self, pieces: usize) -> usize {
         match self {
-            Work::Lock | Work::HalfRate | Work::Purchase | Work::Standing => pieces,
+            Work::Lock | Work::HalfRate | Work::Purchase | Work::Hold | Work::Standing => pieces,
             Work::Adjacent => {
                 ((2 * pieces) as f64 / HALL_FILLED / ROW_SEATS as f64).round().max(1.0) as usize * ROW_SEATS
             }
@@ -116,14 +110,14 @@ impl Work {
         }
     }
 
-    /// Returns how many buyers a turn needs. Reading needs no account.
+    /// Returns how many buyers a turn needs. Reading needs no account, and a hold is its organiser's request.
     pub fn buyers(self, pieces: usize, clients: usize) -> usize {
         match self {
             Work::Lock | Work::HalfRate | Work::Purchase | Work::Standing | Work::Adjacent => {
                 pieces.div_ceil(LOCKS_PER_BUYER)
             }
             Work::Hot => clients,
-            Work::Ticket | Work::Page | Work::Nothing => 0,
+            Work::Ticket | Work::Page | Work::Hold | Work::Nothing => 0,
         }
     }
 }
@@ -132,6 +126,11 @@ impl Work {
 pub fn hall_pairs(seconds: f64) -> usize {
     let seats = ((HALL_SEATS_PER_SECOND * seconds) as usize).min(HALL_SEATS_MAX);
     (seats as f64 * HALL_FILLED / 2.0) as usize
+}
+
+/// Returns the idempotency keys of a hold and of its confirmation.
+pub fn hold_keys() -> [String; 2] {
+    [(); 2].map(|()| format!("{:032x}", rand::random::<u128>()))
 }
 
 /// Returns the buyer of a piece, of so many.

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 /// The benchmark fails if a system has not recorded exactly the orders that it has acknowledged.
 #[test]
-fn all_systems_do_the_same_work() {
+fn all_systems_record_what_they_acknowledge() {
     let bench = Path::new(env!("CARGO_BIN_EXE_holdfast-bench"));
     let holdfast = bench.with_file_name("holdfast");
     assert!(holdfast.exists(), "{} is missing: build the whole workspace", holdfast.display());
@@ -17,7 +17,7 @@ fn all_systems_do_the_same_work() {
     let (json, page) = (dir.path().join("figures.json"), dir.path().join("page.md"));
     fs::write(&page, "# Figures\n<!-- make bench: begin -->\n<!-- make bench: end -->\n").expect("written");
     let output = Command::new(bench)
-        .args(["compare", "--rounds", "1", "--turn-ms", "200", "--holdfast"])
+        .args(["compare", "--rounds", "1", "--turn-ms", "200", "--clients", "16", "--holdfast"])
         .arg(&holdfast)
         .arg("--json")
         .arg(&json)
@@ -33,12 +33,12 @@ fn all_systems_do_the_same_work() {
         check(one, &one["rounds"][0]);
     }
     let locking = systems(series, "lock");
-    assert_eq!(locking.len(), 8, "{locking:?}");
-    for work in ["lock", "half_rate", "hot", "purchase", "standing", "adjacent"] {
+    assert_eq!(locking.len(), 7, "{locking:?}");
+    for work in ["lock", "half_rate", "hot", "purchase", "hold", "standing", "adjacent"] {
         let replicated = systems(series, work).iter().filter(|system| system.contains("replicated")).count();
         assert_eq!(replicated, 2, "{work}: without HTTP, and behind the thin service");
     }
-    for work in ["half_rate", "hot", "ticket", "page", "purchase", "standing", "adjacent", "nothing"] {
+    for work in ["half_rate", "hot", "ticket", "page", "purchase", "hold", "standing", "adjacent", "nothing"] {
         assert!(systems(series, work).contains("Holdfast, 3 nodes"), "{work}");
     }
     let page = fs::read_to_string(&page).expect("the page");

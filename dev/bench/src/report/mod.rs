@@ -33,6 +33,8 @@ pub struct Series {
     #[serde(skip)]
     pub lane: Lane,
     pub system: String,
+    /// Its best number of clients.
+    pub clients: usize,
     pub rounds: Vec<Round>,
 }
 
@@ -68,7 +70,7 @@ impl Round {
             refused: measured.refused,
             failed: measured.failed.clone(),
             seconds,
-            per_second: responses / seconds,
+            per_second: measured.per_second(),
             p50_us: latency(0.5),
             p99_us: latency(0.99),
             p999_us: latency(0.999),
@@ -88,13 +90,12 @@ impl Series {
 
     /// Returns the lowest and the highest rate of a round.
     pub fn spread(&self) -> (f64, f64) {
-        let rates = || self.rounds.iter().map(|round| round.per_second);
-        (rates().fold(f64::INFINITY, f64::min), rates().fold(0.0, f64::max))
+        range(self.rounds.iter().map(|round| round.per_second))
     }
 
-    /// Returns how many times as fast as `other` this is, as the median of the rounds' ratios.
-    pub fn ratio(&self, other: &Series) -> f64 {
-        median(self.rounds.iter().zip(&other.rounds).map(|(own, other)| own.per_second / other.per_second))
+    /// Returns how many times as fast as `other` this is in each round.
+    pub fn ratios(&self, other: &Series) -> Vec<f64> {
+        self.rounds.iter().zip(&other.rounds).map(|(own, other)| own.per_second / other.per_second).collect()
     }
 }
 
@@ -104,16 +105,14 @@ impl Results {
         self.series.iter().filter(move |series| series.work == work)
     }
 
-    /// Returns PostgreSQL without HTTP, with the better number of clients.
-    pub fn direct(&self, work: Work) -> Option<&Series> {
-        let direct = self.of(work).filter(|series| matches!(series.lane, Lane::Direct(_)));
-        let rate = |series: &Series| series.median(|round| round.per_second);
-        direct.max_by(|one, other| rate(one).total_cmp(&rate(other)))
-    }
-
     pub fn find(&self, work: Work, lane: Lane) -> Option<&Series> {
         self.of(work).find(|series| series.lane == lane)
     }
+}
+
+/// Returns the lowest and the highest of positive values.
+fn range(values: impl IntoIterator<Item = f64>) -> (f64, f64) {
+    values.into_iter().fold((f64::INFINITY, 0.0), |(lowest, highest), value| (lowest.min(value), highest.max(value)))
 }
 
 /// Returns the middle value, or the mean of the two in the middle; 0 if there is none.
@@ -148,6 +147,7 @@ pub fn sample() -> Results {
         work,
         lane,
         system: lane.name(),
+        clients: 16,
         rounds: rates.map(round).to_vec(),
     };
     Results {
@@ -156,8 +156,7 @@ pub fn sample() -> Results {
         versions: vec!["postgres (PostgreSQL) 15.18".into()],
         fdatasync_us: 230.0,
         series: vec![
-            series(Work::Lock, Lane::Direct(16), [9_000.0, 8_000.0, 10_000.0]),
-            series(Work::Lock, Lane::Direct(64), [8_000.0, 8_000.0, 8_000.0]),
+            series(Work::Lock, Lane::Direct, [9_000.0, 8_000.0, 10_000.0]),
             series(Work::Lock, Lane::Replicated, [3_000.0, 4_000.0, 2_500.0]),
             series(Work::Lock, Lane::Etcd, [900.0, 800.0, 1_000.0]),
             series(Work::Lock, Lane::Holdfast(3), [4_500.0, 8_000.0, 5_000.0]),
@@ -176,10 +175,9 @@ mod tests {
     fn medians_and_ratios_of_known_figures() {
         assert_eq!([median([]), median([3.0]), median([4.0, 1.0]), median([9.0, 1.0, 2.0])], [0.0, 3.0, 2.5, 2.0]);
         let results = sample();
-        let direct = results.direct(Work::Lock).unwrap();
-        assert_eq!((direct.lane, direct.spread()), (Lane::Direct(16), (8_000.0, 10_000.0)));
+        let direct = results.find(Work::Lock, Lane::Direct).unwrap();
+        assert_eq!(direct.spread(), (8_000.0, 10_000.0));
         let ours = results.find(Work::Lock, Lane::Holdfast(3)).unwrap();
-        assert_eq!(ours.ratio(direct), 0.5, "round by round, not of the medians");
-        assert!(results.direct(Work::Hot).is_none());
+        assert_eq!(ours.ratios(direct), [0.5, 1.0, 0.5], "round by round, not of the medians");
     }
 }

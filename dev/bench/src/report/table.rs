@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::cells::grouped;
-use super::{Results, Series};
+use super::{Results, Series, median, range};
 use crate::systems::Lane;
 use crate::work::Work;
 
@@ -34,23 +34,29 @@ fn ratios(results: &Results) -> String {
         let find = |lane: Lane| results.find(work, lane);
         let (one, three) = (find(Lane::Holdfast(1)), find(Lane::Holdfast(3)));
         let pairs = [
-            one.zip(results.direct(work)),
+            one.zip(find(Lane::Direct)),
             one.zip(find(Lane::Service)),
             three.zip(find(Lane::Replicated)),
             three.zip(find(Lane::ReplicatedService)),
             three.zip(find(Lane::Etcd)),
         ];
-        let cells = pairs.map(|pair| pair.map_or("–".to_string(), |(own, other)| format!("{:.2}", own.ratio(other))));
+        let cells = pairs.map(|pair| pair.map_or("–".to_string(), |(own, other)| ratio(&own.ratios(other))));
         text += &format!("| {} | {} |\n", work.title(), cells.join(" | "));
     }
     text
 }
 
+/// Returns the median of the rounds' ratios, and their range.
+fn ratio(ratios: &[f64]) -> String {
+    let (lowest, highest) = range(ratios.iter().copied());
+    format!("{:.2} ({lowest:.2} to {highest:.2})", median(ratios.iter().copied()))
+}
+
 /// Returns the table of one kind of work.
 fn one(results: &Results, work: Work) -> String {
     let mut text = String::from(
-        "| system | requests/s | lowest to highest | p50 | p99 | p99.9 | CPU per request | written per request | client's CPU per request |\n\
-         |---|---|---|---|---|---|---|---|---|\n",
+        "| system | clients | requests/s | lowest to highest | p50 | p99 | p99.9 | CPU per request | written per request | client's CPU per request |\n\
+         |---|---|---|---|---|---|---|---|---|---|\n",
     );
     results.of(work).for_each(|series| text += &row(series));
     let failed: u64 = results.of(work).flat_map(|series| &series.rounds).flat_map(|round| round.failed.values()).sum();
@@ -86,13 +92,14 @@ fn row(series: &Series) -> String {
     let written = series.rounds.iter().map(|round| round.written_bytes).collect::<Option<Vec<f64>>>();
     let cells = [
         series.system.clone(),
+        series.clients.to_string(),
         grouped(series.median(|round| round.per_second)),
         format!("{} to {}", grouped(lowest), grouped(highest)),
         milliseconds(series.median(|round| round.p50_us)),
         milliseconds(series.median(|round| round.p99_us)),
         milliseconds(series.median(|round| round.p999_us)),
         format!("{:.0} µs", series.median(|round| round.processor_us)),
-        written.map_or("not shown".into(), |bytes| format!("{} B", grouped(super::median(bytes)))),
+        written.map_or("not shown".into(), |bytes| format!("{} B", grouped(median(bytes)))),
         format!("{:.0} µs", series.median(|round| round.generator_us)),
     ];
     format!("| {} |\n", cells.join(" | "))
@@ -121,8 +128,11 @@ mod tests {
     #[test]
     fn the_tables_of_known_figures() {
         let text = all(&sample());
-        assert!(text.contains("| One lock a request | – | – | 2.00 | – | 5.00 |\n"), "{text}");
-        let row = "| PostgreSQL without HTTP, 16 clients | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 2,345 B | 21 µs |";
+        assert!(
+            text.contains("| One lock a request | – | – | 2.00 (1.50 to 2.00) | – | 5.00 (5.00 to 10.00) |\n"),
+            "{text}"
+        );
+        let row = "| PostgreSQL without HTTP | 16 | 9,000 | 8,000 to 10,000 | 1.50 ms | 12 ms | 130 ms | 190 µs | 2,345 B | 21 µs |";
         assert!(text.contains(row) && text.contains("### One lock a request\n\nRounds: 3.\n"), "{text}");
         assert!(text.contains("p99 is 52 and p99.9 is 565 times as long as one fdatasync"), "{text}");
         assert!(text.contains("serve 1.60 times as many losing buyers as linearizable reads"), "{text}");
@@ -132,7 +142,7 @@ mod tests {
     #[test]
     fn failures_of_all_rounds_are_one_sum() {
         let mut results = sample();
-        for round in &mut results.series[3].rounds {
+        for round in &mut results.series[2].rounds {
             round.failed.insert("no leader".into(), 2);
         }
         assert_eq!(failures(&results, Work::Lock), ["etcd, 3 nodes: 6 with no leader"]);

@@ -18,7 +18,7 @@ use sqlx_postgres::{PgConnection, PgRow, Postgres};
 use super::sql::Statement;
 use crate::work::{PRICE, ROW_SEATS, Work};
 
-/// The counters of one show: more than there are clients.
+/// The counters of one show, so many that a buyer rarely waits for another.
 pub const COUNTERS: i64 = 128;
 /// Attempts of an order that finds every free run locked, and the backoff between them.
 const SEATED_ATTEMPTS_MAX: i64 = 30_000;
@@ -32,7 +32,7 @@ pub fn prepare(work: Work, show: i64, count: i64) -> Vec<Statement> {
         SELECT $1 + n, $1, n, $3, $1 + n, $4 FROM generate_series(0, $2::bigint - 1, $4::bigint) AS n";
     let insert = |sql, size: i64| query::<Postgres>(sql).bind(show).bind(count).bind(PRICE).bind(size);
     match work {
-        Work::Standing => vec![insert(STANDING, COUNTERS), query("ANALYZE counters")],
+        Work::Hold | Work::Standing => vec![insert(STANDING, COUNTERS), query("ANALYZE counters")],
         Work::Adjacent => vec![insert(SEATED, ROW_SEATS as i64), query("ANALYZE runs, tickets")],
         _ => Vec::new(),
     }

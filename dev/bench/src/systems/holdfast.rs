@@ -16,7 +16,7 @@ use super::show;
 use crate::Outcome;
 use crate::http::{Http, Reply, prepare, wait_for, wait_for_restart};
 use crate::load::{Client, Measured, Response, Turn, drive};
-use crate::work::{PAGE_TICKETS, PRICE, Work, buyer};
+use crate::work::{PAGE_TICKETS, PRICE, Work, buyer, hold_keys};
 
 /// Connections that sign buyers up.
 const SIGN_UP_CLIENTS: usize = 32;
@@ -42,6 +42,7 @@ pub struct HoldfastCluster {
 pub struct Stock {
     /// Their ids, or that of the show if Holdfast chooses the tickets.
     tickets: Vec<String>,
+    /// Those of the buyers, or that of the organiser who holds tickets.
     sessions: Vec<HeaderValue>,
 }
 
@@ -151,11 +152,17 @@ impl HoldfastCluster {
     /// Does one turn with new tickets.
     pub async fn turn(&mut self, turn: &Turn) -> Outcome<Measured> {
         let count = turn.work.tickets(turn.pieces);
-        let tickets = match turn.work.is_best_available() {
-            true => vec![show::publish(self.address(0), &self.new_seller().await?, turn.work, count).await?],
-            false => self.put_on_sale(count).await?,
+        let stock = if turn.work.is_best_available() {
+            let organiser = self.new_seller().await?;
+            let tickets = vec![show::publish(self.address(0), &organiser, turn.work, count).await?];
+            match turn.work {
+                Work::Hold => Stock { tickets, sessions: vec![organiser] },
+                _ => self.stock(tickets, turn).await?,
+            }
+        } else {
+            let tickets = self.put_on_sale(count).await?;
+            self.stock(tickets, turn).await?
         };
-        let stock = self.stock(tickets, turn).await?;
         self.work(stock, turn).await
     }
 
@@ -283,6 +290,7 @@ impl Client for Visitor {
                 let session = self.session(piece);
                 self.http.post(&path, session.as_ref(), body).await?
             }
+            Work::Hold => self.hold_and_confirm(piece).await?,
             Work::Ticket => self.look(piece).await?,
             Work::Page => self.http.get(&format!("/api/tickets?limit={PAGE_TICKETS}")).await?,
             Work::Nothing => self.http.get("/livez").await?,
@@ -313,6 +321,21 @@ impl Visitor {
     async fn look(&mut self, piece: usize) -> Outcome<Reply> {
         let path = format!("/api/tickets/{}", self.ticket(piece));
         self.http.get(&path).await
+    }
+
+    async fn hold_and_confirm(&mut self, piece: usize) -> Outcome<Reply> {
+        let path = format!("/api/shows/{}/issue", self.ticket(piece));
+        let organiser = &self.stock.sessions[0];
+        let [hold_key, confirm_key] = hold_keys();
+        let body = format!(r#"{{"quantity":1,"price":{PRICE},"hold":true}}"#);
+        let held = self.http.post_once(&path, organiser, &hold_key, body).await?;
+        if held.status != StatusCode::CREATED {
+            return Ok(held);
+        }
+        let Created { id } = serde_json::from_slice(&held.body)?;
+        self.http
+            .post_once(&path, organiser, &confirm_key, format!(r#"{{"orderId":"{id}","method":"external"}}"#))
+            .await
     }
 
     async fn lock(&mut self, piece: usize) -> Outcome<Reply> {

@@ -14,13 +14,17 @@ use crate::machine::{first_file, output_of, path_directories};
 pub const USER: &str = "postgres";
 /// The oldest supported version, which Ubuntu 22.04 has as a package.
 const VERSION_MIN: u32 = 14;
-/// The settings that a team would change. Durability is as by default: each response waits for the disk.
-const SETTINGS: [&str; 7] = [
+/// The settings that an expert would change: the data stays in memory, and checkpoints are rare. Durability is as by
+/// default: each response waits for the disk.
+const SETTINGS: [&str; 10] = [
     "fsync=on",
     "synchronous_commit=on",
-    "shared_buffers=256MB",
+    "shared_buffers=1GB",
+    "wal_buffers=64MB",
+    "checkpoint_timeout=30min",
+    "min_wal_size=1GB",
     "max_wal_size=4GB",
-    "max_connections=200",
+    "max_connections=320",
     "jit=off",
     "unix_socket_directories=",
 ];

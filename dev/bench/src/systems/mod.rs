@@ -4,6 +4,7 @@ pub mod etcd;
 mod etcd_wire;
 mod hall;
 pub mod holdfast;
+mod holds;
 mod instance;
 pub mod postgres;
 pub mod service;
@@ -22,18 +23,16 @@ use holdfast::HoldfastCluster;
 use postgres::{PostgresServer, STANDBYS};
 use shop::Shop;
 
-/// Clients of a system over HTTP, and of etcd.
+/// Clients of the benchmarks that measure Holdfast alone.
 pub const CLIENTS: usize = 64;
-/// PostgreSQL without HTTP is tried with both; the better one counts.
-pub const DIRECT_CLIENTS: [usize; 2] = [16, 64];
 /// The sizes of Holdfast's clusters.
 pub const NODES: [usize; 2] = [1, 3];
 
 /// One system, as it is used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lane {
-    /// PostgreSQL without HTTP, with so many clients.
-    Direct(usize),
+    /// PostgreSQL without HTTP.
+    Direct,
     /// PostgreSQL behind a thin service.
     Service,
     /// PostgreSQL with two standbys, without HTTP.
@@ -50,19 +49,12 @@ impl Lane {
     pub fn name(self) -> String {
         let nodes = |count: usize| if count == 1 { "1 node".to_string() } else { format!("{count} nodes") };
         match self {
-            Lane::Direct(clients) => format!("PostgreSQL without HTTP, {clients} clients"),
+            Lane::Direct => "PostgreSQL without HTTP".into(),
             Lane::Service => "PostgreSQL behind a thin service".into(),
-            Lane::Replicated => format!("PostgreSQL, replicated, {CLIENTS} clients"),
+            Lane::Replicated => "PostgreSQL, replicated".into(),
             Lane::ReplicatedService => "PostgreSQL, replicated, thin service".into(),
             Lane::Etcd => "etcd, 3 nodes".into(),
             Lane::Holdfast(count) => format!("Holdfast, {}", nodes(count)),
-        }
-    }
-
-    pub fn clients(self) -> usize {
-        match self {
-            Lane::Direct(clients) => clients,
-            _ => CLIENTS,
         }
     }
 
@@ -70,7 +62,7 @@ impl Lane {
     /// about reading, so PostgreSQL reads without them.
     pub fn does(self, work: Work) -> bool {
         match self {
-            Lane::Direct(_) => work != Work::Nothing,
+            Lane::Direct => work != Work::Nothing,
             Lane::Replicated | Lane::ReplicatedService => work.locks(),
             Lane::Etcd => matches!(work, Work::Lock | Work::HalfRate | Work::Hot),
             _ => true,
@@ -110,9 +102,8 @@ impl Systems {
 
     /// Returns everything that is measured.
     pub fn lanes(&self) -> Vec<Lane> {
-        let direct = DIRECT_CLIENTS.map(Lane::Direct).into_iter();
-        let others = direct.chain([Lane::Service, Lane::Replicated, Lane::ReplicatedService, Lane::Etcd]);
-        others.chain(self.holdfast.iter().map(|(lane, _)| *lane)).collect()
+        let others = [Lane::Direct, Lane::Service, Lane::Replicated, Lane::ReplicatedService, Lane::Etcd];
+        others.into_iter().chain(self.holdfast.iter().map(|(lane, _)| *lane)).collect()
     }
 
     /// Returns the processes of all systems.
@@ -130,7 +121,7 @@ impl Systems {
     pub async fn turn(&mut self, lane: Lane, turn: &Turn) -> Outcome<Measured> {
         let before = self.orders(lane, 0).await?;
         let measured = match lane {
-            Lane::Direct(_) => self.postgres.turn(turn).await?,
+            Lane::Direct => self.postgres.turn(turn).await?,
             Lane::Service => self.shop.turn(&mut self.postgres, turn).await?,
             Lane::Replicated => self.replicated.turn(turn).await?,
             Lane::ReplicatedService => self.replicated_shop.turn(&mut self.replicated, turn).await?,
@@ -154,7 +145,7 @@ impl Systems {
     /// Counts the orders of a system, of which `expected` should be there.
     async fn orders(&mut self, lane: Lane, expected: u64) -> Outcome<u64> {
         match lane {
-            Lane::Direct(_) | Lane::Service => self.postgres.orders().await,
+            Lane::Direct | Lane::Service => self.postgres.orders().await,
             Lane::Replicated | Lane::ReplicatedService => self.replicated.orders().await,
             Lane::Etcd => self.etcd.orders().await,
             Lane::Holdfast(_) => self.cluster(lane)?.orders(expected).await,

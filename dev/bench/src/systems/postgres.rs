@@ -14,11 +14,11 @@ use sqlx_core::row::Row;
 use sqlx_postgres::{PgConnectOptions, PgConnection, PgSslMode};
 
 use super::instance::{Programs, USER};
-use super::{hall, sql};
+use super::{hall, holds, sql};
 use crate::Outcome;
 use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::{free_ports, output_of};
-use crate::work::{Work, buyer};
+use crate::work::{Work, buyer, hold_keys};
 
 /// The names of the standbys, where there are any.
 pub const STANDBYS: [&str; 2] = ["one", "two"];
@@ -73,7 +73,7 @@ impl PostgresServer {
         }
         // Without them the first commit would wait for ever.
         server.wait_for_standbys().await?;
-        for statement in sql::SCHEMA {
+        for statement in sql::SCHEMA.into_iter().chain(holds::SCHEMA) {
             sqlx_core::query::query(statement).execute(&mut server.admin).await?;
         }
         Ok(server)
@@ -84,7 +84,7 @@ impl PostgresServer {
         programs.copy(&data, self.port, &self.password, name)?;
         let [port] = free_ports()?;
         let log = dir.with_extension(format!("{name}.log"));
-        self.standbys.push(programs.serve(holdfast, &data, port, &[], &log)?);
+        self.standbys.push(programs.serve(holdfast, &data, port, &["hot_standby=off".into()], &log)?);
         Ok(())
     }
 
@@ -135,7 +135,7 @@ impl PostgresServer {
         let count = turn.work.tickets(turn.pieces);
         let first = match turn.work {
             // Standing tickets have no rows; the ids are those of the counters.
-            Work::Standing => self.reserve_ids(hall::COUNTERS).await?,
+            Work::Hold | Work::Standing => self.reserve_ids(hall::COUNTERS).await?,
             _ => self.put_on_sale(count).await?,
         };
         for statement in hall::prepare(turn.work, first, count as i64) {
@@ -185,6 +185,14 @@ impl Client for Direct {
                 let order = hall::lock(&mut self.connection, self.work == Work::Adjacent, self.first, buyer).await?;
                 Ok(if order.is_some() { Response::Done } else { Response::Rejected })
             }
+            Work::Hold => {
+                let [hold_key, confirm_key] = hold_keys();
+                let held = holds::hold(&mut self.connection, self.first, piece as i64, &hold_key).await?;
+                let Some(order) = held else { return Ok(Response::Rejected) };
+                let confirmed = holds::confirm(order.try_get(0)?, confirm_key);
+                let confirmed = confirmed.fetch_optional(&mut self.connection).await?;
+                Ok(if confirmed.is_some() { Response::Done } else { Response::Failed("not confirmed".into()) })
+            }
             Work::Ticket => self.look(ticket).await,
             Work::Page => {
                 let rows = sql::page().fetch_all(&mut self.connection).await?;
@@ -217,7 +225,7 @@ impl Direct {
 /// Returns the settings with which a commit waits until any one of the standbys has it on its disk.
 fn replication(standbys: &[&str]) -> Vec<String> {
     if standbys.is_empty() {
-        return Vec::new();
+        return vec!["wal_level=minimal".into(), "max_wal_senders=0".into()];
     }
     let names = format!("synchronous_standby_names=ANY 1 ({})", standbys.join(", "));
     // The slower standby finds the log that it still needs.
@@ -249,6 +257,6 @@ mod tests {
     #[test]
     fn a_commit_waits_for_one_of_two_standbys() {
         assert_eq!(replication(&STANDBYS)[0], "synchronous_standby_names=ANY 1 (one, two)");
-        assert!(replication(&[]).is_empty(), "a single server waits for nobody");
+        assert!(!replication(&[]).concat().contains("standby"), "a single server waits for nobody");
     }
 }

@@ -1,6 +1,6 @@
 //! The service that a team would write instead: axum and sqlx before PostgreSQL, and nothing else.
 //!
-//! It knows no accounts: the request names the buyer. It writes no events, keeps no idempotency keys, and serves one
+//! It knows no accounts: the request names the buyer. Only holds have events and idempotency keys. It serves one
 //! process.
 
 use std::net::SocketAddr;
@@ -20,7 +20,7 @@ use sqlx_core::row::Row;
 use sqlx_postgres::{PgConnectOptions, PgPool, PgPoolOptions, PgRow, PgSslMode};
 use tokio::net::TcpListener;
 
-use super::{hall, sql};
+use super::{hall, holds, sql};
 use crate::Outcome;
 use crate::work::LOCK_S;
 
@@ -57,6 +57,19 @@ struct Party {
 struct Payment {
     order: i64,
     token: String,
+}
+
+#[derive(Deserialize)]
+struct Hold {
+    show: i64,
+    buyer: i64,
+    key: String,
+}
+
+#[derive(Deserialize)]
+struct Confirmation {
+    order: i64,
+    key: String,
 }
 
 #[derive(Serialize)]
@@ -98,6 +111,8 @@ pub async fn run(args: ServiceArgs) -> Outcome<()> {
         .route("/tickets/{id}", get(ticket))
         .route("/orders", post(lock))
         .route("/best", post(best))
+        .route("/holds", post(hold))
+        .route("/confirmations", post(confirm))
         .route("/payments", post(pay))
         .with_state(pool);
     let listener = TcpListener::bind(args.listen).await?;
@@ -131,6 +146,20 @@ async fn best(State(pool): State<PgPool>, Json(party): Json<Party>) -> Result<(S
     let mut connection = pool.acquire().await.map_err(broken)?;
     let row = hall::lock(&mut connection, party.seated, party.show, party.buyer).await.map_err(broken)?;
     created(row, Some(LOCK_S))
+}
+
+async fn hold(State(pool): State<PgPool>, Json(hold): Json<Hold>) -> Result<(StatusCode, Json<Created>), StatusCode> {
+    let mut connection = pool.acquire().await.map_err(broken)?;
+    let row = holds::hold(&mut connection, hold.show, hold.buyer, &hold.key).await.map_err(broken)?;
+    created(row, Some(LOCK_S))
+}
+
+async fn confirm(
+    State(pool): State<PgPool>,
+    Json(confirmation): Json<Confirmation>,
+) -> Result<(StatusCode, Json<Created>), StatusCode> {
+    let row = holds::confirm(confirmation.order, confirmation.key).fetch_optional(&pool).await.map_err(broken)?;
+    created(row, None)
 }
 
 async fn pay(

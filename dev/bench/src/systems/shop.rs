@@ -13,7 +13,7 @@ use crate::Outcome;
 use crate::http::{Http, Reply, wait_for};
 use crate::load::{Client, Measured, Response, Turn, drive};
 use crate::machine::free_ports;
-use crate::work::{Work, buyer};
+use crate::work::{Work, buyer, hold_keys};
 
 pub struct Shop {
     address: SocketAddr,
@@ -77,6 +77,16 @@ impl Client for Visitor {
             Work::Standing | Work::Adjacent => {
                 let (show, buyer, seated) = (self.first, buyer(piece, self.buyers), self.work == Work::Adjacent);
                 self.http.post("/best", None, format!(r#"{{"show":{show},"buyer":{buyer},"seated":{seated}}}"#)).await?
+            }
+            Work::Hold => {
+                let [hold_key, confirm_key] = hold_keys();
+                let body = format!(r#"{{"show":{},"buyer":{piece},"key":"{hold_key}"}}"#, self.first);
+                let held = self.http.post("/holds", None, body).await?;
+                if held.status != StatusCode::CREATED {
+                    return Ok(response(&held));
+                }
+                let Created { id } = serde_json::from_slice(&held.body)?;
+                self.http.post("/confirmations", None, format!(r#"{{"order":{id},"key":"{confirm_key}"}}"#)).await?
             }
             Work::Ticket => self.http.get(&format!("/tickets/{ticket}")).await?,
             Work::Page => self.http.get("/tickets").await?,

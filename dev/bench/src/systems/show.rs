@@ -30,7 +30,7 @@ pub async fn publish(address: SocketAddr, organiser: &HeaderValue, work: Work, c
     });
     let id = post("/api/shows", show).await?;
     let mut category = json!({ "name": "Tickets", "price": PRICE });
-    if work == Work::Standing {
+    if work.is_standing() {
         category["capacity"] = count.into();
     }
     let category = post(&format!("/api/shows/{id}/categories"), category).await?;

@@ -1,7 +1,8 @@
 //! The statements of the rival: one for each request, so that each is one transaction and one round trip. The driver
 //! prepares each once a connection.
 //!
-//! PostgreSQL is spared what a shop would need on top: foreign keys, sessions, events, and a record of each change.
+//! Here PostgreSQL is spared what a shop would need on top: foreign keys, sessions, events, and a record of each change.
+//! [`holds`](super::holds) has the work that is equal on both sides.
 
 use sqlx_core::query::{Query, query};
 use sqlx_postgres::{PgArguments, Postgres};
@@ -75,9 +76,9 @@ pub fn page() -> Statement {
     query::<Postgres>(SQL).bind(PAGE_TICKETS as i64)
 }
 
-/// Counts the orders.
+/// Counts the orders, and the holds that are confirmed.
 pub fn orders() -> Statement {
-    query("SELECT count(*) FROM orders")
+    query("SELECT (SELECT count(*) FROM orders) + (SELECT count(*) FROM holds WHERE confirmed)")
 }
 
 /// Counts the standbys that follow the server and that a commit may wait for.
