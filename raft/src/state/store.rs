@@ -8,6 +8,7 @@
 //! an entry leaves the state as it was before.
 
 use std::iter::Peekable;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
@@ -47,6 +48,8 @@ pub struct StateStore {
     /// The rows that the current entry replaced in the active generation; `None`: there was no row.
     undo: Vec<(Table, Key, Option<Row>)>,
     watches: Watches,
+    /// The rows that were read by key and written so far, by the number of their table.
+    counts: Vec<[AtomicU64; 2]>,
 }
 
 fn store_error(error: EngineError) -> StoreError {
@@ -68,12 +71,19 @@ impl StateStore {
             ends,
             undo: Vec::new(),
             watches: Watches::default(),
+            counts: (0..=u8::MAX).map(|_| Default::default()).collect(),
         }
     }
 
     /// Returns the engine's channel; see [`Engine::released`](crate::engine::Engine::released).
     pub(crate) fn released(&self) -> Option<WatchReceiver<()>> {
         self.engine.released()
+    }
+
+    /// Returns how many rows of each table this store has read by key, and how many it has written or deleted.
+    pub fn row_counts(&self) -> Vec<(Table, [u64; 2])> {
+        let counts = |table: Table| self.counts[table as usize].each_ref().map(|count| count.load(Ordering::Relaxed));
+        Table::ALL.iter().map(|table| (*table, counts(*table))).collect()
     }
 
     /// Returns the memory of the active generation, in bytes.
@@ -137,6 +147,7 @@ impl StateStore {
     }
 
     fn set(&mut self, table: Table, key: &[u8], mut row: Row) -> Result<(), StoreError> {
+        *self.counts[table as usize][1].get_mut() += 1;
         let leaves_no_trace = row.is_none() && self.is_beyond_end(table, key)?;
         if row.is_some() {
             let starts = self.starts.get_mut().expect("nothing panics while it holds the starts");
@@ -157,6 +168,7 @@ impl StateStore {
 
 impl Read for StateStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        self.counts[table as usize][0].fetch_add(1, Ordering::Relaxed);
         let is_kept = cache::is_kept(table);
         if is_kept {
             let cached = self.cache.lock().expect("nothing panics while it holds the cache").get(table, key);

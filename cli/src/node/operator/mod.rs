@@ -54,6 +54,7 @@ use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use holdfast_ledger::entities::Operation;
+use holdfast_ledger::storage::tables::Table;
 use holdfast_raft::node::{JoinRequest, Node, ProblemKind};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
@@ -91,6 +92,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/events/rows", get(events::rows))
         .route("/audit", post(inspect::audit))
         .route("/verify", post(inspect::scan))
+        .route("/debug/rows", get(row_counts))
         .route("/debug/profile", get(profile::profile))
         .merge(version::next_routes())
         .layer(DefaultBodyLimit::max(BODY_BYTES_MAX))
@@ -106,6 +108,11 @@ async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>
     let peer_addr = Some(node.advertised_addr().to_string());
     let second_cluster = node.problems().iter().any(|problem| problem.kind == ProblemKind::SecondCluster);
     Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, ..status })
+}
+
+/// Returns how many rows of each table this node has read by key and written.
+async fn row_counts(State(node): State<Node>) -> Result<Json<Vec<(Table, [u64; 2])>>, members::Rejected> {
+    Ok(Json(node.read_now(|state| Ok(state.store().row_counts()))?))
 }
 
 async fn join(

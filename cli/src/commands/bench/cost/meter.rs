@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use holdfast_ledger::storage::tables::Table;
+use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
 use super::callgrind::Callgrind;
@@ -11,6 +13,7 @@ use crate::commands::bench::prepare::TIMEOUT;
 use crate::commands::bench::sale::site::{Role, Site};
 use crate::commands::top::scrape::{MetricValues, Scraper};
 use crate::failure::Failure;
+use crate::operator_client::Operators;
 
 /// The time that the processes get for deferred work, such as publishing events, after the last response.
 const SETTLING: Duration = Duration::from_secs(3);
@@ -36,6 +39,8 @@ pub enum Quantity {
     Events,
     ServiceRequests,
     OtherRequests,
+    ReadFrom(Table),
+    WrittenTo(Table),
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -134,6 +139,7 @@ impl<'a> Meter<'a> {
         work: impl Future<Output = Result<(), Failure>>,
     ) -> Result<(Counts, Duration), Failure> {
         let mut before = Counts::of_nodes(&mut self.scraper).await?;
+        before.add(&self.read_rows().await?, 1.0);
         self.take_profiles(None).await?;
         before.add(&self.read_allocated()?, 1.0);
         let started = Instant::now();
@@ -142,6 +148,7 @@ impl<'a> Meter<'a> {
         let mut counts = self.take_profiles(Some(name)).await?;
         let took = started.elapsed();
         counts.add(&self.read_allocated()?, 1.0);
+        counts.add(&self.read_rows().await?, 1.0);
         counts.add(&Counts::of_nodes(&mut self.scraper).await?, 1.0);
         counts.add(&before, -1.0);
         Ok((counts, took))
@@ -156,6 +163,17 @@ impl<'a> Meter<'a> {
         let mut counts = Counts::default();
         for (_, pid) in self.processes() {
             counts.add_each(ALLOCATED, self.callgrind.allocated(*pid)?);
+        }
+        Ok(counts)
+    }
+
+    /// Returns the node's counts of rows by table. A build before 0.5.0 has none.
+    async fn read_rows(&self) -> Result<Counts, Failure> {
+        let operators = Operators::at(&self.site.operators(), TIMEOUT)?;
+        let response = operators.request_first::<Vec<(Table, [u64; 2])>>("/debug/rows", None::<&Value>).await;
+        let mut counts = Counts::default();
+        for (table, rows) in response.map(|(_, tables)| tables).unwrap_or_default() {
+            counts.add_each([Quantity::ReadFrom(table), Quantity::WrittenTo(table)], rows);
         }
         Ok(counts)
     }

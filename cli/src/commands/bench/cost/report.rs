@@ -1,4 +1,6 @@
-//! The counts as a Markdown table, with a column for each stage.
+//! The counts as Markdown tables: one with a column for each stage, and one with the rows of a purchase by table.
+
+use holdfast_ledger::storage::tables::Table;
 
 use super::meter::{Counts, Quantity};
 use crate::commands::bench::sale::report::table;
@@ -28,13 +30,27 @@ impl Report {
             [title.to_string()].into_iter().chain(columns.iter().map(|(_, counts)| cell(counts))).collect()
         };
         let mut rows = vec![row("million instructions", &|counts| rounded(instructions(counts) / 1e6, 2))];
-        for quantity in self.lock.0.keys() {
+        for quantity in self.lock.0.keys().filter(|it| !matches!(it, Quantity::ReadFrom(_) | Quantity::WrittenTo(_))) {
             let (title, unit, decimals) = form(*quantity);
             rows.push(row(title, &|counts| rounded(counts.0.get(quantity).unwrap_or(&0.0) / unit, decimals)));
         }
         let header = [""].into_iter().chain(columns.iter().map(|(title, _)| *title));
-        table(header.map(str::to_string).collect(), rows.into_iter())
+        table(header.map(str::to_string).collect(), rows.into_iter()) + &rows_by_table(&purchase)
     }
+}
+
+/// Returns the tables of which a purchase reads or writes a row, those with the most writes first.
+fn rows_by_table(purchase: &Counts) -> String {
+    let count = |quantity| purchase.0.get(&quantity).map_or(0, |count| count.round() as u64);
+    let of_table = |table: &Table| (count(Quantity::WrittenTo(*table)), count(Quantity::ReadFrom(*table)), *table);
+    let mut tables: Vec<_> = Table::ALL.iter().map(of_table).filter(|(written, read, _)| written + read > 0).collect();
+    if tables.is_empty() {
+        return String::new();
+    }
+    tables.sort_unstable_by(|one, other| other.cmp(one));
+    let rows =
+        tables.iter().map(|(written, read, name)| vec![format!("{name:?}"), written.to_string(), read.to_string()]);
+    format!("\n{}", table(["rows of a purchase", "written", "read by key"].map(str::to_string).to_vec(), rows))
 }
 
 fn instructions(counts: &Counts) -> f64 {
@@ -49,8 +65,8 @@ pub fn form(quantity: Quantity) -> (&'static str, f64, usize) {
         Quantity::Instructions(_) => ("… of the node", 1e6, 2),
         Quantity::Allocations => ("allocations", 1.0, 0),
         Quantity::AllocatedBytes => ("kB allocated", 1e3, 0),
-        Quantity::RowsRead => ("rows read by key", 1.0, 0),
-        Quantity::RowsWritten => ("rows written", 1.0, 0),
+        Quantity::RowsRead | Quantity::ReadFrom(_) => ("rows read by key", 1.0, 0),
+        Quantity::RowsWritten | Quantity::WrittenTo(_) => ("rows written", 1.0, 0),
         Quantity::Commands => ("commands of clients", 1.0, 1),
         Quantity::Entries => ("log entries", 1.0, 1),
         Quantity::Syncs => ("syncs of the log", 1.0, 1),
@@ -82,5 +98,16 @@ mod tests {
         let cells = |line: usize| text.lines().nth(line).expect("a row").replace(' ', "");
         assert_eq!(cells(2), "|millioninstructions|0.50|1.00|6.00|7.00|0.01|");
         assert_eq!(cells(4), "|…ofpayments|0.00|0.00|4.00|4.00|0.00|");
+    }
+
+    #[test]
+    fn tables_with_the_most_writes_come_first() {
+        let rows = [
+            (Quantity::ReadFrom(Table::Users), 8.8),
+            (Quantity::WrittenTo(Table::Orders), 3.0),
+            (Quantity::ReadFrom(Table::Deployment), -0.6),
+        ];
+        let text = rows_by_table(&Counts(rows.into())).replace(' ', "");
+        assert_eq!(text.lines().skip(3).collect::<Vec<_>>(), ["|Orders|3|0|", "|Users|0|9|"]);
     }
 }
