@@ -42,6 +42,10 @@ fn provider_of(deployment: &Deployment) -> ProviderKind {
     if !deployment.stores_deployment() && is_stripes { ProviderKind::StripeTest } else { deployment.provider }
 }
 
+fn agree(row: &PaymentRow, deployment: &Deployment) -> bool {
+    (row.lineage, row.provider) == (deployment.lineage, deployment.provider)
+}
+
 /// Whether a payment's next step may be taken.
 pub enum Clearance {
     /// It may. A new charge carries this name of the ledger.
@@ -143,12 +147,11 @@ impl Gate {
     ) -> Result<Option<Arc<Deployment>>, RequestError> {
         let mut cached = self.cached.lock().await;
         let is_fresh = |(read_at, deployment): &(Instant, Arc<Deployment>)| {
-            let agrees = |row: &PaymentRow| (row.lineage, row.provider) == (deployment.lineage, deployment.provider);
-            read_at.elapsed() < CACHE_TTL && row.is_none_or(agrees)
+            read_at.elapsed() < CACHE_TTL && row.is_none_or(|row| agree(row, deployment))
         };
         let (read_at, mut deployment) = match cached.take().filter(is_fresh) {
             Some(fresh) => fresh,
-            None => (Instant::now(), Arc::new(read_deployment(&self.api).await?)),
+            None => (Instant::now(), Arc::new(self.read(row).await?)),
         };
         // A live key that was given by mistake charges nothing, and can be taken back.
         let provider = if has_charge { self.kind } else { self.kind.min(ProviderKind::StripeTest) };
@@ -160,6 +163,19 @@ impl Gate {
         self.note(&deployment);
         self.record_rate(&deployment).await?;
         Ok(Some(deployment).filter(|_| !self.is_excluded()))
+    }
+
+    /// Reads the deployment. For a step of a payment, one node's state is enough if it agrees with the payment and has no
+    /// restore to reconcile. That saves a round trip between nodes.
+    async fn read(&self, row: Option<&PaymentRow>) -> Result<Deployment, RequestError> {
+        if let Some(row) = row
+            && let Ok(local) = self.api.get::<Deployment>(&format!("{PATH}?consistency=stale")).await
+            && agree(row, &local)
+            && local.unreconciled_since.is_none()
+        {
+            return Ok(local);
+        }
+        read_deployment(&self.api).await
     }
 
     /// Records the provider's rate, once for each period in which this instance takes payments.

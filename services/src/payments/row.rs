@@ -4,7 +4,7 @@ use holdfast_events::wire::name;
 pub use holdfast_events::wire::payments::row::{ChargeBalance, PaymentRow, RefundRow, Revision};
 use holdfast_events::wire::payments::steps::StepReport;
 use holdfast_events::wire::refunds::RefundState;
-use holdfast_events::wire::types::RefundStatus;
+use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::id::{OrderId, PaymentId};
 
 use crate::client::{RequestError, Signed};
@@ -12,6 +12,14 @@ use crate::versions::Versioned;
 
 pub(super) async fn read_payment(api: &Signed, payment: PaymentId) -> Result<PaymentRow, RequestError> {
     api.get(&format!("/api/services/payments/{payment}")).await
+}
+
+/// Reads a new payment from the state that one node has, which saves a round trip between nodes. `None` unless it waits
+/// for its intent there. Creating an intent charges nothing, and the ledger rejects its record if the row was outdated.
+pub(super) async fn read_new_payment(api: &Signed, payment: PaymentId, lineage: u16) -> Option<PaymentRow> {
+    let row: PaymentRow = api.get(&format!("/api/services/payments/{payment}?consistency=stale")).await.ok()?;
+    let waits_for_intent = row.step() == Some(PaymentStep::Authorize) && row.intent_id.is_none() && row.is_awaited();
+    (waits_for_intent && row.lineage == lineage).then_some(row)
 }
 
 /// Records a step, and returns the payment after it.

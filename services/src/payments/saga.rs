@@ -25,7 +25,7 @@ use super::deployment::{Clearance, Gate};
 use super::partition::Partition;
 use super::provider::PaymentProvider;
 use super::restores::RestoreWatch;
-use super::row::{PaymentRow, Revision, read_payment};
+use super::row::{PaymentRow, Revision, read_new_payment, read_payment};
 use super::slots::{Slot, Slots};
 use super::step::{advance, report_fault, unknown_tokens};
 use super::step_error::StepError;
@@ -190,9 +190,18 @@ impl Saga {
     /// already dealt with that revision, or older payments wait for a slot.
     pub fn hint(&self, payment: PaymentId, revision: Revision) {
         if let Some(slot) = self.0.slots.take_for_event(payment, revision) {
-            let saga = self.clone();
-            tokio::spawn(async move { saga.work_on(slot, false).await });
+            tokio::spawn(self.clone().work_on_event(slot, revision));
         }
+    }
+
+    async fn work_on_event(self, slot: Slot, revision: Revision) {
+        if revision.version == 0
+            && !self.0.backoffs.contains(slot.payment)
+            && let Some(row) = read_new_payment(&self.0.api, slot.payment, revision.lineage).await
+        {
+            return self.work_on_row(slot, row).await;
+        }
+        self.work_on(slot, false).await;
     }
 
     /// Reports that a charge has changed. The service checks its payment soon, in a separate task.
@@ -331,7 +340,7 @@ impl Saga {
             let is_due = |row: &PaymentRow| is_swept(row) && self.0.backoffs.is_due(row) && self.is_responsible(row);
             for row in rows.into_iter().filter(is_due) {
                 if let Some(slot) = self.0.slots.take_for_listed(row.id, row.revision()) {
-                    tokio::spawn(self.clone().work_on_listed(slot, row));
+                    tokio::spawn(self.clone().work_on_row(slot, row));
                 } else if self.0.slots.is_full() && self.0.slots.has_backlog() {
                     return;
                 }
@@ -344,7 +353,7 @@ impl Saga {
         self.0.slots.end_backlog();
     }
 
-    async fn work_on_listed(self, slot: Slot, row: PaymentRow) {
+    async fn work_on_row(self, slot: Slot, row: PaymentRow) {
         self.process(row, false).await;
         if slot.take_rerun() {
             self.work_on(slot, true).await;
