@@ -28,6 +28,8 @@ struct OrderView {
     refund_request: Option<RefundRequestView>,
     #[serde(default)]
     from_waiting_list: bool,
+    #[serde(default)]
+    may_be_charged: bool,
     method: Option<String>,
     #[serde(default)]
     exchanged: Vec<Details>,
@@ -81,6 +83,8 @@ pub(super) struct Order {
     pub(super) is_from_waiting_list: bool,
     /// It comes from the box office, and has no payment.
     pub(super) is_issued: bool,
+    /// It is cancelled, but its payment is open or has taken money.
+    pub(super) may_be_charged: bool,
     pub(super) currency: Currency,
     total: Price,
     tickets: Vec<Ticket>,
@@ -239,6 +243,12 @@ impl Order {
         Order::read_if(api, id, is_live).await
     }
 
+    /// Like [`Order::read`], but `None` once it is sold, as late money does to an expired order.
+    pub(super) async fn read_unsold(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
+        Order::read_if(api, id, |view| !matches!(view.status, Some(OrderStatus::Complete | OrderStatus::Refunded)))
+            .await
+    }
+
     /// Like [`Order::read`], but `None` unless a seller sends one of its tickets.
     pub(super) async fn read_if_sent(api: &Signed, id: OrderId) -> Result<Option<Order>, HandlerError> {
         Order::read_if(api, id, |view| view.tickets.iter().any(|line| line.send_by.is_some())).await
@@ -275,6 +285,7 @@ impl Order {
             exchanged: view.exchanged,
             is_from_waiting_list,
             is_issued,
+            may_be_charged: view.may_be_charged,
             currency,
             total,
             tickets,

@@ -1,8 +1,7 @@
 //! Emails about the end of a lock: the confirmation with its tickets, the seller's notice, and a lock that has ended
 //! unpaid.
 
-use holdfast_events::wire::types::{CancelReason, OrderStatus};
-use serde::Deserialize;
+use holdfast_events::wire::types::CancelReason;
 
 use super::prelude::*;
 use crate::notifications::shows::ShowFacts;
@@ -59,24 +58,13 @@ async fn tell_end(
     is_restored: bool,
     email: fn(About<'_>, Purchase, Option<&'static str>) -> EmailContent,
 ) -> Result<(), HandlerError> {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Ended {
-        status: Option<OrderStatus>,
-        #[serde(default)]
-        may_be_charged: bool,
-    }
-    let id = OrderId(about.entity);
+    let Some(order) = Order::read_unsold(&mailer.api, OrderId(about.entity)).await? else { return Ok(()) };
     let doubt = match is_restored {
         true => Some(MAY_HAVE_PAID),
-        false => match found::<Ended>(mailer.api.get(&format!("/api/services/orders/{id}")).await)? {
-            // Late money has completed the order since, and its confirmation says so.
-            Some(Ended { status: Some(OrderStatus::Complete | OrderStatus::Refunded), .. }) => return Ok(()),
-            Some(order) if order.may_be_charged => Some("email-payment-may-still-arrive"),
-            _ => None,
-        },
+        false => order.may_be_charged.then_some("email-payment-may-still-arrive"),
     };
-    mailer.tell_buyer(id, |order| email(about, order.purchase(), doubt)).await
+    let content = mailer.locale(&order.language).await?.with(|| email(about, order.purchase(), doubt));
+    mailer.send(order.buyer, &content).await
 }
 
 async fn confirm(mailer: &Mailer, about: About<'_>, order: &Order) -> Result<(), HandlerError> {
