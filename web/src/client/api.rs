@@ -171,6 +171,11 @@ impl Api {
         *self.reads() = Reads::Paused;
     }
 
+    /// Returns whether a read may have been stale, because the cluster is unavailable.
+    pub fn is_paused(&self) -> bool {
+        *self.reads() == Reads::Paused
+    }
+
     fn reads(&self) -> MutexGuard<'_, Reads> {
         self.reads.lock().expect("no panic while the state of reads is held")
     }
@@ -371,16 +376,15 @@ impl<'a> ApiCall<'a> {
     }
 }
 
-/// Makes a linearizable read. While the cluster is unavailable, this and all further reads of the page are stale. The
-/// second value tells which.
-pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> (Result<ApiResponse, PageError>, bool) {
+/// Makes a linearizable read. While the cluster is unavailable, this and all further reads of the page are stale.
+pub async fn read_or_stale(api: &Api, path: &str, pairs: &[(&str, &str)]) -> Result<ApiResponse, PageError> {
     let read = || api.get(format!("{path}{}", query(pairs))).send();
     let mut response = read().await;
     if response.as_ref().is_err_and(PageError::is_unavailable) {
         api.pause();
         response = read().await;
     }
-    (response, *api.reads() == Reads::Paused)
+    response
 }
 
 pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {

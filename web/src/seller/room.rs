@@ -33,7 +33,7 @@ struct ManagePage {
 impl ManagePage {
     async fn read(visit: &Visit, id: &str) -> Result<ManagePage, PageError> {
         let viewer = visit.signed_in()?;
-        let (show, _) = Show::read(&visit.api, id).await?;
+        let show = Show::read(&visit.api, id).await?;
         let is_organiser = visit.may(
             show.organiser_id.as_ref().ok_or_else(PageError::no_page)?,
             holdfast_ledger::entities::Permission::Shows,

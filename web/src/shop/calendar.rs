@@ -42,7 +42,7 @@ fn entry(visit: &Visit, show: &Show) -> Option<Entry> {
 
 /// `GET /shows/{id}/calendar.ics`
 pub async fn of_show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let (show, _) = Show::read(&visit.api, &id).await?;
+    let show = Show::read(&visit.api, &id).await?;
     calendar_file(&visit, entry(&visit, &show).as_slice())
 }
 

@@ -93,7 +93,7 @@ impl Catalogue {
         }
         list.shows.sort_by(|one, other| one.starts_at.iso().cmp(other.starts_at.iso()));
         let entries = list.shows.into_iter().map(Entry::new).collect();
-        Ok(Catalogue { entries, is_cut: list.next.is_some(), paused: list.paused })
+        Ok(Catalogue { entries, is_cut: list.next.is_some(), paused: api.is_paused() })
     }
 
     /// Returns the cities of the shows in alphabetical order, each once.

@@ -120,6 +120,7 @@ struct Results {
     next: Option<String>,
     /// This is the end of the list, and not of all that can be bought.
     is_cut: bool,
+    /// They come from a cached list that was read while the cluster was unavailable.
     paused: bool,
 }
 
@@ -198,7 +199,7 @@ async fn results(visit: &Visit, search: &Search) -> Result<Results, PageError> {
     results.cards = productions.iter().skip(after).take(ROWS).filter_map(|dates| Card::of_production(dates)).collect();
     results.shows = (!catalogue.is_cut).then(|| productions.iter().map(Vec::len).sum());
     results.cities = catalogue.cities();
-    results.paused |= catalogue.paused;
+    results.paused = catalogue.paused;
     let is_all = !search.is_filtered() && !search.is_further() && results.tickets.is_empty();
     if let ([only], true) = (catalogue.entries.as_slice(), is_all) {
         results.only_show = only.show.is_organised().then(|| only.show.id.clone());
@@ -226,8 +227,7 @@ async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, 
     let limit = ROWS.to_string();
     let asked = [search.terms(), vec![("show", show), ("limit", limit.as_str())]].concat();
     let at_cursor = [asked.clone(), vec![("cursor", search.cursor.as_str())]].concat();
-    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &at_cursor).await;
-    let response = response?;
+    let response = read_or_stale(&visit.api, "/api/tickets", &at_cursor).await?;
     let mut tickets: Vec<Ticket> = response.json()?;
     // A scan through the tickets of matching shows has nothing to add to their cards.
     let is_promising = show.is_empty() || !tickets.is_empty() || !search.cursor.is_empty();
@@ -240,7 +240,7 @@ async fn tickets(visit: &Visit, search: &Search, show: &str) -> Result<Results, 
         tickets = visit.api.get(format!("/api/tickets{asked}")).uncounted().json().await.unwrap_or_default();
         tickets.retain(Ticket::is_held);
     }
-    Ok(Results { is_taken: looks_for_held && !tickets.is_empty(), tickets, next, paused, ..Results::default() })
+    Ok(Results { is_taken: looks_for_held && !tickets.is_empty(), tickets, next, ..Results::default() })
 }
 
 /// Returns the results in a cluster without shows.

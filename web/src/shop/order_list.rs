@@ -81,8 +81,7 @@ fn first_ms(order: &Order) -> u64 {
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.buyer()?;
     let cursor = cursor_of(&uri);
-    let (response, paused) = read_or_stale(&visit.api, "/api/orders", &[("limit", ORDERS), ("cursor", &cursor)]).await;
-    let response = response?;
+    let response = read_or_stale(&visit.api, "/api/orders", &[("limit", ORDERS), ("cursor", &cursor)]).await?;
     let next = response.next_cursor().map(|cursor| format!("/orders{}", query(&[("cursor", &cursor)])));
     let further = !cursor.is_empty();
     let places = match further {
@@ -100,7 +99,7 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
         }
     }
     upcoming.sort_by_key(first_ms);
-    let chrome = Chrome::new(&visit, "orders").paused(paused);
+    let chrome = Chrome::new(&visit, "orders");
     ok(&OrdersPage { chrome, to_pay, places, waiting, upcoming, past, further, next })
 }
 

@@ -243,7 +243,7 @@ pub(super) fn shown(status: StatusCode, order: &OrderPage) -> Result<Response, P
 
 pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Result<OrderPage, PageError> {
     visit.buyer()?;
-    let (whole, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/whole", encoded(id)), &[]).await;
+    let whole = read_or_stale(&visit.api, &format!("/api/orders/{}/whole", encoded(id)), &[]).await;
     let WholeOrder {
         order,
         show,
@@ -274,7 +274,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         email,
         refund_rule,
         checkout,
-        chrome: Chrome::new(visit, "orders").paused(paused).of_order(&bought),
+        chrome: Chrome::new(visit, "orders").of_order(&bought),
         order,
         payment,
         bought,

@@ -30,14 +30,13 @@ struct OrganiserPage {
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     // `me` would be the visitor's private profile.
     let id = id.parse::<holdfast_ledger::id::UserId>().map_err(|_| PageError::no_page())?.to_string();
-    let (response, paused) = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await;
-    let seller = response?.json()?;
+    let seller = read_or_stale(&visit.api, &format!("/api/organisers/{}", encoded(&id)), &[]).await?.json()?;
     let (public, cache) = (visit.public_api(), visit.pages.cache::<Cached<Catalogue>>());
     let catalogue = Catalogue::of(&visit.api, &public, &cache, &[("organiser", &id)]).await?;
     let catalogue = catalogue.ok_or_else(PageError::no_page)?;
     let productions = catalogue.productions("", "", "");
     ok(&OrganiserPage {
-        chrome: Chrome::new(&visit, "home").paused(paused || catalogue.paused),
+        chrome: Chrome::new(&visit, "home").paused(catalogue.paused),
         seller,
         cards: productions.iter().take(CARDS_MAX).filter_map(|dates| Card::of_production(dates)).collect(),
         is_cut: catalogue.is_cut || productions.len() > CARDS_MAX,

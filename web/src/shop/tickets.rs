@@ -87,15 +87,14 @@ async fn has_price_rules(visit: &Visit, ticket: &Ticket) -> bool {
     if !ticket.is_available() || ticket.resale_of.is_some() {
         return false;
     }
-    let Ok((show, _)) = Show::read(&visit.api, &show.to_string()).await else { return false };
+    let Ok(show) = Show::read(&visit.api, &show.to_string()).await else { return false };
     let category = show.categories.iter().find(|category| category.id == *id);
     category.is_none_or(|category| category.code_only || category.open_prices().any(|named| named.has_rules()))
 }
 
 async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> Result<TicketPage, PageError> {
     let path = format!("/api/tickets/{}", encoded(id));
-    let (ticket, paused) = read_or_stale(&visit.api, &path, &[]).await;
-    let ticket: Ticket = ticket?.json()?;
+    let ticket: Ticket = read_or_stale(&visit.api, &path, &[]).await?.json()?;
     // The rest is optional: the page works without it.
     let history = visit.api.get(format!("{path}/history")).json().await.unwrap_or_default();
     let signed_in = visit.viewer.is_some();
@@ -114,7 +113,7 @@ async fn found(visit: &Visit, id: &str, alert: String, notice: &'static str) -> 
     let near = if is_lost { nearest::found(visit, &ticket).await } else { Vec::new() };
     let has_price_rules = has_price_rules(visit, &ticket).await;
     Ok(TicketPage {
-        chrome: Chrome::new(visit, "home").paused(paused),
+        chrome: Chrome::new(visit, "home"),
         has_price_rules,
         ticket,
         alert,

@@ -44,12 +44,13 @@ pub struct Chrome {
 }
 
 impl Chrome {
+    /// After a stale read, or if the visitor could not be looked up, the page says that sales are paused, and reloads
+    /// itself.
     pub fn new(visit: &Visit, here: &'static str) -> Chrome {
-        Chrome { visit: visit.clone(), here, paused: visit.unsure.is_some(), reminders: None }
+        Chrome { visit: visit.clone(), here, paused: visit.unsure.is_some() || visit.api.is_paused(), reminders: None }
     }
 
-    /// Shows the notice that sales are paused. A page whose visitor could not be looked up always shows it, and reloads
-    /// itself.
+    /// Also shows the notice that sales are paused if a cached list was read while they were.
     pub fn paused(self, paused: bool) -> Chrome {
         Chrome { paused: self.paused || paused, ..self }
     }

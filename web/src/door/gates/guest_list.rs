@@ -102,7 +102,7 @@ pub async fn undo(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
 pub async fn file(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     visit.signed_in()?;
     let door = Door::read(&visit.api, &id).await?;
-    let (show, _) = Show::read(&visit.api, &id).await?;
+    let show = Show::read(&visit.api, &id).await?;
     let questions =
         if show.has_own_questions() { [show.questions, show.hidden_questions].concat() } else { Vec::new() };
     let head = head(&questions).map_err(|_| PageError::ours())?;

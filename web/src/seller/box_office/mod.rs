@@ -43,7 +43,7 @@ pub fn routes() -> PageRoutes {
 
 async fn read_show(visit: &Visit, id: &str) -> Result<Show, PageError> {
     visit.signed_in()?;
-    let (show, _) = Show::read(&visit.api, id).await?;
+    let show = Show::read(&visit.api, id).await?;
     visit.work_for(show.organiser_id.as_deref().unwrap_or_default());
     Ok(show)
 }

@@ -13,7 +13,7 @@ use crate::ui::visit::{Visit, go};
 /// Returns a show that the visitor organises, or any show if they are an operator.
 pub async fn managed(visit: &Visit, id: &str) -> Result<Show, PageError> {
     let viewer = visit.signed_in()?;
-    let (show, _) = Show::read(&visit.api, id).await?;
+    let show = Show::read(&visit.api, id).await?;
     if viewer.is_operator() || is_own(visit, &show) { Ok(show) } else { Err(PageError::not_owner()) }
 }
 

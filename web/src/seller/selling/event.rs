@@ -140,7 +140,7 @@ impl Address {
     /// Returns the visitor's tickets for the event, the oldest first.
     async fn tickets(&self, api: &Api) -> Result<Vec<Ticket>, PageError> {
         let shows = match &self.id {
-            Some(id) => vec![Show::read(api, id).await?.0],
+            Some(id) => vec![Show::read(api, id).await?],
             None => match ShowList::read(api, &[("name", &self.name), ("startsAt", &self.start)]).await? {
                 Some(list) => list.shows,
                 None => return event::own(api, &self.name, &self.start).await,

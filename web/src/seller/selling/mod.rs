@@ -133,14 +133,13 @@ pub async fn listings(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     visit.signed_in()?;
     let cursor = cursor_of(&uri);
     let asked = [("seller", "me"), ("show", "none"), ("limit", ROWS), ("cursor", &cursor)];
-    let (response, paused) = read_or_stale(&visit.api, "/api/tickets", &asked).await;
-    let response = response?;
+    let response = read_or_stale(&visit.api, "/api/tickets", &asked).await?;
     let next = response.next_cursor().map(|cursor| visit.named(&format!("/sell{}", query(&[("cursor", &cursor)]))));
     let notice = Query::<FormResult>::try_from_uri(&uri).map(|Query(done)| done.label()).unwrap_or_default();
     let (tickets, further): (Vec<Ticket>, bool) = (response.json()?, !cursor.is_empty());
     let listed = if further { Listed::default() } else { Listed::read(&visit, &uri).await? };
     let tickets = if listed.is_further { Vec::new() } else { tickets };
-    let chrome = Chrome::new(&visit, "sell").paused(paused);
+    let chrome = Chrome::new(&visit, "sell");
     let tasks = Tasks::read(&visit).await;
     ok(&ListingsPage { chrome, tickets, listed, next, further, tasks, notice, key: fresh_key() })
 }

@@ -173,7 +173,7 @@ impl ShowPage {
 /// Returns a show that the visitor may change.
 pub async fn own(visit: &Visit, id: &str) -> Result<Show, PageError> {
     visit.signed_in()?;
-    let (show, _) = Show::read(&visit.api, id).await?;
+    let show = Show::read(&visit.api, id).await?;
     visit.check(show.organiser_id.as_deref(), holdfast_ledger::entities::Permission::Shows)?;
     Ok(show)
 }

@@ -14,16 +14,13 @@ pub struct Named {
     pub other_dates: Vec<Ticket>,
     /// The name has more tickets than one response.
     pub is_cut: bool,
-    /// They may be stale, because the cluster is unavailable.
-    pub paused: bool,
 }
 
 pub async fn on_sale(api: &Api, name: &str, start: &str) -> Result<Named, PageError> {
-    let (response, paused) = read_or_stale(api, "/api/tickets", &[("event", name.trim())]).await;
-    let response = response?;
+    let response = read_or_stale(api, "/api/tickets", &[("event", name.trim())]).await?;
     let all: Vec<Ticket> = response.json()?;
     let (tickets, other_dates) = all.into_iter().partition(|ticket| ticket.seat.is_for(name, start));
-    Ok(Named { tickets, other_dates, is_cut: response.next_cursor().is_some(), paused })
+    Ok(Named { tickets, other_dates, is_cut: response.next_cursor().is_some() })
 }
 
 /// Returns the tickets that buyers hold, or none if they cannot be read.

@@ -37,12 +37,11 @@ impl Front {
     /// Reads the list that follows `before`. `now_ms` is the wall clock.
     pub async fn read(api: Api, before: Option<Arc<Front>>, now_ms: u64) -> Result<Front, PageError> {
         // This read shows whether the cluster is available.
-        let (response, paused) = read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await;
-        response?;
+        read_or_stale(&api, "/api/tickets", &[("limit", "1")]).await?;
         let (mut tickets, is_whole) = api.rows::<Ticket>("/api/tickets", &[], PAGES_MAX).await?;
         let grouped_events = GroupedEvent::all(tickets.iter());
         tickets.retain(|ticket| !ticket.has_event());
-        let mut front = Front { grouped_events, tickets, is_whole, paused };
+        let mut front = Front { grouped_events, tickets, is_whole, paused: api.is_paused() };
         if let Some(before) = before {
             front.keep_gone(&before, now_ms);
         }

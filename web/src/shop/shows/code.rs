@@ -32,8 +32,6 @@ pub struct Code {
 
 pub struct BuyersShow {
     pub show: Show,
-    /// Whether the show may be stale, because the cluster is unavailable.
-    pub paused: bool,
     pub code: Code,
 }
 
@@ -70,9 +68,9 @@ impl BuyersShow {
             true => None,
             false => Some(read_or_stale(&visit.api, &format!("/api/shows/{}", encoded(id)), &[(CODE, &code)]).await),
         };
-        let is_limited = matches!(&with_code, Some((Err(error), _)) if error.status == StatusCode::TOO_MANY_REQUESTS);
-        let (mut show, paused): (Show, bool) = match with_code {
-            Some((response, paused)) if !is_limited => (response?.json()?, paused),
+        let is_limited = matches!(&with_code, Some(Err(error)) if error.status == StatusCode::TOO_MANY_REQUESTS);
+        let mut show: Show = match with_code {
+            Some(response) if !is_limited => response?.json()?,
             _ => Show::read(&visit.api, id).await?,
         };
         hide_closed(&mut show);
@@ -84,13 +82,13 @@ impl BuyersShow {
         let is_valid = has_coded_price(&show);
         let code = match (is_limited, is_valid) {
             (true, _) => {
-                return Ok(BuyersShow { show, paused, code: Code { valid: String::new(), problem: t!(TOO_MANY) } });
+                return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!(TOO_MANY) } });
             }
             (false, true) => Code { valid: code, problem: "" },
             (false, false) => Code { valid: String::new(), problem: if code.is_empty() { "" } else { t!(WRONG) } },
         };
         remember(visit, &show, &code.valid);
-        Ok(BuyersShow { show, paused, code })
+        Ok(BuyersShow { show, code })
     }
 }
 

@@ -67,9 +67,9 @@ struct Position {
 /// `GET /shows/{id}/dates`
 pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Query(position) = Query::<Position>::try_from_uri(&uri).unwrap_or_default();
-    let BuyersShow { show, paused, code } = BuyersShow::read(&visit, &id).await?;
+    let BuyersShow { show, code } = BuyersShow::read(&visit, &id).await?;
     let (dates, next) = coming(&visit, &show, ROWS, &position.cursor).await?;
     let next = next.map(|cursor| format!("{}/dates{}", show.path(), query(&[("cursor", cursor.as_str())])));
     let card = Card { dates: cards(&visit, &dates, &code.valid).await, ..Card::of(&show) };
-    ok(&AllDatesPage { chrome: Chrome::new(&visit, "home").paused(paused), card, next })
+    ok(&AllDatesPage { chrome: Chrome::new(&visit, "home"), card, next })
 }

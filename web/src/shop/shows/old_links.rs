@@ -87,7 +87,7 @@ async fn other_dates(visit: &Visit, name: &str) -> Result<Vec<Card>, PageError> 
 /// Derives the event from the tickets of its name. The inner error has its other dates, if it has no ticket on sale or
 /// held.
 async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<OpenShow, Vec<Card>>, PageError> {
-    let event::Named { tickets, other_dates, is_cut, paused } = event::on_sale(&visit.api, name, start).await?;
+    let event::Named { tickets, other_dates, is_cut } = event::on_sale(&visit.api, name, start).await?;
     let dates: Vec<Card> = GroupedEvent::all(other_dates.iter()).iter().filter_map(GroupedEvent::card).collect();
     let can_buy = tickets.iter().any(|ticket| !visit.is(&ticket.user_id));
     let held = if can_buy { Vec::new() } else { event::held(&visit.api, name, start).await };
@@ -102,7 +102,6 @@ async fn derived(visit: &Visit, name: &str, start: &str) -> Result<Result<OpenSh
         free: tickets.len() as u64,
         stock: Arc::new(Stock::new(tickets, is_cut)),
         held: HeldTickets::of(visit, held, all_held).await,
-        paused,
     }))
 }
 

@@ -46,11 +46,10 @@ pub struct OpenShow {
     pub free: u64,
     /// Read only if the visitor can buy nothing.
     pub held: HeldTickets,
-    pub paused: bool,
 }
 
 impl OpenShow {
-    pub async fn of_show(visit: &Visit, show: &Show, paused: bool) -> Result<OpenShow, PageError> {
+    pub async fn of_show(visit: &Visit, show: &Show) -> Result<OpenShow, PageError> {
         let mut listing = OpenShow {
             heading: Heading::of(visit, show, "").await,
             seat: show.as_seat(),
@@ -58,7 +57,6 @@ impl OpenShow {
             stock: visit.pages.cache::<StockCache>().get(visit.public_api(), show).await?,
             free: show.counts.free.0,
             held: HeldTickets::default(),
-            paused,
         };
         if listing.free <= listing.own(visit) && show.counts.locked.0 > 0 && show.closed.is_none() {
             let path = format!("/api/shows/{}/tickets?status=locked&limit={}", show.id, held::SHOWN_MAX);
@@ -185,7 +183,7 @@ impl OpenPage {
 
 pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage {
     let own = listing.own(visit);
-    let OpenShow { heading, seat, currency, stock, free, held, paused } = listing;
+    let OpenShow { heading, seat, currency, stock, free, held } = listing;
     let section = asked.section.trim();
     let mut form_state = FormState::of(&[("section", section), ("maxPrice", asked.max_price.trim())]);
     let highest = asked.highest(&currency).map_err(|error| form_state.add_error(&error)).unwrap_or_default();
@@ -200,7 +198,7 @@ pub fn page_of(visit: &Visit, listing: OpenShow, asked: &PageQuery) -> OpenPage 
         (wanted, groups) = (1, stock.groups(1, is_wanted));
     }
     OpenPage {
-        chrome: Chrome::new(visit, "home").paused(paused),
+        chrome: Chrome::new(visit, "home"),
         heading,
         left: Count(free.saturating_sub(own)),
         own: Count(own),
@@ -254,8 +252,8 @@ async fn hold_group(visit: Visit, id: String, form: Form) -> Result<Response, Pa
             Err(error) if error.is_correctable() => error,
             Err(error) => return Err(error),
         };
-        let (show, paused) = Show::read(&visit.api, &id).await?;
-        let listing = OpenShow::of_show(&visit, &show, paused).await?;
+        let show = Show::read(&visit.api, &id).await?;
+        let listing = OpenShow::of_show(&visit, &show).await?;
         let is_lost = LOST.contains(&error.code());
         // Only a cached stock still has the ticket as it was shown.
         let cached = visit.pages.cache::<StockCache>().peek(&id).filter(|_| is_lost);

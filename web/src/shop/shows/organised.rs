@@ -122,7 +122,7 @@ impl OrganisedPage {
 
 /// Returns the page for a party of `tickets`; 0 if the visitor has not chosen.
 pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> OrganisedPage {
-    let BuyersShow { show, paused, code } = read;
+    let BuyersShow { show, code } = read;
     let largest = show.categories.iter().map(|category| category.largest_group).max();
     let default = if largest == Some(1) { 1 } else { 2 };
     let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
@@ -142,7 +142,7 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };
     waiting.retain(|place| Ok(place.show_id) == show.id.parse());
     let mut shown = OrganisedPage {
-        chrome: Chrome::new(visit, "home").paused(paused),
+        chrome: Chrome::new(visit, "home"),
         heading: Heading::of(visit, &show, &code.valid).await,
         wanted,
         chosen: first.map(|offer| offer.id.clone()).unwrap_or_default(),

@@ -22,11 +22,11 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
     if read.show.is_organised() {
         return ok(&organised::page_of(&visit, read, asked.tickets).await);
     }
-    let BuyersShow { show, paused, .. } = read;
+    let BuyersShow { show, .. } = read;
     if let Some(successor) = successor(&visit, &show).await? {
         return Ok(go(&format!("{}?moved=true", successor.path())));
     }
-    ok(&open::page_of(&visit, OpenShow::of_show(&visit, &show, paused).await?, &asked))
+    ok(&open::page_of(&visit, OpenShow::of_show(&visit, &show).await?, &asked))
 }
 
 /// Returns the show that has the tickets of a deserted one now.
@@ -34,7 +34,7 @@ async fn successor(visit: &Visit, show: &Show) -> Result<Option<Show>, PageError
     let mut next = show.successor_id.clone().filter(|_| show.is_deserted());
     for _ in 0..MOVES_MAX {
         let Some(id) = next else { break };
-        let (show, _) = Show::read(&visit.api, &id).await?;
+        let show = Show::read(&visit.api, &id).await?;
         if !show.is_deserted() {
             return Ok(Some(show));
         }

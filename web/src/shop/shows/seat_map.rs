@@ -62,7 +62,7 @@ impl SeatMapPage {
 
 async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, PageError> {
     let Query(view) = Query::<View>::try_from_uri(uri).unwrap_or_default();
-    let BuyersShow { show, paused, code } = BuyersShow::read(visit, id).await?;
+    let BuyersShow { show, code } = BuyersShow::read(visit, id).await?;
     let mut map = if show.is_organised() {
         SeatMap::of_plan(visit, &show, view).await?
     } else {
@@ -72,7 +72,7 @@ async fn page_of(visit: &Visit, id: &str, uri: &Uri) -> Result<SeatMapPage, Page
 
     let admission = Admission::read(visit, &show).await;
     map.is_open &= !admission.needs_pass;
-    let chrome = Chrome::new(visit, "home").paused(paused);
+    let chrome = Chrome::new(visit, "home");
     let (seat_prices, alert) = (SeatPrices::of(&show), code.problem.to_string());
     Ok(SeatMapPage { chrome, show, map, code, seat_prices, asks_prices: false, admission, alert, key: fresh_key() })
 }

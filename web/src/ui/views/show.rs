@@ -262,10 +262,9 @@ impl Show {
         profile.map_or(&self.organiser_name, |seller| &seller.name)
     }
 
-    /// Reads a show. The second value tells whether it may be stale, because the cluster is unavailable.
-    pub async fn read(api: &Api, id: &str) -> Result<(Show, bool), PageError> {
-        let (response, paused) = read_or_stale(api, &format!("/api/shows/{}", encoded(id)), &[]).await;
-        Ok((response?.json()?, paused))
+    /// Reads a show, which may be stale while the cluster is unavailable.
+    pub async fn read(api: &Api, id: &str) -> Result<Show, PageError> {
+        read_or_stale(api, &format!("/api/shows/{}", encoded(id)), &[]).await?.json()
     }
 
     pub fn path(&self) -> String {
@@ -446,19 +445,15 @@ impl Show {
 pub struct ShowList {
     pub shows: Vec<Show>,
     pub next: Option<String>,
-    /// It may be stale, because the cluster is unavailable.
-    pub paused: bool,
 }
 
 impl ShowList {
     /// Reads a page. `None` if the cluster is below version 6, or still assigns its tickets to shows.
     pub async fn read(api: &Api, pairs: &[(&str, &str)]) -> Result<Option<ShowList>, PageError> {
         match read_or_stale(api, "/api/shows", pairs).await {
-            (Ok(response), paused) => {
-                Ok(Some(ShowList { shows: response.json()?, next: response.next_cursor(), paused }))
-            }
-            (Err(error), _) if ["version_too_low", "shows_not_ready"].contains(&error.code()) => Ok(None),
-            (Err(error), _) => Err(error),
+            Ok(response) => Ok(Some(ShowList { shows: response.json()?, next: response.next_cursor() })),
+            Err(error) if ["version_too_low", "shows_not_ready"].contains(&error.code()) => Ok(None),
+            Err(error) => Err(error),
         }
     }
 }

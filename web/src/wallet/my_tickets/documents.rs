@@ -37,25 +37,24 @@ struct Choice {
     number: String,
 }
 
-/// Returns the documents that the visitor may see, and whether they were read while the cluster was unavailable.
-pub(super) async fn read(visit: &Visit, id: &str) -> Result<(Vec<ReceiptView>, bool), PageError> {
+/// Returns the documents that the visitor may see.
+pub(super) async fn read(visit: &Visit, id: &str) -> Result<Vec<ReceiptView>, PageError> {
     visit.buyer()?;
-    let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/receipts", encoded(id)), &[]).await;
-    Ok((response?.json()?, paused))
+    read_or_stale(&visit.api, &format!("/api/orders/{}/receipts", encoded(id)), &[]).await?.json()
 }
 
 /// `GET /orders/{id}/receipts`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    let (views, paused) = read(&visit, &id).await?;
+    let views = read(&visit, &id).await?;
     let is_buyer = visit.api.get(format!("/api/orders/{}", encoded(&id))).send().await.is_ok();
-    let (chrome, documents) = (Chrome::new(&visit, "orders").paused(paused), views.iter().map(printed).collect());
+    let (chrome, documents) = (Chrome::new(&visit, "orders"), views.iter().map(printed).collect());
     ok(&DocumentsPage { chrome, number: order_number(&id), order_id: id, documents, is_buyer })
 }
 
 /// `GET /orders/{id}/receipts.pdf`
 pub async fn pdf(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
     let Choice { number } = Query::try_from_uri(&uri).map(|Query(choice)| choice).unwrap_or_default();
-    let (views, _) = read(&visit, &id).await?;
+    let views = read(&visit, &id).await?;
 
     let documents: Vec<Receipt> =
         views.iter().filter(|it| number.is_empty() || it.label == number).map(printed).collect();

@@ -43,7 +43,7 @@ async fn named(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
 
 async fn of_order(visit: &Visit, id: &str) -> Result<Vec<Held>, PageError> {
     visit.buyer()?;
-    read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(id)), &[]).await.0?.json()
+    read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(id)), &[]).await?.json()
 }
 
 pub(super) fn attachment(mut response: Response, name: &str) -> Result<Response, PageError> {

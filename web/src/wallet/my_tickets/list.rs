@@ -30,11 +30,11 @@ struct ListPage {
 
 /// `GET /my/tickets`. The service worker shows its copy of this page for any page that cannot be loaded.
 pub async fn show(visit: Visit) -> Result<Response, PageError> {
-    let Wallet { groups, is_whole, paused } = Wallet::read(&visit).await?;
+    let Wallet { groups, is_whole } = Wallet::read(&visit).await?;
     let cancelled = cancelled(&visit, &groups).await;
     let (mut past, upcoming): (Vec<Group>, _) = groups.into_iter().partition(|it| it.has_passed(visit.now_ms()));
     past.reverse();
-    let (chrome, has_guest_orders) = (Chrome::new(&visit, "tickets").paused(paused), has_guest_orders(&visit).await);
+    let (chrome, has_guest_orders) = (Chrome::new(&visit, "tickets"), has_guest_orders(&visit).await);
     ok(&ListPage { chrome, upcoming, past, cancelled, is_whole, has_guest_orders })
 }
 

@@ -95,11 +95,11 @@ pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Resp
         None => named.iter().collect(),
     };
     let Query(PageQuery { page }) = Query::try_from_uri(&uri).unwrap_or_default();
-    render(&visit, &id, &tickets, page, wallet.paused).await
+    render(&visit, &id, &tickets, page).await
 }
 
 /// Responds with one page of `tickets`, of which there is at least one. `id` names them in the URLes of their files.
-async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused: bool) -> Result<Response, PageError> {
+async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize) -> Result<Response, PageError> {
     let first = tickets[0];
     let skipped = (page.clamp(1, tickets.len().div_ceil(PAGE_TICKETS_MAX)) - 1) * PAGE_TICKETS_MAX;
     let mut passes = Vec::new();
@@ -116,7 +116,7 @@ async fn render(visit: &Visit, id: &str, tickets: &[&Held], page: usize, paused:
     let listed: Vec<Held> = passes.iter().map(|pass| pass.ticket.clone()).collect();
     // The codes admit without these facts.
     let shows = Shows::of(visit, &listed).await.unwrap_or_default();
-    let chrome = Chrome::new(visit, "tickets").paused(paused);
+    let chrome = Chrome::new(visit, "tickets");
     ok(&PassPage { chrome, name: first.name().into(), key: id.into(), passes, total: tickets.len(), show, shows })
 }
 
@@ -132,8 +132,8 @@ async fn gone(visit: &Visit, id: &str) -> Result<Response, PageError> {
 /// `GET /orders/{id}/tickets/{ticket}`: returns one ticket of an order.
 pub async fn of_order(visit: Visit, Path((order, id)): Path<(String, String)>) -> Result<Response, PageError> {
     visit.buyer()?;
-    let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(&order)), &[]).await;
+    let response = read_or_stale(&visit.api, &format!("/api/orders/{}/tickets", encoded(&order)), &[]).await;
     let tickets: Vec<Held> = response?.json()?;
     let ticket = tickets.iter().find(|ticket| Ok(ticket.ticket_id) == id.parse()).ok_or_else(PageError::no_page)?;
-    render(&visit, &id, &[ticket], 1, paused).await
+    render(&visit, &id, &[ticket], 1).await
 }

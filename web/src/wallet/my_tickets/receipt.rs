@@ -41,8 +41,8 @@ impl ReceiptPage {
 /// `GET /orders/{id}/receipt`
 pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
     let buyer = visit.buyer()?.email.clone();
-    let (documents, _) = super::documents::read(&visit, &id).await?;
-    let (response, paused) = read_or_stale(&visit.api, &format!("/api/orders/{}", encoded(&id)), &[]).await;
+    let documents = super::documents::read(&visit, &id).await?;
+    let response = read_or_stale(&visit.api, &format!("/api/orders/{}", encoded(&id)), &[]).await;
     let order: Order = response?.json()?;
     let sales = documents.iter().filter(|document| document.cause.is_none());
     let covered_minor: u64 = sales.filter_map(|sale| sale.gross.minor(sale.currency)).sum();
@@ -53,7 +53,7 @@ pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, Page
         return Err(PageError::no_page());
     }
     let (sellers, shop) = (sellers(&visit, &order).await?, visit.brand.name.clone());
-    ok(&ReceiptPage { chrome: Chrome::new(&visit, "orders").paused(paused), order, sellers, buyer, shop })
+    ok(&ReceiptPage { chrome: Chrome::new(&visit, "orders"), order, sellers, buyer, shop })
 }
 
 /// Returns the sellers' public names. Only an organiser can give one: an account's address is private.

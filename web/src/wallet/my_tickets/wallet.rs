@@ -11,23 +11,21 @@ pub struct Wallet {
     pub groups: Vec<Group>,
     /// `false` if the visitor has older orders than were read.
     pub is_whole: bool,
-    /// The cluster is unavailable, so these tickets may be stale.
-    pub paused: bool,
 }
 
 impl Wallet {
     pub async fn read(visit: &Visit) -> Result<Wallet, PageError> {
         let user = &visit.buyer()?.id;
-        let ((tickets, is_whole), paused) = match Held::all(&visit.api, &[], true).await {
+        let (tickets, is_whole) = match Held::all(&visit.api, &[], true).await {
             Err(error) if error.is_unavailable() => {
                 visit.api.pause();
-                (Held::all(&visit.api, &[], false).await?, true)
+                Held::all(&visit.api, &[], false).await?
             }
-            found => (found?, false),
+            found => found?,
         };
         let groups = Group::all(tickets);
         visit.pages.cache::<NextShows>().note(user, &groups, visit.now_ms());
-        Ok(Wallet { groups, is_whole, paused })
+        Ok(Wallet { groups, is_whole })
     }
 
     /// Returns the tickets of a show, of an order, or the one ticket that `id` names. An order or a ticket is found
