@@ -43,11 +43,11 @@ pub async fn run(args: &PreferArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Returns the preferred voters. A cluster of an older build has none.
-pub async fn read(reach: &OperatorArgs) -> Vec<u64> {
-    let Ok(operators) = Operators::new(reach) else { return Vec::new() };
+/// Returns the preferred voters, or `None` if no node tells them.
+pub async fn read(reach: &OperatorArgs) -> Option<Vec<u64>> {
+    let operators = Operators::new(reach).ok()?;
     let response = operators.request_first::<Preferred>(PATH, None::<&Value>).await;
-    response.map(|(_, preferred)| preferred.nodes).unwrap_or_default()
+    response.ok().map(|(_, preferred)| preferred.nodes)
 }
 
 /// Describes the preference and its effect, if there is one.
@@ -57,7 +57,8 @@ pub fn describe(preferred: &[u64], plan: &Plan) -> Option<String> {
     }
     let (voters, gone): (BTreeSet<u64>, BTreeSet<u64>) =
         preferred.iter().partition(|id| plan.before.voters.contains(id));
-    let mut sentences = format!("Preferred as the leader: {}.", show::nodes(&(&voters | &gone)));
+    let choices: Vec<_> = preferred.iter().map(|id| format!("node {id}")).collect();
+    let mut sentences = format!("Preferred as the leader: {}.", choices.join(", then "));
     if !voters.is_empty() && !plan.members.iter().any(|member| member.leads && voters.contains(&member.node_id)) {
         sentences += " Leadership moves there once that has been up and caught up for a while.";
     }

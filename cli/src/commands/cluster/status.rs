@@ -19,7 +19,7 @@ const HEALTH_WAIT: Duration = Duration::from_secs(5);
 /// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
 /// the one object.
 pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
-    let (standing, problems) = tokio::join!(standing(reach), problems(reach));
+    let (standing, problems, preferred) = tokio::join!(standing(reach), problems(reach), prefer::read(reach));
     let outlook = outlook(reach, &standing).await;
     let (plan, failure) = match standing {
         Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
@@ -29,11 +29,10 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         }
         Err(failure) => (None, Some(failure)),
     };
-    let preferred = if failure.is_none() { prefer::read(reach).await } else { Vec::new() };
     if reach.json {
         let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
         all["problems"] = json!(problems);
-        if failure.is_none() {
+        if let Some(preferred) = preferred {
             all["preferred"] = json!(preferred);
         }
         if plan.is_some() {
@@ -49,7 +48,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         say!("{}", show::members(plan));
         say!("{}", show::version(plan));
         say!("{}", show::tolerance(&plan.before));
-        prefer::describe(&preferred, plan).into_iter().for_each(|sentences| say!("{sentences}"));
+        prefer::describe(&preferred.unwrap_or_default(), plan).into_iter().for_each(|sentences| say!("{sentences}"));
         show::plan(plan);
     }
     problems.iter().for_each(|problem| say!("{}", show::problem(problem)));

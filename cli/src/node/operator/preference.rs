@@ -22,7 +22,8 @@ pub struct Preferred {
 
 /// `GET /cluster/preferred`
 pub async fn show(State(node): State<Node>) -> Result<Json<Preferred>, Rejected> {
-    Ok(Json(Preferred { nodes: node.read(Consistency::Linearizable, |state| state.preferred_leaders()).await? }))
+    // Operators also need the preference while there is no quorum.
+    Ok(Json(Preferred { nodes: node.read(Consistency::Stale, |state| state.preferred_leaders()).await? }))
 }
 
 /// `POST /cluster/preferred`: replaces the preferred voters. An empty list ends the preference.
