@@ -158,10 +158,11 @@ impl<'a> Model<'a> {
             self.sales.iter().filter(|sale| sale.order == refund.order).map(|sale| sale.ticket).collect();
         // The ledger takes one report of the provider as a whole, in which a refund may arrive and another one fail.
         let fails_with_it = |it: &Row| match &it.subject {
-            Subject::Refund(other) => it.index == row.index && other.order == refund.order && other.has_failed,
+            Subject::Refund(other) => other.order == refund.order && other.has_failed,
             _ => false,
         };
-        let is_settled = !evidence.events.rows.iter().any(|it| it.seq > row.seq && fails_with_it(it));
+        let later = &evidence.events.rows[evidence.events.rows.partition_point(|it| it.seq <= row.seq)..];
+        let is_settled = !later.iter().take_while(|it| it.index == row.index).any(fails_with_it);
         for ticket in tickets {
             let Some(sale) = self.sale(ticket, &refund.order) else { continue };
             let done = || self.refunds_of(sale).filter(|(refund, _)| refund.is_done);
