@@ -38,6 +38,11 @@ pub(crate) fn is_text(text: &str, chars_max: usize) -> bool {
     text.chars().count() <= chars_max && !text.chars().any(hides)
 }
 
+/// Returns whether a short list has an item twice.
+pub(crate) fn has_duplicates<T: PartialEq>(items: &[T]) -> bool {
+    items.iter().enumerate().any(|(at, item)| items[..at].contains(item))
+}
+
 /// Returns whether a text is not blank, and passes [`is_text`].
 pub(crate) fn is_name(text: &str, chars_max: usize) -> bool {
     !text.trim().is_empty() && is_text(text, chars_max)

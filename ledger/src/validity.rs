@@ -5,14 +5,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{Dispute, Holding, Offer, Order, OrderStatus, Payment, PaymentStatus, Show, Ticket};
+use crate::entities::{Admission, Dispute, Holding, Offer, Order, OrderStatus, Payment, PaymentStatus, Show, Ticket};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::limits::{OFFERS_PER_TICKET_MAX, RESALE_CHARGE_AGE_MS_MAX};
 use crate::outcome::{Obstacle, Refusal};
 use crate::planted::{Bug, at_work};
 use crate::state::State;
 use crate::storage::store::{Read, StoreError};
-use crate::storage::tables::Table;
 use crate::version::Feature;
 
 /// What a ticket's code signs.
@@ -83,7 +82,7 @@ impl Void {
     }
 }
 
-/// A ticket with an order that a code names, and its show. The caller reads the show, because an entry caches it.
+/// A ticket with an order that a code names, and all other rows on which the rules depend.
 #[derive(Debug, Clone)]
 pub(crate) struct Purchase {
     pub id: TicketId,
@@ -91,9 +90,12 @@ pub(crate) struct Purchase {
     pub order_id: OrderId,
     pub order: Order,
     pub show: Option<Show>,
+    pub admission: Option<Admission>,
+    /// The order's last payment.
+    payment: Option<Payment>,
     /// Whether a lost dispute voids the code while the order is still complete, as it is after a loss at version 3.
     /// Entries below version 6 admit such a ticket, because released builds do.
-    pub counts_lost_dispute: bool,
+    counts_lost_dispute: bool,
 }
 
 /// The terms on which a ticket may be listed.
@@ -131,17 +133,29 @@ fn sale_ends_ms(ticket: &Ticket) -> u64 {
 }
 
 impl Purchase {
+    /// Reads the admission and the payment. The caller reads the show, because an entry caches it.
+    pub fn read<S: Read>(
+        state: &State<S>,
+        (id, ticket): (TicketId, Ticket),
+        (order_id, order): (OrderId, Order),
+        show: Option<Show>,
+        counts_lost_dispute: bool,
+    ) -> Result<Purchase, StoreError> {
+        let (admission, payment) = (state.admission(id)?, state.last_payment(&order)?);
+        Ok(Purchase { id, ticket, order_id, order, show, admission, payment, counts_lost_dispute })
+    }
+
     /// Returns the code with the current issue.
     pub fn code(&self) -> Code {
         Code { ticket: self.id, order: self.order_id, issue: self.ticket.custody.issue }
     }
 
     /// Returns whether a code of this ticket and order with `issue` is valid.
-    pub fn validity<S: Read>(&self, state: &State<S>, issue: u32) -> Result<Validity, StoreError> {
+    pub fn validity(&self, issue: u32) -> Validity {
         let Purchase { id, ticket, order, .. } = self;
         let is_sold = ticket.holding == Holding::Sold { order: self.order_id };
         let is_paid = matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded);
-        Ok(Err(if !is_paid {
+        Err(if !is_paid {
             Void::NotSold(order.status)
         } else if order.exchanged().iter().any(|old| old.ticket == *id && issue <= old.issue) {
             Void::Exchanged
@@ -151,92 +165,91 @@ impl Purchase {
             Void::ShowCancelled
         } else if ticket.is_resold() && (is_sold || ticket.refunded == Some(self.order_id)) {
             Void::Resold
-        } else if !is_sold || self.is_given_back(state)? {
+        } else if !is_sold || self.is_given_back() {
             Void::Refunded
         } else if issue != ticket.custody.issue && !at_work(Bug::OldIssueAdmits) {
             Void::Transferred
         } else if matches!(ticket.custody.offer, Some(Offer::Resale(_))) {
             Void::Listed
         } else {
-            return Ok(Ok(ticket.holder(order)));
-        }))
-    }
-
-    fn payment<S: Read>(&self, state: &State<S>) -> Result<Option<Payment>, StoreError> {
-        self.order.payments.last().map(|id| state.row_required(Table::Payments, id.as_bytes())).transpose()
+            return Ok(ticket.holder(order));
+        })
     }
 
     /// Returns whether the payer has the ticket's price back, or is about to get it.
-    fn is_given_back<S: Read>(&self, state: &State<S>) -> Result<bool, StoreError> {
+    fn is_given_back(&self) -> bool {
         let is_lost = |payment: &Payment| self.counts_lost_dispute && payment.dispute == Some(Dispute::Lost);
-        Ok(state.is_being_refunded(&self.order, self.id)? || self.payment(state)?.as_ref().is_some_and(is_lost))
+        self.order.is_being_refunded(self.payment.as_ref(), self.id) || self.payment.as_ref().is_some_and(is_lost)
     }
 
     /// Checks that the ticket can change hands at `now_ms`: its code is valid and unused, and it is not too late.
-    pub fn check_transferable<S: Read>(&self, state: &State<S>, now_ms: u64) -> Checked<u64> {
-        if let Err(void) = self.validity(state, self.ticket.custody.issue)? {
-            return Ok(Err(void.obstacle()));
-        }
+    pub fn check_transferable(&self, now_ms: u64) -> Result<u64, Obstacle> {
+        self.validity(self.ticket.custody.issue).map_err(Void::obstacle)?;
         if self.ticket.is_sent_by_seller() {
-            return Ok(Err(Obstacle::SentBySeller));
+            return Err(Obstacle::SentBySeller);
         }
-        if state.admission(self.id)?.is_some() {
-            return Ok(Err(Obstacle::Admitted));
+        if self.admission.is_some() {
+            return Err(Obstacle::Admitted);
         }
         let ends_ms = transfers_end_ms(&self.ticket, self.show.as_ref());
-        Ok(if now_ms < ends_ms { Ok(ends_ms) } else { Err(Obstacle::Closed) })
+        if now_ms < ends_ms { Ok(ends_ms) } else { Err(Obstacle::Closed) }
     }
 
     /// Checks that `user` may offer the ticket at `now_ms`, and returns the time from which they may not.
-    pub fn check_offer<S: Read>(&self, state: &State<S>, user: UserId, now_ms: u64) -> Checked<u64> {
+    pub fn check_offer(&self, user: UserId, now_ms: u64) -> Result<u64, Obstacle> {
         if self.ticket.holder(&self.order) != user {
-            return Ok(Err(if self.order.user == user { Obstacle::Transferred } else { Obstacle::NotHolder }));
+            return Err(if self.order.user == user { Obstacle::Transferred } else { Obstacle::NotHolder });
         }
-        Ok(self.check_transferable(state, now_ms)?.and_then(|ends_ms| match self.ticket.custody {
+        let ends_ms = self.check_transferable(now_ms)?;
+        match self.ticket.custody {
             custody if custody.offer.is_some() => Err(Obstacle::Offered),
             custody if custody.offers >= OFFERS_PER_TICKET_MAX => Err(Obstacle::TooManyOffers),
             _ => Ok(ends_ms),
-        }))
+        }
     }
 
     /// Checks that staff may exchange the ticket: its payer holds a valid and unused code, and disputes nothing.
-    pub fn check_exchange<S: Read>(&self, state: &State<S>) -> Checked<()> {
-        let (custody, dispute) = (self.ticket.custody, self.payment(state)?.and_then(|payment| payment.dispute));
-        Ok(Err(match self.validity(state, custody.issue)? {
+    pub fn check_exchange(&self) -> Result<(), Obstacle> {
+        let (custody, dispute) = (self.ticket.custody, self.payment.as_ref().and_then(|payment| payment.dispute));
+        Err(match self.validity(custody.issue) {
             Err(void) => void.obstacle(),
-            _ if state.admission(self.id)?.is_some() => Obstacle::Admitted,
+            _ if self.admission.is_some() => Obstacle::Admitted,
             _ if custody.holder.is_some() => Obstacle::Transferred,
             _ if custody.offer.is_some() => Obstacle::Offered,
             _ if dispute == Some(Dispute::Opened) => Obstacle::Disputed,
             // It was bought in a resale, and gets its seat with the capture.
             _ if !self.ticket.is_in_stock() => Obstacle::NotCaptured,
-            _ => return Ok(Ok(())),
-        }))
+            _ => return Ok(()),
+        })
     }
 
-    /// Checks that `user` may list the ticket for resale at `now_ms`.
-    pub fn check_resale<S: Read>(&self, state: &State<S>, user: UserId, now_ms: u64) -> Checked<ResaleTerms> {
-        let open = self.check_offer(state, user, now_ms)?;
-        let ends_ms = match open.and_then(|_| resale_end_ms(&self.ticket, self.show.as_ref(), now_ms)) {
-            Err(obstacle) => return Ok(Err(obstacle)),
-            Ok(_) if self.order.user != user => return Ok(Err(Obstacle::Transferred)),
-            Ok(_) if state.migration_is_due() => return Ok(Err(Obstacle::Migrating)),
-            Ok(ends_ms) => ends_ms,
-        };
-        if self.order.issued.is_some() && self.order.total_minor() > 0 {
-            return Ok(Err(Obstacle::BoxOffice));
+    /// Checks that `user` may list the ticket for resale at `now_ms`. `refundable_minor` is what is left of its price.
+    pub fn check_resale<S: Read>(
+        &self,
+        state: &State<S>,
+        user: UserId,
+        now_ms: u64,
+        refundable_minor: u64,
+    ) -> Result<ResaleTerms, Obstacle> {
+        self.check_offer(user, now_ms)?;
+        let ends_ms = resale_end_ms(&self.ticket, self.show.as_ref(), now_ms)?;
+        if self.order.user != user {
+            return Err(Obstacle::Transferred);
         }
-        let Some(payment) = self.payment(state)? else { return Ok(Err(Obstacle::NothingPaid)) };
+        if state.migration_is_due() {
+            return Err(Obstacle::Migrating);
+        }
+        if self.order.issued.is_some() && self.order.total_minor() > 0 {
+            return Err(Obstacle::BoxOffice);
+        }
+        let payment = self.payment.as_ref().ok_or(Obstacle::NothingPaid)?;
         let too_old_ms = payment.created_ms + RESALE_CHARGE_AGE_MS_MAX;
-        Ok(match state.refundable(self.order_id, self.id)? {
+        match refundable_minor {
             _ if matches!(payment.dispute, Some(Dispute::Opened | Dispute::Lost)) => Err(Obstacle::Disputed),
             0 => Err(Obstacle::NothingPaid),
             _ if payment.status != PaymentStatus::Captured => Err(Obstacle::NotCaptured),
             _ if now_ms >= too_old_ms => Err(Obstacle::ChargeTooOld),
             price_max_minor => Ok(ResaleTerms { price_max_minor, ends_ms: ends_ms.min(too_old_ms) }),
-        })
+        }
     }
 }
-
-/// The result of a check that reads the store.
-type Checked<T> = Result<Result<T, Obstacle>, StoreError>;

@@ -232,6 +232,8 @@ features! {
     SeatableParties = 9,
     /// Operators name the nodes that should lead.
     PreferredLeaders = 9,
+    /// The index of addresses has every second suffix of a new address.
+    SparseEmailIndex = 9,
 }
 
 impl Feature {

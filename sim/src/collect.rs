@@ -388,7 +388,7 @@ fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evide
                 live: order.status.holds_tickets(),
                 tickets: order.lines.iter().map(|line| line.ticket.to_string()).collect(),
                 total_minor: order.total_minor(),
-                refund_request: query::refund_request(state, id)?.map(|request| request_end(&request)),
+                refund_request: query::refund_request(state, id, &order)?.map(|request| request_end(&request)),
             };
             evidence.orders.insert(id.to_string(), end);
         }

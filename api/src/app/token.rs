@@ -4,6 +4,7 @@
 //! purpose, so a token for one purpose is rejected for another, and the algorithm is fixed. Session tokens with a valid
 //! signature are cached. Each request checks whether the session still exists (see `extract::session`).
 
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, RwLock};
 
 use holdfast_ledger::entities::SignedIn;
@@ -92,7 +93,7 @@ struct SessionClaims {
 }
 
 /// A token whose signature, issuer and audience are valid.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct Verified {
     pub signed_in: SignedIn,
     /// The key that has signed it.
@@ -100,6 +101,8 @@ pub struct Verified {
     /// Seconds since the Unix epoch.
     pub issued_s: u64,
     pub expires_s: u64,
+    /// The log index at which its session was last found valid. All copies share it.
+    pub valid_at: Arc<AtomicU64>,
 }
 
 impl Verified {
@@ -142,7 +145,8 @@ impl Tokens {
         let claims = SessionClaims { sub: signed_in.user, sid: signed_in.session, epoch: signed_in.epoch };
         let (key, expires_s) = (self.key(), now_s.saturating_add(ttl_s));
         let token = self.sign_with(&key, Purpose::Session, claims, now_s, Some(expires_s));
-        let verified = Verified { signed_in, key_id: key.key_id().into(), issued_s: now_s, expires_s };
+        let verified =
+            Verified { signed_in, key_id: key.key_id().into(), issued_s: now_s, expires_s, valid_at: Arc::default() };
         self.remembered.insert(&token, verified);
         token
     }
@@ -193,6 +197,7 @@ impl Tokens {
             key_id: key_id.into(),
             issued_s: iat,
             expires_s: exp?,
+            valid_at: Arc::default(),
         };
         self.remembered.insert(token, verified.clone());
         Some(verified)
@@ -237,20 +242,22 @@ mod tests {
         let token = ours.issue(signed_in(), 1_000, 900);
         let remembered = ours.remembered(&token).expect("issued here");
         let verified = ours.verify(&token, ours.key().key_id(), public_key).expect("our own token");
-        assert_eq!(remembered, verified);
-        assert_eq!((verified.signed_in, verified.issued_s, verified.expires_s), (signed_in(), 1_000, 1_900));
+        for it in [&remembered, &verified] {
+            assert_eq!((it.signed_in, it.issued_s, it.expires_s), (signed_in(), 1_000, 1_900));
+            assert_eq!(&*it.key_id, ours.key().key_id());
+        }
         assert!(!verified.is_expired(1_905) && verified.is_expired(1_906));
 
         let other_key = SigningKey::from_seed(&[2; 32]);
-        assert_eq!(ours.verify(&token, "k2", &other_key.public_key), None);
+        assert!(ours.verify(&token, "k2", &other_key.public_key).is_none());
         let other_issuer = Tokens::new(SigningKey::from_seed(&[1; 32]), "elsewhere");
-        assert_eq!(other_issuer.verify(&token, "k1", public_key), None);
+        assert!(other_issuer.verify(&token, "k1", public_key).is_none());
 
         let secret = EncodingKey::from_secret(public_key);
         let claims = json!({"iss": "holdfast", "aud": "holdfast", "exp": 9_999_999_999u64, "iat": 1,
             "sub": "000000000000000100000000", "sid": "000000000000000100000001", "epoch": 0});
         let confused = jsonwebtoken::encode(&Header::new(Algorithm::HS256), &claims, &secret).unwrap();
-        assert_eq!(ours.verify(&confused, "k1", public_key), None, "HMAC under a public key is the old confusion");
+        assert!(ours.verify(&confused, "k1", public_key).is_none(), "HMAC under a public key is the old confusion");
     }
 
     #[test]
@@ -279,7 +286,7 @@ mod tests {
         let lasting = ours.sign(Purpose::Ticket, &claims, 1_000, None);
         assert!(ours.read::<Value>(Purpose::Ticket, &lasting, public_key, u64::MAX).is_some());
         let unending = ours.sign(Purpose::Session, &claims, 1_000, None);
-        assert_eq!(ours.verify(&unending, "k1", public_key), None, "a session token expires");
+        assert!(ours.verify(&unending, "k1", public_key).is_none(), "a session token expires");
     }
 
     #[test]

@@ -1,10 +1,7 @@
 //! Changes to the show of an order line since the lock: a cancellation or a move.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
-
 use holdfast_ledger::entities::{Holding, Order, Show, Ticket};
-use holdfast_ledger::id::{OrderId, ShowId, TicketId};
+use holdfast_ledger::id::{OrderId, TicketId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use serde::Serialize;
@@ -20,25 +17,17 @@ pub enum LineChange {
     },
 }
 
-/// Finds the changes of lines, and reads each show once.
-#[derive(Default)]
-pub struct LineChanges {
-    shows: BTreeMap<ShowId, Option<Show>>,
-}
-
-impl LineChanges {
+impl LineChange {
+    /// Returns the change of a line, whose ticket is for `show`.
     pub fn of(
-        &mut self,
         state: &Ledger,
         (id, order): (OrderId, &Order),
         (ticket_id, ticket): (TicketId, &Ticket),
+        show: &Show,
     ) -> Result<Option<LineChange>, StoreError> {
-        let show = match ticket.show.map(|show| (show, self.shows.entry(show))) {
-            None => return Ok(None),
-            Some((_, Entry::Occupied(known))) => known.into_mut(),
-            Some((show, Entry::Vacant(new))) => new.insert(query::show(state, show)?),
-        };
-        let Some(show) = show else { return Ok(None) };
+        if show.past.is_deleted {
+            return Ok(None);
+        }
         if show.is_cancelled() {
             return Ok(Some(LineChange::Cancelled));
         }

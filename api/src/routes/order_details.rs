@@ -21,7 +21,7 @@ use crate::model::line_category::LineCategory;
 use crate::model::refunds::RefundRequestView;
 use crate::model::seat::SeatView;
 use crate::routes::charge_back::is_charged_back;
-use crate::routes::line_changes::{LineChange, LineChanges};
+use crate::routes::line_changes::LineChange;
 use crate::routes::refunds::MoneyBack;
 
 impl<'a> RefundRequestView<'a> {
@@ -104,12 +104,12 @@ impl OrderDetails {
 
     pub fn read(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<OrderDetails, StoreError> {
         let mut details = OrderDetails::default();
-        let mut changes = LineChanges::default();
+        let mut shows = query::LastShow::default();
         for (id, order) in orders {
             for line in &order.lines {
-                if let Some(ticket) = query::ticket(state, line.ticket)? {
+                if let Some(ticket) = shows.ticket(state, line.ticket)? {
                     if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
-                        let title = query::show(state, show)?.and_then(|show| show.retitled(&line.title));
+                        let title = shows.required(state, show)?.retitled(&line.title);
                         details.titles.extend(title.map(|title| ((*id, line.ticket), title)));
                     }
                     if ticket.allocation.is_some() {
@@ -131,7 +131,8 @@ impl OrderDetails {
                 continue;
             }
             for (ticket, row) in order.lines.iter().filter_map(|line| details.tickets.get_key_value(&line.ticket)) {
-                let change = changes.of(state, (*id, order), (*ticket, row))?;
+                let Some(show) = row.show else { continue };
+                let change = LineChange::of(state, (*id, order), (*ticket, row), shows.required(state, show)?)?;
                 details.changes.extend(change.map(|change| ((*id, *ticket), change)));
             }
             if let (OrderStatus::Cancelled(_), Some(last)) = (order.status, order.payments.last()) {
@@ -145,7 +146,7 @@ impl OrderDetails {
                     details.admissions.insert(line.ticket, admission);
                 }
             }
-            if let Some(request) = query::refund_request(state, *id)? {
+            if let Some(request) = query::refund_request(state, *id, order)? {
                 for it in request.tickets.iter().filter(|it| it.answer.is_refused()) {
                     let ticket = details.tickets.get(&it.ticket);
                     let ends_ms = ticket.and_then(|ticket| state.refusal_ends_ms(order, &request, it.ticket, ticket));
@@ -159,6 +160,10 @@ impl OrderDetails {
             }
         }
         Ok(details)
+    }
+
+    pub fn ticket(&self, id: TicketId) -> Option<&Ticket> {
+        self.tickets.get(&id)
     }
 
     /// Returns the seat of a ticket; an empty one if the ticket is not known here.

@@ -41,6 +41,11 @@ impl<S: Write> Entry<'_, S> {
         Ok(self.described(self.state.row_required(Table::Tickets, id.as_bytes())?)?.0)
     }
 
+    /// Returns the ticket of each line of an order.
+    pub fn tickets_of(&self, order: &Order) -> Result<Vec<Ticket>, StoreError> {
+        order.lines.iter().map(|line| self.ticket_required(line.ticket)).collect()
+    }
+
     pub fn order(&self, id: OrderId) -> Result<Option<Order>, StoreError> {
         self.state.row(Table::Orders, id.as_bytes())
     }
@@ -55,7 +60,13 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Writes a new ticket.
-    pub fn create_ticket(&mut self, id: TicketId, mut ticket: Ticket) -> Result<(), StoreError> {
+    pub fn create_ticket(&mut self, id: TicketId, ticket: Ticket) -> Result<(), StoreError> {
+        let ticket = self.begin_ticket(id, ticket)?;
+        self.state.insert(Table::Tickets, id.as_bytes(), &ticket)
+    }
+
+    /// Indexes, counts and announces a new ticket. The caller writes its row, or changes it at once.
+    pub fn begin_ticket(&mut self, id: TicketId, mut ticket: Ticket) -> Result<Ticket, StoreError> {
         self.state.mark(Table::TicketsBySeller, &keys::pair(ticket.seller.0, id.0))?;
         if ticket.allocation.is_none() {
             self.state.mark(Table::TicketsAvailable, id.as_bytes())?;
@@ -73,7 +84,7 @@ impl<S: Write> Entry<'_, S> {
         self.meta().tickets += 1;
         let created = ticket_event(EventType::TicketCreated, id, &ticket);
         self.emit_before_row(created, None, &mut ticket.last_changes)?;
-        self.state.insert(Table::Tickets, id.as_bytes(), &ticket)
+        Ok(ticket)
     }
 
     /// Changes a ticket; `change` sees its new version. If title or details change, the caller updates the ticket's

@@ -22,10 +22,10 @@ use crate::limits::{
 };
 use crate::state::{Meta, State};
 use crate::storage::forms::Versioned;
-use crate::storage::keys;
 use crate::storage::rows::{corrupt, decode, row_hash};
 use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
 use crate::storage::tables::Table;
+use crate::storage::{codec, keys};
 
 mod after_sale;
 mod bookings;
@@ -53,8 +53,15 @@ const CHUNK: usize = 1_000;
 /// Scans the whole state: counters, indexes, locks, versions, payments, outbox and hash. Returns the violations as
 /// sentences, at most [`VIOLATIONS_MAX`]. A row that cannot be read or decoded is one, too.
 pub fn check_invariants<S: Read>(state: &State<S>) -> Result<(), Vec<String>> {
+    // Most lookups would be those of empty index rows. Their sums show whether they are right, but not which is wrong.
+    scan(state, Some(BTreeMap::new())).or_else(|by_sums| scan(state, None).and(Err(by_sums)))
+}
+
+fn scan<S: Read>(state: &State<S>, mark_sums: Option<BTreeMap<Table, u128>>) -> Result<(), Vec<String>> {
     let mut scan = Scan {
         state,
+        mark_sums,
+        stored: BTreeMap::new(),
         balances: Default::default(),
         fees: BTreeMap::new(),
         found: Vec::new(),
@@ -81,6 +88,10 @@ struct Scan<'a, S> {
     counts: Counts,
     /// The number of index rows that follow from the entities, by table.
     indexed: BTreeMap<Table, u64>,
+    /// The sum of the hashes of the empty ones among them. `None`: each is looked up instead.
+    mark_sums: Option<BTreeMap<Table, u128>>,
+    /// The number of rows in each table, and the sum of their hashes.
+    stored: BTreeMap<Table, (u64, u128)>,
     /// The version of each entity's last stored event.
     last: BTreeMap<Id, u64>,
     /// The number of stored events.
@@ -273,10 +284,13 @@ impl<S: Read> Scan<'_, S> {
         let (counted, recorded) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == recorded, || format!("counters: the meta row has {recorded:?}, a scan {counted:?}"));
         for &table in INDEXES {
-            let (called_for, there) = (self.indexed.get(&table).copied().unwrap_or(0), self.count(table, &[])?);
+            let (called_for, there) = (self.indexed.get(&table).copied().unwrap_or(0), self.stored[&table].0);
             self.holds(called_for == there, || {
                 format!("{table:?} has {there} rows, its entities call for {called_for}")
             });
+        }
+        for (table, sum) in self.mark_sums.take().unwrap_or_default() {
+            self.holds(sum == self.stored[&table].1, || format!("{table:?} has other rows than its entities call for"));
         }
         self.check_fronts()
     }
@@ -331,6 +345,11 @@ impl<S: Read> Scan<'_, S> {
     /// Checks that an index contains this row with `value`.
     fn index<T: Versioned + PartialEq>(&mut self, table: Table, key: &[u8], value: &T) -> Result<(), StoreError> {
         *self.indexed.entry(table).or_default() += 1;
+        if let Some(sums) = self.mark_sums.as_mut().filter(|_| size_of::<T>() == 0 && INDEXES.contains(&table)) {
+            let sum = sums.entry(table).or_default();
+            *sum = sum.wrapping_add(row_hash(table, key, &codec::encode(&())));
+            return Ok(());
+        }
         let row: Option<T> = self.state.row(table, key)?;
         self.holds(row.as_ref() == Some(value), || corrupt(table, key, "missing or different").to_string());
         Ok(())
@@ -346,13 +365,13 @@ impl<S: Read> Scan<'_, S> {
         self.holds(stored.as_ref() == Some(meta) || (stored.is_none() && meta.index == 0), || {
             "the meta row differs from the one in use".to_string()
         });
-        let mut sum = 0u128;
         for table in Table::ALL.iter().copied().filter(|table| *table != Table::Meta) {
-            let mut from = Vec::new();
+            let (mut from, (count, sum)) = (Vec::new(), self.stored.entry(table).or_default());
             loop {
                 let rows = self.state.store().range(table, &from, None, Direction::Ascending, CHUNK)?;
+                *count += rows.len() as u64;
                 for (key, row) in &rows {
-                    sum = sum.wrapping_add(row_hash(table, key, row));
+                    *sum = sum.wrapping_add(row_hash(table, key, row));
                 }
                 match rows.last() {
                     Some((key, _)) if rows.len() == CHUNK => from = [key, &[0][..]].concat(),
@@ -360,6 +379,7 @@ impl<S: Read> Scan<'_, S> {
                 }
             }
         }
+        let sum = self.stored.values().fold(0u128, |all, (_, sum)| all.wrapping_add(*sum));
         self.holds(sum == meta.rows_hash, || format!("the rows sum to {sum:032x}, not to {:032x}", meta.rows_hash));
         Ok(())
     }
@@ -429,7 +449,7 @@ impl<S: Read> Scan<'_, S> {
         let personal: Personal = self.state.row_required(Table::Personal, key)?;
         self.index(Table::Personal, key, &personal)?;
         if self.state.email_is_indexed(id) {
-            let parts = crate::entry::accounts::email_index::index_keys(id, &personal.email);
+            let parts = self.state.stored_email_keys(id, &personal.email)?;
             parts.iter().try_for_each(|part| self.index(Table::UsersByEmailPart, part, &()))?;
         }
         self.holds(personal.password_hash.is_empty() == user.guest.is_some(), || {

@@ -9,11 +9,12 @@ use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 
 /// Returns the buyer's request for the money of an order, if there is one.
-pub fn refund_request<S: Read>(state: &State<S>, order: OrderId) -> Result<Option<RefundRequest>, StoreError> {
-    match super::order(state, order)? {
-        Some(row) => state.refund_request(row.user, order),
-        None => Ok(None),
-    }
+pub fn refund_request<S: Read>(
+    state: &State<S>,
+    id: OrderId,
+    order: &Order,
+) -> Result<Option<RefundRequest>, StoreError> {
+    state.refund_request(order.user, id)
 }
 
 /// Returns the requests without a decision, oldest first.

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use super::tickets::ticket_required;
 use crate::entities::{Category, Show, Stock, StockClass, Ticket, TicketDetails, User};
-use crate::id::{ShowId, TicketId, UserId};
+use crate::id::{CategoryId, ShowId, TicketId, UserId};
 use crate::identity;
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::money::Currency;
@@ -30,6 +30,24 @@ pub struct Availability {
     pub closed: Option<Closed>,
 }
 
+/// Like [`availability`], for an organised show whose categories the caller has read.
+pub fn availability_of_categories<S: Read>(
+    state: &State<S>,
+    show: &Show,
+    categories: &[(CategoryId, Category)],
+    now_ms: u64,
+) -> Result<Availability, StoreError> {
+    let mut stock = Stock::default();
+    categories.iter().for_each(|(_, category)| stock.add(&category.stock));
+    let hidden: u32 = categories.iter().filter(|(_, it)| it.code_only).map(|(_, it)| it.stock.free).sum();
+    (stock.free, stock.withdrawn) = (stock.free - hidden, stock.withdrawn + hidden);
+    let free = categories.iter().map(|(_, category)| category).filter(|category| category.stock.free > 0);
+    let public = free.filter(|category: &&Category| !category.code_only);
+    let cheapest = public.map(|category| (category.by_name_only, category.lowest_public_price(now_ms))).min();
+    let lowest = cheapest.map(|(_, minor)| (minor, show.currency));
+    Ok(Availability { stock, lowest, closed: super::closed(state, show, now_ms)? })
+}
+
 /// Returns the stock and the lowest price of a show at `now_ms`. It reads the show's categories or lots, and no
 /// tickets. Of an open show with more than [`PAGE_SCAN_MAX`] lots, the further ones count as on sale.
 pub fn availability<S: Read>(
@@ -38,18 +56,10 @@ pub fn availability<S: Read>(
     show: &Show,
     now_ms: u64,
 ) -> Result<Availability, StoreError> {
-    let closed = super::closed(state, show, now_ms)?;
     if show.organiser.is_some() {
-        let categories = super::categories(state, show)?;
-        let mut stock = Stock::default();
-        categories.iter().for_each(|(_, category)| stock.add(&category.stock));
-        let hidden: u32 = categories.iter().filter(|(_, it)| it.code_only).map(|(_, it)| it.stock.free).sum();
-        (stock.free, stock.withdrawn) = (stock.free - hidden, stock.withdrawn + hidden);
-        let free = categories.iter().map(|(_, category)| category).filter(|category| category.stock.free > 0);
-        let public = free.filter(|category: &&Category| !category.code_only);
-        let cheapest = public.map(|category| (category.by_name_only, category.lowest_public_price(now_ms))).min();
-        return Ok(Availability { stock, lowest: cheapest.map(|(_, minor)| (minor, show.currency)), closed });
+        return availability_of_categories(state, show, &super::categories(state, show)?, now_ms);
     }
+    let closed = super::closed(state, show, now_ms)?;
     let mut sellers = Sellers::new(state, now_ms);
     let mut stock = show.stock;
     for (key, lot) in lots(state, id.as_bytes())? {

@@ -4,9 +4,9 @@ use super::orders::orders_of_user;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::email;
 use crate::entities::{Order, Personal, User};
-use crate::entry::accounts::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN, index_keys};
+use crate::entry::accounts::email_index::{AddressKeys, SUFFIX_BYTES_MIN, search_prefixes};
 use crate::id::{ID_BYTES, OrderId, UserId};
-use crate::limits::PAGE_ROWS_MAX;
+use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Order as Direction, Read, StoreError};
@@ -35,33 +35,35 @@ pub fn users_by_email_part<S: Read>(
     limit: usize,
 ) -> Result<Page<Found>, StoreError> {
     let (part, limit) = (email::folded(search.part), limit.clamp(1, PAGE_ROWS_MAX));
-    let in_stored = |address: &str| email::folded(address).contains(&part);
-    let in_shown = |address: &str| email::folded(&(search.shown)(address)).contains(&part);
+    let has_part = |address: &str| email::folded(address).contains(&part);
+    let fits =
+        |address: &str| has_part(address) || (address.contains(ACE_PREFIX) && has_part(&(search.shown)(address)));
     if part.len() < SUFFIX_BYTES_MIN || !state.emails_are_indexed() {
         let list = List { table: Table::Personal, prefix: &[], order: Direction::Descending };
-        let fits = |address: &str| in_stored(address) || (address.contains(ACE_PREFIX) && in_shown(address));
         return page(state, &list, after, limit, |key| found(state, list.table, key, |_, address| fits(address)));
     }
-    let own = &part.as_bytes()[..part.len().min(SUFFIX_BYTES_MAX)];
-    let overlaps = own.starts_with(ACE_PREFIX.as_bytes()) || ACE_PREFIX.as_bytes().starts_with(own);
-    let mut prefixes = if overlaps { vec![own] } else { vec![own, ACE_PREFIX.as_bytes()] };
-    // One cursor serves both ranges, because they are read in the order of their keys.
+    // One cursor serves all ranges, because they are read in the order of their keys.
+    let mut prefixes: Vec<_> = search_prefixes(&part).chain(search_prefixes(ACE_PREFIX)).collect();
     prefixes.sort_unstable();
-    let mut rows = Vec::new();
-    for prefix in prefixes {
+    prefixes.dedup_by(|later, earlier| later.starts_with(earlier));
+    // An address with keys in several ranges is listed at its first one.
+    let first_key = |user, address: &str| {
+        let is_searched = |key: &Vec<u8>| prefixes.iter().any(|prefix| key.starts_with(prefix));
+        AddressKeys::of(user, address).needed.into_iter().find(is_searched)
+    };
+    let (mut rows, mut scanned) = (Vec::new(), 0);
+    for prefix in &prefixes {
         let list = List { table: Table::UsersByEmailPart, prefix, order: Direction::Ascending };
-        if rows.len() == limit {
-            let has_more = !state.keys(list.table, prefix, 1)?.is_empty();
-            return Ok(Page { rows, next: has_more.then(|| Cursor::at(prefix)) });
+        if rows.len() == limit || scanned >= PAGE_SCAN_MAX {
+            match state.keys(list.table, prefix, 1)?.is_empty() {
+                true => continue,
+                false => return Ok(Page { rows, next: Some(Cursor::at(prefix)) }),
+            }
         }
         let more = page(state, &list, after, limit - rows.len(), |key| {
+            scanned += 1;
             found(state, list.table, key, |user, address| {
-                let fits = if prefix == own { in_stored(address) } else { !in_stored(address) && in_shown(address) };
-                // An address that has the part twice is listed at its first key.
-                fits && index_keys(user, address)
-                    .iter()
-                    .find(|own| own.starts_with(prefix))
-                    .is_some_and(|own| own == key)
+                fits(address) && first_key(user, address).is_some_and(|first| first == key)
             })
         })?;
         rows.extend(more.rows);

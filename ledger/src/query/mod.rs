@@ -56,7 +56,8 @@ pub use accounts::{
 pub use after_sale::{admission, refund_request, refund_requests_open};
 pub use answers::{AnsweredSlot, TicketQuestions, answered_slots};
 pub use availability::{
-    Availability, DuplicateSeat, availability, duplicate_seats, stock_of_seller, ticket_at_seat, tickets_of_show,
+    Availability, DuplicateSeat, availability, availability_of_categories, duplicate_seats, stock_of_seller,
+    ticket_at_seat, tickets_of_show,
 };
 pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
@@ -122,7 +123,7 @@ pub use takings::{
 };
 pub use ticket_line::{Position, line_position, place, places_of_user};
 pub use tickets::{
-    SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, public_terms, ticket, ticket_by_external_id,
+    LastShow, SEARCH_WORDS_MAX, TicketFilter, held_until_ms, is_watching, public_terms, ticket, ticket_by_external_id,
     tickets_available, tickets_of_seller, watchers, watches_of_user,
 };
 pub use transfers::{

@@ -10,10 +10,10 @@ use super::answers::ticket_names;
 use super::pages::{Cursor, List, Page, id_at_end, page};
 use crate::email;
 use crate::entities::{Order, Personal};
-use crate::entry::accounts::email_index::{SUFFIX_BYTES_MAX, SUFFIX_BYTES_MIN};
+use crate::entry::accounts::email_index::{SUFFIX_BYTES_MIN, search_prefixes};
 use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
 use crate::entry::box_office::external_ids::external_id_prefix;
-use crate::id::{OrderId, ShowId};
+use crate::id::{Id, OrderId, ShowId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::state::State;
 use crate::storage::keys;
@@ -68,7 +68,7 @@ impl Term {
         if self.is_unspaced {
             return Ok(None);
         }
-        let (mut orders, mut users) = (Vec::new(), Vec::new());
+        let (mut orders, mut users) = (Vec::new(), BTreeSet::<Id>::new());
         for words in [&self.in_name, &self.respelled] {
             let Some(word) = words.iter().max_by_key(|word| word.len()) else { continue };
             orders.extend(state.ids_under(Table::OrdersByName, &word_prefix(show, word), max + 1)?);
@@ -77,14 +77,17 @@ impl Term {
                 orders.extend(state.ids_under(Table::OrdersByName, &prefix, max + 1)?);
             }
         }
-        if let Some(part) = &self.in_address {
-            let prefix = &part.as_bytes()[..part.len().min(SUFFIX_BYTES_MAX)];
-            users = state.ids_under(Table::UsersByEmailPart, prefix, max + 1)?;
+        for prefix in self.in_address.iter().flat_map(|part| search_prefixes(part)) {
+            let found = state.ids_under(Table::UsersByEmailPart, &prefix, max + 1)?;
+            users.extend(&found);
+            if found.len().max(users.len()) > max {
+                return Ok(None);
+            }
         }
         if orders.len() + users.len() > max {
             return Ok(None);
         }
-        for user in BTreeSet::from_iter(users) {
+        for user in users {
             orders.extend(state.ids_under(Table::OrdersByUser, user.as_bytes(), PAGE_SCAN_MAX + 1 - orders.len())?);
             if orders.len() > PAGE_SCAN_MAX {
                 return Ok(None);

@@ -194,11 +194,12 @@ fn requests_for_a_refund_are_listed_oldest_first_until_answered() {
     assert_eq!(listed(&market), [live, paid]);
     market.ask(&Actor::System, Command::RefuseRefund { order: live, reason: "It takes place".into() });
     assert_eq!(listed(&market), [paid]);
-    let request = refund_request(&market.state, live).expect("a store in memory").expect("the buyer has asked");
+    let row = order(&market.state, live).expect("a store in memory").expect("an order");
+    let request = refund_request(&market.state, live, &row).expect("a store in memory").expect("the buyer has asked");
     let answer = RefundAnswer::Refused { reason: "It takes place".into(), answered_ms: OPENING_MS + 2 };
     assert_eq!((request.reason.as_str(), request.asked_ms), ("We are ill", OPENING_MS + 1));
     assert_eq!(request.answer, Some(answer));
-    assert_eq!(refund_request(&market.state, OrderId::default()), Ok(None));
+    assert_eq!(refund_request(&market.state, OrderId::default(), &row), Ok(None));
 }
 
 #[test]

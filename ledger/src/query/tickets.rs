@@ -6,7 +6,7 @@ use crate::entities::{Category, Holding, IssueMethod, Show, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::entry::shows::{describe, title};
 use crate::folding::folded;
-use crate::id::{CategoryId, TicketId, UserId};
+use crate::id::{CategoryId, ShowId, TicketId, UserId};
 use crate::money::{Currency, Decimal};
 use crate::state::State;
 use crate::storage::keys;
@@ -34,27 +34,46 @@ pub struct TicketFilter {
 pub const SEARCH_WORDS_MAX: usize = 5;
 
 pub fn ticket<S: Read>(state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
-    let Some(ticket) = state.row(Table::Tickets, id.as_bytes())? else { return Ok(None) };
-    current(state, ticket).map(|(ticket, exists)| exists.then_some(ticket))
+    LastShow::default().ticket(state, id)
 }
 
 /// Returns a ticket that another row refers to.
 pub(super) fn ticket_required<S: Read>(state: &State<S>, id: TicketId) -> Result<Ticket, StoreError> {
-    Ok(current(state, state.row_required(Table::Tickets, id.as_bytes())?)?.0)
+    Ok(LastShow::default().current(state, state.row_required(Table::Tickets, id.as_bytes())?)?.0)
 }
 
-/// Fills in what a ticket of an organised show takes from its show and its category. The second value tells
-/// whether the ticket [exists](Show::has_ticket).
-fn current<S: Read>(state: &State<S>, mut ticket: Ticket) -> Result<(Ticket, bool), StoreError> {
-    let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok((ticket, true)) };
-    let show: Show = state.row_required(Table::Shows, show.as_bytes())?;
-    describe(&mut ticket, &show);
-    if ticket.holding == Holding::Free && ticket.is_in_stock() {
-        let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
-        (ticket.title, ticket.price_minor) = (title(&show, &category, None), category.price_minor);
+/// The show that a query has read last. The tickets of an order mostly have the same one, and its row is large.
+#[derive(Default)]
+pub struct LastShow(Option<(ShowId, Show)>);
+
+impl LastShow {
+    /// Returns a show that another row refers to, even if it was deleted.
+    pub fn required<S: Read>(&mut self, state: &State<S>, id: ShowId) -> Result<&Show, StoreError> {
+        let last = match self.0.take() {
+            Some(last) if last.0 == id => last,
+            _ => (id, state.row_required(Table::Shows, id.as_bytes())?),
+        };
+        Ok(&self.0.insert(last).1)
     }
-    let exists = show.has_ticket(&ticket);
-    Ok((ticket, exists))
+
+    pub fn ticket<S: Read>(&mut self, state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
+        let Some(ticket) = state.row(Table::Tickets, id.as_bytes())? else { return Ok(None) };
+        self.current(state, ticket).map(|(ticket, exists)| exists.then_some(ticket))
+    }
+
+    /// Fills in what a ticket of an organised show takes from its show and its category. The second value tells
+    /// whether the ticket [exists](Show::has_ticket).
+    fn current<S: Read>(&mut self, state: &State<S>, mut ticket: Ticket) -> Result<(Ticket, bool), StoreError> {
+        let (Some(show), Some(allocation)) = (ticket.show, ticket.allocation) else { return Ok((ticket, true)) };
+        let show = self.required(state, show)?;
+        describe(&mut ticket, show);
+        if ticket.holding == Holding::Free && ticket.is_in_stock() {
+            let category: Category = state.row_required(Table::Categories, allocation.category.as_bytes())?;
+            (ticket.title, ticket.price_minor) = (title(show, &category, None), category.price_minor);
+        }
+        let exists = show.has_ticket(&ticket);
+        Ok((ticket, exists))
+    }
 }
 
 /// Returns the ledger time at which the lock or offer on a ticket ends, or `None` for a free or sold ticket.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::answers::{TicketQuestions, ticket_questions};
 use super::pages::{Cursor, List, Page, id_at_end, page};
-use super::tickets::ticket_required;
+use super::tickets::{LastShow, ticket_required};
 use crate::entities::{Admission, Offer, Order, OrderStatus, Resale, Ticket, Transfer, TransferStatus, User};
 use crate::id::{ID_BYTES, OrderId, ResaleId, ShowId, TicketId, TransferId, UserId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
@@ -26,24 +26,34 @@ pub fn resale<S: Read>(state: &State<S>, id: ResaleId) -> Result<Option<Resale>,
 
 /// Returns a ticket with `order`, or else with the order that has bought it.
 fn purchase<S: Read>(state: &State<S>, id: TicketId, order: Option<OrderId>) -> Result<Option<Purchase>, StoreError> {
-    let Some(ticket) = super::ticket(state, id)? else { return Ok(None) };
+    let mut shows = LastShow::default();
+    let Some(ticket) = shows.ticket(state, id)? else { return Ok(None) };
     let Some(order_id) = order.or(ticket.bought_by()) else { return Ok(None) };
     let Some(order) = super::order(state, order_id)? else { return Ok(None) };
-    let show = ticket.show.map(|show| state.row_required(Table::Shows, show.as_bytes())).transpose()?;
-    Ok(Some(Purchase { id, ticket, order_id, order, show, counts_lost_dispute: true }))
+    with_show(state, &mut shows, (id, ticket), (order_id, order)).map(Some)
+}
+
+fn with_show<S: Read>(
+    state: &State<S>,
+    shows: &mut LastShow,
+    ticket: (TicketId, Ticket),
+    order: (OrderId, Order),
+) -> Result<Purchase, StoreError> {
+    let show = ticket.1.show.map(|show| shows.required(state, show).cloned()).transpose()?;
+    Purchase::read(state, ticket, order, show, true)
 }
 
 /// Returns whether a code is valid.
 pub fn validity<S: Read>(state: &State<S>, code: Code) -> Result<Validity, StoreError> {
     let found = purchase(state, code.ticket, Some(code.order))?;
-    found.map_or(Ok(Err(Void::NotFound)), |sold| sold.validity(state, code.issue))
+    Ok(found.map_or(Err(Void::NotFound), |sold| sold.validity(code.issue)))
 }
 
 /// Returns the valid code of a ticket and its holder, if it has one.
 pub fn valid_code<S: Read>(state: &State<S>, ticket: TicketId) -> Result<Option<(Code, UserId)>, StoreError> {
     let Some(sold) = purchase(state, ticket, None)? else { return Ok(None) };
     let code = sold.code();
-    Ok(sold.validity(state, code.issue)?.ok().map(|holder| (code, holder)))
+    Ok(sold.validity(code.issue).ok().map(|holder| (code, holder)))
 }
 
 /// A ticket as its holder sees it.
@@ -70,18 +80,20 @@ pub fn held_ticket<S: Read>(
     ticket: TicketId,
     now_ms: u64,
 ) -> Result<Option<HeldTicket>, StoreError> {
-    purchase(state, ticket, None)?.map_or(Ok(None), |sold| held(state, user, sold, now_ms))
+    let Some(sold) = purchase(state, ticket, None)? else { return Ok(None) };
+    let refundable_minor = state.refundable(sold.order_id, ticket)?;
+    held(state, user, sold, refundable_minor, now_ms)
 }
 
 fn held<S: Read>(
     state: &State<S>,
     user: UserId,
     mut sold: Purchase,
+    refundable_minor: u64,
     now_ms: u64,
 ) -> Result<Option<HeldTicket>, StoreError> {
     let code = sold.code();
-    if sold.ticket.holder(&sold.order) != user || sold.validity(state, code.issue)?.is_err_and(|it| it != Void::Listed)
-    {
+    if sold.ticket.holder(&sold.order) != user || sold.validity(code.issue).is_err_and(|it| it != Void::Listed) {
         return Ok(None);
     }
     let (mut transfer, mut resale) = (None, None);
@@ -103,12 +115,12 @@ fn held<S: Read>(
         code,
         holder: user,
         paid_minor: line.map(|line| line.price_minor),
-        admission: super::admission(state, sold.id)?,
         transfer,
         resale,
-        cannot_send: sold.check_offer(state, user, now_ms)?.err(),
-        resale_terms: sold.check_resale(state, user, now_ms)?,
+        cannot_send: sold.check_offer(user, now_ms).err(),
+        resale_terms: sold.check_resale(state, user, now_ms, refundable_minor),
         questions: ticket_questions(state, &sold)?,
+        admission: sold.admission,
         ticket: sold.ticket,
     }))
 }
@@ -130,10 +142,13 @@ pub fn held_of_order<S: Read>(
     now_ms: u64,
 ) -> Result<Option<HeldTickets>, StoreError> {
     let Some(row) = super::order(state, order)? else { return Ok(None) };
-    let mut tickets = Vec::new();
-    for line in row.lines.iter().filter(|_| row.status == OrderStatus::Complete) {
-        let sold = purchase(state, line.ticket, Some(order))?;
-        tickets.extend(sold.map_or(Ok(None), |sold| held(state, user, sold, now_ms))?);
+    let (mut tickets, mut shows) = (Vec::new(), LastShow::default());
+    if row.status == OrderStatus::Complete {
+        for (line, refundable_minor) in row.lines.iter().zip(state.refundable_lines(order, &row)?) {
+            let Some(ticket) = shows.ticket(state, line.ticket)? else { continue };
+            let sold = with_show(state, &mut shows, (line.ticket, ticket), (order, row.clone()))?;
+            tickets.extend(held(state, user, sold, refundable_minor, now_ms)?);
+        }
     }
     Ok(Some(HeldTickets { order, row, tickets }))
 }

@@ -87,29 +87,39 @@ impl<S: Read> State<S> {
 impl<S: Write> State<S> {
     /// Writes a row that may exist already.
     pub(crate) fn put<T: Versioned>(&mut self, table: Table, key: &[u8], row: &T) -> Result<(), StoreError> {
-        if let Some(old) = self.store.get(table, key)? {
-            let hash = hash_through(&mut self.scratch, table, key, &old);
-            self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
-        }
-        self.insert(table, key, row)
+        let row = self.encode_and_hash(table, key, row);
+        self.replace(table, key, Some(row)).map(drop)
     }
 
     /// Writes a row that does not exist yet.
     pub(crate) fn insert<T: Versioned>(&mut self, table: Table, key: &[u8], row: &T) -> Result<(), StoreError> {
-        start(&mut self.scratch, table, key);
-        let row_starts = self.scratch.len();
-        row.write(self.rows_version(), &mut self.scratch);
-        self.meta.rows_hash = self.meta.rows_hash.wrapping_add(xxh3_128(&self.scratch));
-        let row = self.chunks.copy(&self.scratch[row_starts..]);
+        let row = self.encode_and_hash(table, key, row);
         self.store_row(table, key, Some(row))
     }
 
     /// Deletes a row that must exist.
     pub(crate) fn remove(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        let old = self.store.get(table, key)?.ok_or_else(|| corrupt(table, key, "missing"))?;
-        let hash = hash_through(&mut self.scratch, table, key, &old);
-        self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash);
-        self.store_row(table, key, None)
+        if self.replace(table, key, None)? { Ok(()) } else { Err(corrupt(table, key, "missing")) }
+    }
+
+    /// Encodes a row that is about to be stored, and adds it to the state hash.
+    fn encode_and_hash<T: Versioned>(&mut self, table: Table, key: &[u8], row: &T) -> Bytes {
+        start(&mut self.scratch, table, key);
+        let row_starts = self.scratch.len();
+        row.write(self.rows_version(), &mut self.scratch);
+        self.meta.rows_hash = self.meta.rows_hash.wrapping_add(xxh3_128(&self.scratch));
+        self.chunks.copy(&self.scratch[row_starts..])
+    }
+
+    /// Writes or deletes the bytes of a row, and subtracts the earlier one from the state hash. Returns whether there was one.
+    fn replace(&mut self, table: Table, key: &[u8], row: Option<Bytes>) -> Result<bool, StoreError> {
+        let earlier = self.store.replace(table, key, row)?;
+        if let Some(replaced_rows) = &mut self.replaced_rows {
+            replaced_rows.push((table, key.to_vec(), earlier.clone()));
+        }
+        let Some(earlier) = earlier else { return Ok(false) };
+        self.meta.rows_hash = self.meta.rows_hash.wrapping_sub(hash_through(&mut self.scratch, table, key, &earlier));
+        Ok(true)
     }
 
     /// Writes an index row that does not exist yet.

@@ -47,6 +47,16 @@ pub trait Read {
 pub trait Write: Read {
     fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError>;
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError>;
+
+    /// Writes a row, or deletes it for `None`, and returns the earlier one. A store may do both with one lookup.
+    fn replace(&mut self, table: Table, key: &[u8], row: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
+        let earlier = self.get(table, key)?;
+        match row {
+            Some(row) => self.put(table, key, row)?,
+            None => self.delete(table, key)?,
+        }
+        Ok(earlier)
+    }
 }
 
 /// A store in memory, for tests, simulation and models.

@@ -54,7 +54,7 @@ fn agree(state: &State<MemoryStore>, model: &Model) -> Result<(), TestCaseError>
         prop_assert_eq!(&lines, &expected.lines);
         prop_assert_eq!((order.deadline_ms, &order.payments), (expected.deadline_ms, &expected.payments));
         prop_assert_eq!(order.refunded_minor, expected.refunded_minor);
-        let request = query::refund_request(state, *id).expect("a store in memory");
+        let request = query::refund_request(state, *id, &order).expect("a store in memory");
         prop_assert_eq!(request.as_ref(), model.refund_requests.get(id));
     }
     for (id, expected) in &model.payments {

@@ -95,17 +95,19 @@ impl RowCache {
         Some(row)
     }
 
-    /// Stores the current value of a row.
-    pub fn set(&mut self, table: Table, key: Key, row: Row) {
+    /// Stores the current value of a row. Returns the earlier one if it was used lately.
+    pub fn set(&mut self, table: Table, key: Key, row: Row) -> Option<Row> {
         let key_bytes = key_bytes(&key);
         self.young_bytes += row_bytes(&row);
-        match self.young[table as usize].insert(key, row) {
-            Some(replaced) => self.young_bytes -= row_bytes(&replaced),
+        let replaced = self.young[table as usize].insert(key, row);
+        match &replaced {
+            Some(replaced) => self.young_bytes -= row_bytes(replaced),
             None => self.young_bytes += key_bytes,
         }
         if self.young_bytes > self.generation_bytes_max {
             self.begin_generation();
         }
+        replaced
     }
 
     /// Begins an empty young generation. It has room for as many rows as the last one had, because a large map that

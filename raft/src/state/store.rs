@@ -146,23 +146,35 @@ impl StateStore {
         }
     }
 
-    fn set(&mut self, table: Table, key: &[u8], mut row: Row) -> Result<(), StoreError> {
+    /// Changes a row. Returns the earlier one if the cache or the active generation had it.
+    fn set(&mut self, table: Table, key: &[u8], mut row: Row) -> Result<Option<Row>, StoreError> {
         *self.counts[table as usize][1].get_mut() += 1;
         let leaves_no_trace = row.is_none() && self.is_beyond_end(table, key)?;
         if row.is_some() {
             let starts = self.starts.get_mut().expect("nothing panics while it holds the starts");
             starts.may_have(table, key);
         }
-        let key = Key::from(key);
+        let (key, mut cached) = (Key::from(key), None);
         if cache::is_kept(table) {
             row = row.map(|shared| Bytes::copy_from_slice(&shared));
             let cache = self.cache.get_mut().expect("nothing panics while it holds the cache");
-            cache.set(table, key.clone(), row.clone());
+            cached = cache.set(table, key.clone(), row.clone());
         }
         let replaced =
             if leaves_no_trace { self.active.unset(table, &key) } else { self.active.set(table, key.clone(), row) };
+        let earlier = cached.or_else(|| replaced.clone());
         self.undo.push((table, key, replaced));
-        Ok(())
+        Ok(earlier)
+    }
+
+    /// Returns a row as it is below the active generation.
+    fn below_active(&self, table: Table, key: &Key) -> Result<Row, StoreError> {
+        match self.frozen.as_ref().and_then(|frozen| frozen.get(table, key)) {
+            Some(row) => Ok(row.clone()),
+            // A row of the engine changes only by a flush, and the layers above hide that.
+            None if self.is_beyond_end(table, key)? => Ok(None),
+            None => self.engine.get(table as u8, key).map_err(store_error),
+        }
     }
 }
 
@@ -177,14 +189,10 @@ impl Read for StateStore {
             }
         }
         let key = Key::from(key);
-        let changed = self.active.get(table, &key);
-        let changed = changed.or_else(|| self.frozen.as_ref().and_then(|frozen| frozen.get(table, &key)));
-        let row = match changed {
+        let row = match self.active.get(table, &key) {
             Some(row) => row.clone(),
-            // A row of the engine changes only by a flush, and the layers above hide that.
             None if self.start(table)?.is_none() => return Ok(None),
-            None if self.is_beyond_end(table, &key)? => None,
-            None => self.engine.get(table as u8, &key).map_err(store_error)?,
+            None => self.below_active(table, &key)?,
         };
         if is_kept {
             // Nothing is written meanwhile, because a writer borrows the store alone. So the row is still current.
@@ -349,11 +357,19 @@ impl<'a> Stored<'a> {
 
 impl Write for StateStore {
     fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError> {
-        self.set(table, key, Some(row))
+        self.set(table, key, Some(row)).map(drop)
     }
 
     fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
-        self.set(table, key, None)
+        self.set(table, key, None).map(drop)
+    }
+
+    fn replace(&mut self, table: Table, key: &[u8], row: Row) -> Result<Row, StoreError> {
+        if let Some(earlier) = self.set(table, key, row)? {
+            return Ok(earlier);
+        }
+        *self.counts[table as usize][0].get_mut() += 1;
+        self.below_active(table, &Key::from(key))
     }
 }
 
@@ -392,14 +408,8 @@ mod tests {
     /// Makes one change in both stores, and now and then a step of the flush.
     fn step(rng: &mut SmallRng, store: &mut StateStore, model: &mut MemoryStore) {
         let (table, key) = (TABLES[rng.random_range(0..3)], key(rng));
-        if rng.random_range(0..3) == 0 {
-            store.delete(table, &key).expect("deleted");
-            model.delete(table, &key).expect("deleted");
-        } else {
-            let row = Bytes::copy_from_slice(&rng.random::<[u8; 4]>());
-            store.put(table, &key, row.clone()).expect("put");
-            model.put(table, &key, row).expect("put");
-        }
+        let row = (rng.random_range(0..3) > 0).then(|| Bytes::copy_from_slice(&rng.random::<[u8; 4]>()));
+        assert_eq!(store.replace(table, &key, row.clone()), model.replace(table, &key, row));
         if rng.random_range(0..20) == 0 {
             match &store.frozen {
                 None => drop(store.freeze()),

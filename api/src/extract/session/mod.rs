@@ -10,6 +10,7 @@ pub(crate) mod credential;
 pub mod secrets;
 
 use std::convert::Infallible;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use axum::extract::FromRequestParts;
@@ -279,13 +280,22 @@ async fn key_of(app: &App, token: &str) -> Result<Option<(String, Vec<u8>)>, Api
 
 /// Returns whether a token's session is still valid, and its key still trusted, as far as this node knows.
 async fn counts(app: &App, verified: &Verified) -> Result<bool, ApiError> {
-    let find = |state: &Ledger| match standing(state, verified.signed_in)? {
-        SessionState::Holds => {
-            // A key that this node has not applied yet is not retired: it has just verified the token.
-            let key = query::node_key(state, &verified.key_id)?;
-            Ok(if key.is_none_or(|key| key.retired_ms.is_none()) { SessionState::Holds } else { SessionState::Over })
+    let find = |state: &Ledger| {
+        // A page makes several requests, mostly at one index.
+        let index = state.meta().index;
+        if index > 0 && verified.valid_at.load(Ordering::Relaxed) == index {
+            return Ok(SessionState::Holds);
         }
-        other => Ok(other),
+        let session = standing(state, verified.signed_in)?;
+        if !matches!(session, SessionState::Holds) {
+            return Ok(session);
+        }
+        // A key that this node has not applied yet is not retired: it has just verified the token.
+        if query::node_key(state, &verified.key_id)?.is_some_and(|key| key.retired_ms.is_some()) {
+            return Ok(SessionState::Over);
+        }
+        verified.valid_at.store(index, Ordering::Relaxed);
+        Ok(SessionState::Holds)
     };
     settled(app, verified.signed_in, find).await
 }

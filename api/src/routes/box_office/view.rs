@@ -73,8 +73,9 @@ impl ShowOrder {
             Ok(query::personal(state, user)?.map(|personal| personal.email).filter(|email| !email.is_empty()))
         };
         let (show, mut own, mut organiser) = (reader.show, Vec::new(), None);
+        let details = OrderDetails::read(state, &[(id, &order)])?;
         for line in &order.lines {
-            let Some(ticket) = query::ticket(state, line.ticket)?.filter(|it| it.show == Some(show)) else { continue };
+            let Some(ticket) = details.ticket(line.ticket).filter(|it| it.show == Some(show)) else { continue };
             if ticket.allocation.is_none() && ticket.seller != query::workplace(state, reader.principal)? {
                 continue;
             }
@@ -83,7 +84,7 @@ impl ShowOrder {
             let is_seat = ticket.is_in_stock() && !ticket.is_standing();
             own.push((line.ticket, is_seat && (is_leaving || ticket.refunded == Some(id))));
         }
-        let (email, details) = (address(order.user)?, OrderDetails::read(state, &[(id, &order)])?);
+        let email = address(order.user)?;
         let issued_by = order.issued.map_or(Ok(None), |issued| address(issued.staff))?;
         let may_refund =
             organiser.map_or(Ok(false), |it| query::may(state, reader.principal, it, Permission::Refunds))?;

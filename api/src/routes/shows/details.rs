@@ -59,8 +59,12 @@ impl Detailed {
         let now_ms = app.ledger_clock.observe(state.meta().now_ms);
         let seller = crate::routes::organisers::views::seller_of(state, &show)?;
         let sees_codes = is_staff && reader.is_some_and(Caller::sees_codes);
+        let availability = match show.organiser {
+            Some(_) => query::availability_of_categories(state, &show, &categories, now_ms)?,
+            None => query::availability(state, id, &show, now_ms)?,
+        };
         Ok(Some(Detailed {
-            stocked: StockedShow::read(app, state, id, show)?,
+            stocked: StockedShow { id, show, availability, own: None },
             categories,
             seller,
             is_staff,

@@ -60,9 +60,10 @@ pub(crate) fn run<S: Write>(
         take_again(entry, &mut order, &tickets, &standing)?;
     }
 
-    let may_get_address = is_guest_of_only(entry, buyer, show.organiser)?
-        && (order.is_hold() || entry.state.address_of(buyer)?.is_empty());
-    if let Some(address) = confirmation.email.as_deref().filter(|_| may_get_address) {
+    if let Some(address) = &confirmation.email
+        && is_guest_of_only(entry, buyer, show.organiser)?
+        && (order.is_hold() || entry.state.address_of(buyer)?.is_empty())
+    {
         set_guest_email::change(entry, buyer, None, address)?;
     }
     if !name.is_empty() {
@@ -84,7 +85,7 @@ fn confirmable_tickets<S: Write>(
     show: ShowId,
     method: IssueMethod,
 ) -> Result<Vec<Ticket>, Stop> {
-    let tickets = order.lines.iter().map(|line| entry.ticket_required(line.ticket)).collect::<Result<Vec<_>, _>>()?;
+    let tickets = entry.tickets_of(order)?;
     if tickets.iter().any(|ticket| ticket.show != Some(show) || ticket.allocation.is_none() || ticket.is_listing()) {
         return Err(Refusal::Invalid { field: Field::Order }.into());
     }

@@ -84,7 +84,7 @@ fn check_old<S: Write>(
             _ if !query::bookings_are_complete(entry.state) => Err(Obstacle::Migrating),
             Some(row) if row.holding != (Holding::Sold { order: id }) => Err(Obstacle::Refunded),
             Some(row) if row.closing => return Err(Refusal::LineClosed { ticket }.into()),
-            Some(_) => entry.purchase(ticket)?.check_exchange(entry.state)?,
+            Some(_) => entry.purchase(ticket)?.check_exchange(),
         };
         checked.map_err(|obstacle| Refusal::of_ticket(ticket, obstacle))?;
     }

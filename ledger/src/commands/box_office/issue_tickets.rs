@@ -29,7 +29,7 @@ use crate::limits::ORDER_TICKETS_MAX;
 use crate::outcome::{Closed, Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
-use crate::validate::{check_in_stock, check_loose};
+use crate::validate::{check_in_stock, check_loose, has_duplicates};
 use crate::version::Feature;
 
 /// The items of each category.
@@ -66,11 +66,8 @@ pub(crate) fn run<S: Write>(
         entry.index_external_id((organiser, id), None, external_id)?;
     }
     entry.set_buyer_name(buyer, id, &name)?;
-    let order = entry.order_required(id)?;
-    match issue.method {
-        Some(method) => complete(entry, id, order, Issued { method, staff }),
-        None => Ok(Reply::Order { order: id, version: order.version }),
-    }
+    let Some(method) = issue.method else { return Ok(Reply::Order { order: id, version: 0 }) };
+    complete(entry, id, entry.order_required(id)?, Issued { method, staff })
 }
 
 /// Creates the guest who gets an order of the box office. Since version 9, they have the organiser's language.
@@ -121,9 +118,8 @@ fn check_items(items: &[IssueItem]) -> Result<(), Refusal> {
         return Err(Refusal::TooManyTickets { max: ORDER_TICKETS_MAX as u32 });
     }
     let seats: Vec<TicketId> = items.iter().filter_map(seat_of).collect();
-    let is_repeated = |at: usize| seats[..at].contains(&seats[at]);
     let is_mixed = !seats.is_empty() && seats.len() < items.len();
-    if items.is_empty() || is_mixed || (0..seats.len()).any(is_repeated) {
+    if items.is_empty() || is_mixed || has_duplicates(&seats) {
         return Err(Refusal::Invalid { field: Field::Tickets });
     }
     Ok(())
@@ -248,7 +244,7 @@ fn picks<S: Write>(
     for (category, items) in plan {
         let seats = items.iter().filter_map(|item| seat_of(item)).map(|id| Ok((id, released(entry, id, is_hold)?)));
         let seats = seats.collect::<Result<Vec<_>, StoreError>>()?;
-        let tickets = if seats.is_empty() { entry.tickets_for(*category, items.len() as u32)? } else { seats };
+        let tickets = if seats.is_empty() { entry.tickets_to_lock(*category, items.len() as u32)? } else { seats };
         for (id, ticket) in tickets {
             picks.push(entry.pick(id, ticket, price_names[picks.len()].as_deref())?);
         }

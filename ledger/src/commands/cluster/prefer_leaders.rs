@@ -10,11 +10,11 @@ use crate::limits::PREFERRED_LEADERS_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::validate::has_duplicates;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, nodes: &[u64]) -> Decided {
     caller.system()?;
-    let is_repeated = |at: usize| nodes[..at].contains(&nodes[at]);
-    if nodes.len() > PREFERRED_LEADERS_MAX || (0..nodes.len()).any(is_repeated) {
+    if nodes.len() > PREFERRED_LEADERS_MAX || has_duplicates(nodes) {
         return Err(Refusal::Invalid { field: Field::Policy }.into());
     }
     if entry.state.preferred_leaders()? == nodes {

@@ -10,6 +10,7 @@ use crate::outcome::{Field, Refusal, Reply};
 use crate::query;
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::validate::has_duplicates;
 
 /// An argument that is `None` keeps its value.
 pub(crate) fn run<S: Write>(
@@ -23,8 +24,7 @@ pub(crate) fn run<S: Write>(
     let mut after = before.clone();
     after.days_ahead_max = days_ahead_max.unwrap_or(before.days_ahead_max);
     if let Some(methods) = methods {
-        let is_repeated = |at: usize| methods[..at].contains(&methods[at]);
-        if !methods.contains(&PaymentMethod::Card) || (0..methods.len()).any(is_repeated) {
+        if !methods.contains(&PaymentMethod::Card) || has_duplicates(methods) {
             return Err(Refusal::Invalid { field: Field::PaymentMethods }.into());
         }
         after.methods = methods.to_vec();

@@ -20,6 +20,7 @@ use crate::limits::{ORDER_TICKETS_MAX, REFUNDS_PER_ORDER_MAX};
 use crate::money::Decimal;
 use crate::outcome::{Bound, Field, Refusal, Reply};
 use crate::storage::store::Write;
+use crate::validate::has_duplicates;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, part: &RefundPart) -> Decided {
     caller.operator()?;
@@ -75,8 +76,7 @@ pub(crate) fn refund_tickets<S: Write>(entry: &mut Entry<S>, refunding: Refundin
 
 /// Checks that a list names some tickets, each once.
 pub(crate) fn check_tickets(tickets: &[TicketId]) -> Result<(), Refusal> {
-    let is_repeated = |at: usize| tickets[..at].contains(&tickets[at]);
-    let is_valid = (1..=ORDER_TICKETS_MAX).contains(&tickets.len()) && !(0..tickets.len()).any(is_repeated);
+    let is_valid = (1..=ORDER_TICKETS_MAX).contains(&tickets.len()) && !has_duplicates(tickets);
     is_valid.then_some(()).ok_or(Refusal::Invalid { field: Field::Tickets })
 }
 

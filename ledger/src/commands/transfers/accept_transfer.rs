@@ -39,7 +39,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TransferI
     for &(ticket, _) in &transfer.tickets {
         let sold = entry.purchase(ticket)?;
         orders.insert(sold.order_id);
-        sold.check_transferable(entry.state, entry.now_ms())?.map_err(|why| Refusal::of_ticket(ticket, why))?;
+        sold.check_transferable(entry.now_ms()).map_err(|why| Refusal::of_ticket(ticket, why))?;
     }
     let user = address.map_or(Ok(user), |address| guest_at(entry, caller, address))?;
     count_for_guest(entry, user, transfer.tickets.len() as u32)?;

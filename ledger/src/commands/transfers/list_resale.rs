@@ -18,7 +18,8 @@ use crate::validate::price_minor;
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: TicketId, price: Decimal) -> Decided {
     let user = caller.user()?;
     let sold = entry.purchase(id)?;
-    let terms = sold.check_resale(entry.state, user, entry.now_ms())?.map_err(|why| Refusal::of_ticket(id, why))?;
+    let terms = sold.check_resale(entry.state, user, entry.now_ms(), entry.state.refundable(sold.order_id, id)?);
+    let terms = terms.map_err(|why| Refusal::of_ticket(id, why))?;
     let (currency, max_minor) = (sold.ticket.currency, terms.price_max_minor);
     let price_minor = price_minor(price, currency)?;
     if price_minor > max_minor {

@@ -15,13 +15,14 @@ use crate::id::{TicketId, TransferId};
 use crate::limits::{TRANSFER_TICKETS_MAX, TRANSFER_TTL_MS};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::storage::store::Write;
+use crate::validate::has_duplicates;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, ids: &[TicketId], to: Option<&str>) -> Decided {
     let sender = caller.user()?;
     if ids.len() > TRANSFER_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: TRANSFER_TICKETS_MAX as u32 }.into());
     }
-    if ids.is_empty() || (0..ids.len()).any(|at| ids[..at].contains(&ids[at])) {
+    if ids.is_empty() || has_duplicates(ids) {
         return Err(Refusal::Invalid { field: Field::Tickets }.into());
     }
     if to.is_some_and(|to| !email::is_plausible(to)) {
@@ -31,7 +32,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, ids: &[Ticket
     let (mut tickets, mut ends_ms) = (Vec::with_capacity(ids.len()), now_ms + TRANSFER_TTL_MS);
     for &id in ids {
         let sold = entry.purchase(id)?;
-        let closes_ms = sold.check_offer(entry.state, sender, now_ms)?.map_err(|why| Refusal::of_ticket(id, why))?;
+        let closes_ms = sold.check_offer(sender, now_ms).map_err(|why| Refusal::of_ticket(id, why))?;
         ends_ms = ends_ms.min(closes_ms);
         tickets.push((id, sold.ticket.custody.issue));
     }

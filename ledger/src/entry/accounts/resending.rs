@@ -27,9 +27,9 @@ impl<S: Write> Entry<'_, S> {
         for id in tickets {
             let Ok(sold) = settle(self.purchase(id))? else { continue };
             let custody = sold.ticket.custody;
-            let is_held = matches!(sold.validity(self.state, custody.issue)?, Ok(_) | Err(Void::Listed))
+            let is_held = matches!(sold.validity(custody.issue), Ok(_) | Err(Void::Listed))
                 && sold.ticket.holder(&sold.order) == user;
-            if !is_held || self.state.admission(id)?.is_some() {
+            if !is_held || sold.admission.is_some() {
                 continue;
             }
             if let Some(Offer::Transfer(transfer)) = custody.offer {

@@ -21,7 +21,7 @@ impl<S: Write> Entry<'_, S> {
 
     /// Reads the bookings of an order, after it has written those that it lacks.
     pub(super) fn open_bookings(&mut self, id: OrderId, order: &Order) -> Result<BookedOrder, StoreError> {
-        let mut booked = self.booked_order(id, order, self.state.bookings_of(id)?)?;
+        let mut booked = BookedOrder::new(id, order, &self.tickets_of(order)?, self.state.bookings_of(id)?);
         if !booked.bookings.is_empty() {
             return Ok(booked);
         }

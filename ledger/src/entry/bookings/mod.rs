@@ -44,6 +44,17 @@ struct BookedLine {
 }
 
 impl BookedOrder {
+    fn new(id: OrderId, order: &Order, tickets: &[Ticket], bookings: Vec<Booking>) -> BookedOrder {
+        let lines = order.lines.iter().zip(tickets).enumerate().map(|(at, (line, ticket))| BookedLine {
+            ticket: line.ticket,
+            seller: ticket.seller,
+            price_minor: line.price_minor,
+            tax_rate: order.terms.get(at).map(|terms| terms.tax_rate).unwrap_or_default(),
+            is_listing: ticket.resale_of.is_some(),
+        });
+        BookedOrder { id, method: method_of(order), currency: order.currency, lines: lines.collect(), bookings }
+    }
+
     /// Returns the sellers, in the order of their first lines.
     fn sellers(&self) -> Vec<UserId> {
         let is_first = |at: &usize| self.lines[..*at].iter().all(|line| line.seller != self.lines[*at].seller);
@@ -138,11 +149,11 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Books the sale of an order that has just become complete, with a receipt from each seller who has a profile.
-    pub fn book_sale(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+    pub fn book_sale(&mut self, id: OrderId, order: &Order, tickets: &[Ticket]) -> Result<(), StoreError> {
         if !self.has_bookings() {
             return Ok(());
         }
-        let mut booked = self.booked_order(id, order, Vec::new())?;
+        let mut booked = BookedOrder::new(id, order, tickets, Vec::new());
         for mut booking in booked.sales(self.now_ms()) {
             if booking.gross_minor() > 0 {
                 self.issue_receipt(&mut booking)?;
@@ -150,21 +161,6 @@ impl<S: Write> Entry<'_, S> {
             self.write_booking(&mut booked, booking)?;
         }
         Ok(())
-    }
-
-    fn booked_order(&self, id: OrderId, order: &Order, bookings: Vec<Booking>) -> Result<BookedOrder, StoreError> {
-        let mut lines = Vec::with_capacity(order.lines.len());
-        for (at, line) in order.lines.iter().enumerate() {
-            let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;
-            lines.push(BookedLine {
-                ticket: line.ticket,
-                seller: ticket.seller,
-                price_minor: line.price_minor,
-                tax_rate: order.terms.get(at).map(|terms| terms.tax_rate).unwrap_or_default(),
-                is_listing: ticket.resale_of.is_some(),
-            });
-        }
-        Ok(BookedOrder { id, method: method_of(order), currency: order.currency, lines, bookings })
     }
 
     fn write_booking(&mut self, booked: &mut BookedOrder, booking: Booking) -> Result<(), StoreError> {

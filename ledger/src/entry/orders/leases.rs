@@ -81,6 +81,7 @@ impl<S: Write> Entry<'_, S> {
         self.list_in_shows(id, order)?;
         self.count_purchase(order)?;
         let keeps_seats = self.has(Feature::SoldSeats);
+        let mut tickets = Vec::with_capacity(order.lines.len());
         for (at, line) in order.lines.iter().enumerate() {
             let mut ticket = self.ticket_required(line.ticket)?;
             assert_eq!(ticket.holding, expected, "a ticket is sold once, to its holder");
@@ -94,17 +95,18 @@ impl<S: Write> Entry<'_, S> {
                 ticket.allocate(Some(buyer), &line.title, line.price_minor);
             })?;
             self.close_line_if_gone(line.ticket, &mut ticket)?;
+            tickets.push(ticket);
         }
         if order.is_imported() {
             return Ok(());
         }
-        self.summarise_sales(order)?;
-        self.record_sales(id, order, self.now_ms())?;
-        self.open_earnings(id, order)?;
+        self.summarise_sales(order, &tickets)?;
+        self.record_sales(id, order, &tickets, self.now_ms())?;
+        self.open_earnings(id, order, &tickets)?;
         if hold.is_none() {
             self.tell_senders(order.deliveries(), News::DeliveryAwaited(id))?;
         }
-        self.book_sale(id, order)
+        self.book_sale(id, order, &tickets)
     }
 
     /// Handles an order whose payment failed: back to `created` if another attempt is allowed, else cancelled. Does

@@ -105,7 +105,7 @@ impl<S: Write> Entry<'_, S> {
         self.check_limits(user, quantity)?;
         let mut picks = Vec::new();
         for (category, prices) in parties {
-            for ((id, ticket), name) in self.tickets_for(*category, prices.len() as u32)?.into_iter().zip(prices) {
+            for ((id, ticket), name) in self.tickets_to_lock(*category, prices.len() as u32)?.into_iter().zip(prices) {
                 picks.push(self.pick(id, ticket, name.as_deref())?);
             }
         }

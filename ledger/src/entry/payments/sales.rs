@@ -32,17 +32,22 @@ impl Sale {
 
 impl<S: Write> Entry<'_, S> {
     /// Records the sales of an order, unless it has them. An older order may already have a refunded amount.
-    pub fn record_sales(&mut self, id: OrderId, order: &Order, sold_ms: u64) -> Result<(), StoreError> {
+    pub fn record_sales(
+        &mut self,
+        id: OrderId,
+        order: &Order,
+        tickets: &[Ticket],
+        sold_ms: u64,
+    ) -> Result<(), StoreError> {
         if !self.has_shows() {
             return Ok(());
         }
-        for (at, line) in order.lines.iter().enumerate() {
-            let ticket = self.ticket_required(line.ticket)?;
+        for (at, (line, ticket)) in order.lines.iter().zip(tickets).enumerate() {
             let key = keys::sale(ticket.seller, id, line.ticket);
             if at == 0 && self.state.store.get(Table::Sales, &key)?.is_some() {
                 return Ok(());
             }
-            let sale = Sale::of(line, &ticket, sold_ms);
+            let sale = Sale::of(line, ticket, sold_ms);
             self.state.insert(Table::Sales, &key, &sale)?;
             self.count_takings(ticket.seller, &sale, Takings::of_sale(&sale), sold_ms)?;
         }

@@ -2,7 +2,7 @@
 //!
 //! The ledger decides when a summary ends, so any number of notification services send it once.
 
-use crate::entities::{Order, SalesSummary, SummaryChoice, SummaryShow};
+use crate::entities::{Order, SalesSummary, SummaryChoice, SummaryShow, Ticket};
 use crate::entry::Entry;
 use crate::event::EventType;
 use crate::id::UserId;
@@ -33,13 +33,12 @@ impl<S: Read> State<S> {
 
 impl<S: Write> Entry<'_, S> {
     /// Adds the tickets of an order that has just been completed to their sellers' summaries.
-    pub fn summarise_sales(&mut self, order: &Order) -> Result<(), StoreError> {
+    pub fn summarise_sales(&mut self, order: &Order, tickets: &[Ticket]) -> Result<(), StoreError> {
         if !Feature::SalesSummaries.enabled(self.state.meta.version) {
             return Ok(());
         }
         let mut without = None;
-        for line in &order.lines {
-            let ticket = self.ticket_required(line.ticket)?;
+        for (line, ticket) in order.lines.iter().zip(tickets) {
             let seller = ticket.seller;
             // Most orders have one seller, who has no summary.
             if without == Some(seller) {
@@ -56,8 +55,8 @@ impl<S: Write> Entry<'_, S> {
                 Some(open) => open,
                 None => self.open_summary(seller)?,
             };
-            let name = ticket.details.event_name.unwrap_or(ticket.title);
-            let show = SummaryShow { name, starts_ms: ticket.details.starts_ms, zone: ticket.timing.zone };
+            let name = ticket.details.event_name.as_ref().unwrap_or(&ticket.title).clone();
+            let show = SummaryShow { name, starts_ms: ticket.details.starts_ms, zone: ticket.timing.zone.clone() };
             open.add(show, order.currency, line.price_minor);
             self.state.put(Table::SummaryChoices, seller.as_bytes(), &SummaryChoice { open: Some(open), ..choice })?;
         }

@@ -68,15 +68,14 @@ impl Balance {
 
 impl<S: Write> Entry<'_, S> {
     /// Fixes the terms of an order that has just become complete. Its money counts from the capture on.
-    pub fn open_earnings(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+    pub fn open_earnings(&mut self, id: OrderId, order: &Order, tickets: &[Ticket]) -> Result<(), StoreError> {
         if !self.state.fronts.has_payouts || order.issued.is_some() {
             return Ok(());
         }
         let (policy, mut sales) = (self.state.payout_control()?.policy, Vec::<Earning>::new());
-        for (at, line) in order.lines.iter().enumerate().filter(|(_, line)| line.price_minor > 0) {
-            let ticket = self.ticket_required(line.ticket)?;
-            let Some(terms) = self.sale_terms(&ticket, &policy)? else { continue };
-            let (seller, ends_ms_min) = (ticket.seller, self.event_ends_ms(&ticket)?);
+        for (at, ticket) in tickets.iter().enumerate().filter(|(at, _)| order.lines[*at].price_minor > 0) {
+            let Some(terms) = self.sale_terms(ticket, &policy)? else { continue };
+            let (seller, ends_ms_min) = (ticket.seller, self.event_ends_ms(ticket)?);
             match sales.iter_mut().find(|sale| (sale.seller, sale.terms) == (seller, terms)) {
                 Some(sale) => {
                     sale.lines.push(at);

@@ -125,7 +125,8 @@ impl<S: Read> State<S> {
     }
 
     pub(crate) fn refundable_lines(&self, id: OrderId, order: &Order) -> Result<Vec<u64>, StoreError> {
-        if !matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded) || self.is_refunded_whole(order)? {
+        let is_paid = matches!(order.status, OrderStatus::Complete | OrderStatus::Refunded);
+        if !is_paid || order.is_refunded_whole(self.last_payment(order)?.as_ref()) {
             return Ok(vec![0; order.lines.len()]);
         }
         let book = self.refund_book(id, order)?;
@@ -134,14 +135,22 @@ impl<S: Read> State<S> {
 
     /// Returns whether a refund in progress will take a ticket of a complete order back.
     pub(crate) fn is_being_refunded(&self, order: &Order, ticket: TicketId) -> Result<bool, StoreError> {
-        Ok(order.refunds.refunding.contains(&ticket) || self.is_refunded_whole(order)?)
+        Ok(order.is_being_refunded(self.last_payment(order)?.as_ref(), ticket))
     }
 
-    fn is_refunded_whole(&self, order: &Order) -> Result<bool, StoreError> {
-        match order.payments.last().filter(|_| order.refunds.count == 0) {
-            Some(id) => Ok(self.row_required::<Payment>(Table::Payments, id.as_bytes())?.is_given_back()),
-            None => Ok(false),
-        }
+    pub(crate) fn last_payment(&self, order: &Order) -> Result<Option<Payment>, StoreError> {
+        order.payments.last().map(|id| self.row_required(Table::Payments, id.as_bytes())).transpose()
+    }
+}
+
+impl Order {
+    /// Like [`State::is_being_refunded`], for a caller who has the last payment.
+    pub(crate) fn is_being_refunded(&self, payment: Option<&Payment>, ticket: TicketId) -> bool {
+        self.refunds.refunding.contains(&ticket) || self.is_refunded_whole(payment)
+    }
+
+    fn is_refunded_whole(&self, payment: Option<&Payment>) -> bool {
+        self.refunds.count == 0 && payment.is_some_and(Payment::is_given_back)
     }
 }
 

@@ -93,7 +93,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         };
         let payment: crate::entities::Payment = self.state.row_required(Table::Payments, payment.as_bytes())?;
-        self.record_sales(id, order, payment.created_ms)?;
+        self.record_sales(id, order, &self.tickets_of(order)?, payment.created_ms)?;
         let cause = if payment.dispute == Some(Dispute::Lost) { RefundCause::Chargeback } else { RefundCause::Refund };
         self.record_refund(id, order, (order.refunded_minor, cause), payment.changed_ms)
     }

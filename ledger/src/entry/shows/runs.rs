@@ -74,41 +74,58 @@ impl<S: Write> Entry<'_, S> {
         }
     }
 
-    /// Returns free tickets for a party that the category can seat. The caller locks them.
+    /// Returns free tickets for a party that the category can seat. The caller sells them.
     pub fn tickets_for(&mut self, id: CategoryId, quantity: u32) -> Result<Vec<(TicketId, Ticket)>, StoreError> {
-        let category = self.category_required(id)?;
-        assert!(category.largest_order() >= quantity, "the caller has checked the stock");
-        let show = category.show;
-        let tickets = match category.kind {
-            CategoryKind::Standing { capacity, minted } => {
-                self.standing(id, quantity, capacity.saturating_sub(minted))?
-            }
-            CategoryKind::Seated { .. } => self.best_seats(show, id, quantity as usize)?,
-        };
-        tickets.into_iter().map(|ticket| Ok((ticket, self.ticket_required(ticket)?))).collect()
-    }
-
-    /// Mints standing tickets while fewer than the capacity exist, and then reuses released ones. So a late payment
-    /// usually finds its own tickets still free.
-    fn standing(&mut self, id: CategoryId, quantity: u32, unminted: u32) -> Result<Vec<TicketId>, StoreError> {
-        let reused = quantity.saturating_sub(unminted) as usize;
-        let released =
-            if reused > 0 { self.state.ids_under(Table::FreeStanding, id.as_bytes(), reused)? } else { vec![] };
-        let mut tickets: Vec<TicketId> = released.into_iter().map(TicketId).collect();
-        while tickets.len() < quantity as usize {
-            tickets.push(self.mint_standing(id)?);
+        let tickets = self.tickets_to_lock(id, quantity)?;
+        for (id, minted) in tickets.iter().filter(|(_, ticket)| ticket.is_standing() && ticket.version == 0) {
+            self.state.put(Table::Tickets, id.as_bytes(), minted)?;
         }
         Ok(tickets)
     }
 
-    /// Creates a standing ticket. The caller locks or sells it.
+    /// Like [`Entry::tickets_for`], for a caller who locks them at once. A new standing ticket gets its row by that lock.
+    ///
+    /// Standing tickets are minted while fewer than the capacity exist, and then released ones are reused. So a late
+    /// payment usually finds its own tickets still free.
+    pub fn tickets_to_lock(&mut self, id: CategoryId, quantity: u32) -> Result<Vec<(TicketId, Ticket)>, StoreError> {
+        let category = self.category_required(id)?;
+        assert!(category.largest_order() >= quantity, "the caller has checked the stock");
+        let show = category.show;
+        let stored = match category.kind {
+            CategoryKind::Standing { capacity, minted } => {
+                match quantity.saturating_sub(capacity.saturating_sub(minted)) {
+                    0 => Vec::new(),
+                    reused => {
+                        let released = self.state.ids_under(Table::FreeStanding, id.as_bytes(), reused as usize)?;
+                        released.into_iter().map(TicketId).collect()
+                    }
+                }
+            }
+            CategoryKind::Seated { .. } => self.best_seats(show, id, quantity as usize)?,
+        };
+        let stored = stored.into_iter().map(|ticket| Ok((ticket, self.ticket_required(ticket)?)));
+        let mut tickets: Vec<_> = stored.collect::<Result<_, StoreError>>()?;
+        while tickets.len() < quantity as usize {
+            tickets.push(self.begin_standing(id)?);
+        }
+        Ok(tickets)
+    }
+
+    /// Creates a standing ticket. The caller sells it.
     pub fn mint_standing(&mut self, id: CategoryId) -> Result<TicketId, StoreError> {
+        let (id, ticket) = self.begin_standing(id)?;
+        self.state.insert(Table::Tickets, id.as_bytes(), &ticket)?;
+        Ok(id)
+    }
+
+    /// Returns a new standing ticket, which has no row yet.
+    fn begin_standing(&mut self, id: CategoryId) -> Result<(TicketId, Ticket), StoreError> {
         let (ticket_id, ticket) = (TicketId(self.mint()), self.new_ticket_of(id, None)?);
-        self.create_ticket(ticket_id, ticket)?;
+        let ticket = self.begin_ticket(ticket_id, ticket)?;
         if let CategoryKind::Standing { minted, .. } = &mut self.category_counters(id)?.kind {
             *minted += 1;
         }
-        Ok(ticket_id)
+        Ok((ticket_id, ticket))
     }
 
     /// Returns a new ticket of a category, at its standard price.

@@ -75,7 +75,7 @@ impl<S: Write> Entry<'_, S> {
         let Some((ticket, order)) = self.ticket_seen(code.ticket)?.zip(self.order(code.order)?) else {
             return Ok(Err(Void::NotFound));
         };
-        self.with_show((code.ticket, ticket), (code.order, order))?.validity(self.state, code.issue)
+        Ok(self.with_show((code.ticket, ticket), (code.order, order))?.validity(code.issue))
     }
 
     /// Returns a ticket with the order that has bought it, or that had it until its refund. Rejects any other.
@@ -86,10 +86,8 @@ impl<S: Write> Entry<'_, S> {
     }
 
     fn with_show(&mut self, ticket: (TicketId, Ticket), order: (OrderId, Order)) -> Result<Purchase, StoreError> {
-        let ((id, ticket), (order_id, order)) = (ticket, order);
-        let show = ticket.show.map(|show| self.show_required(show).cloned()).transpose()?;
-        let counts_lost_dispute = Feature::Transfers.enabled(self.state.meta.version);
-        Ok(Purchase { id, ticket, order_id, order, show, counts_lost_dispute })
+        let show = ticket.1.show.map(|show| self.show_required(show).cloned()).transpose()?;
+        Purchase::read(self.state, ticket, order, show, self.has(Feature::Transfers))
     }
 
     /// Moves a changed ticket in the indexes. Reports a transferred ticket that was taken back, and ends the resale of

@@ -54,10 +54,16 @@ fn id_of(actor: &Actor) -> UserId {
 
 #[test]
 fn every_part_finds_exactly_the_addresses_that_have_it() {
-    let mut addresses =
-        ["Anna.Banana@example.com", "hannah@xn--mller-kva.example", "müller@example.org", "zoë.anna@annals.example"];
+    let mut addresses = [
+        "Anna.Banana@example.com",
+        "aaaaaaaaaaaaaaaaaaaaa+a_b@aaaa.example",
+        "hannah@xn--mller-kva.example",
+        "johanna@xn--mller-kva.example",
+        "müller@example.org",
+        "zoë.anna@annals.example",
+    ];
     addresses.sort_unstable();
-    for version in [Feature::EmailIndex.since() - 1, Versions::SHIPPED.max] {
+    for version in [Feature::EmailIndex.since() - 1, Feature::SparseEmailIndex.since() - 1, Versions::SHIPPED.max] {
         let mut shop = Shop::at(version);
         shop.must(&Actor::System, Command::EraseUser { user: id_of(&shop.seller) });
         for address in addresses {
@@ -88,8 +94,20 @@ fn a_rare_part_takes_one_page_among_more_users_than_a_page_scans() {
 
 #[test]
 fn a_change_or_an_erasure_leaves_nothing_of_the_address() {
-    let mut shop = Shop::at(Versions::SHIPPED.max);
-    let (account, guest) = (shop.user_at("quokka@example.com"), shop.guest_at("quokka@example.org"));
+    let mut shop = Shop::at(Feature::SparseEmailIndex.since() - 1);
+    let account = shop.user_at("quokka@example.com");
+    shop.must(&Actor::System, Command::RaiseVersion { to: Versions::SHIPPED.max, certificate: None });
+    let guest = shop.guest_at("quokka@example.org");
+    let rows_of = |user: &Actor| {
+        let is_own = |key: &[u8]| key.ends_with(id_of(user).as_bytes());
+        rows(shop.state.store())
+            .iter()
+            .filter(|(table, key, _)| *table == Table::UsersByEmailPart && is_own(key))
+            .count()
+    };
+    assert_eq!([rows_of(&account), rows_of(&guest)], [16, 8]);
+    assert_eq!(shop.addresses("uokka", 1).0.len(), 2);
+    shop.check();
     shop.must(&account, Command::ChangeEmail { email: "wombat@example.com".into() });
     shop.must(&guest, Command::SetGuestEmail { email: "wombat@example.org".into() });
     assert_eq!((shop.addresses("quokka", 50).0.len(), shop.addresses("ombat", 50).0.len()), (0, 2));

@@ -76,6 +76,12 @@ impl Write for Flushing {
         self.step();
         self.store.delete(table, key)
     }
+
+    fn replace(&mut self, table: Table, key: &[u8], row: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
+        self.store.begin_entry();
+        self.step();
+        self.store.replace(table, key, row)
+    }
 }
 
 fn tell_all(new_engine: impl Fn(usize) -> SharedEngine) {
