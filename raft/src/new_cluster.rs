@@ -148,6 +148,11 @@ pub async fn from_state(
     Ok(NewCluster { member_id, record, held })
 }
 
+/// Merges the files of the state that [`from_state`] has taken over.
+pub async fn compact_state(disk: SharedDisk) -> Result<(), StorageFault> {
+    runtime::blocking(move || database::open_engine(&disk).map(|engine| engine.compact())).await
+}
+
 /// Makes a node whose cluster has lost its quorum the only voter of a new one. All entries in its log count as
 /// committed.
 pub async fn from_member(disk: SharedDisk) -> Result<NewCluster, StorageFault> {

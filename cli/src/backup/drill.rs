@@ -7,8 +7,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use holdfast_ledger::invariants::check_invariants;
-use holdfast_raft::disk;
+use holdfast_raft::disk::{FsDisk, SharedDisk};
 use holdfast_raft::inspect::Inspection;
+use holdfast_raft::new_cluster;
 
 use super::plan::Plan;
 use super::restore::{Unpacked, not_restored, unpack};
@@ -34,8 +35,10 @@ pub async fn drill(store: &Store, plan: &Plan, scratch: PathBuf) -> Result<Unpac
     let to_failure = |error: std::io::Error| Failure::cannot_start(format!("{}: {error}", data.display()));
     make_private(data).map_err(to_failure)?;
     let unpacked = unpack(store, plan, manifest.lineage, data).await?;
-    let disk = disk::FsDisk::open(data).map_err(to_failure)?;
-    let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| not_restored(manifest, &fault))?;
+    let disk: SharedDisk = Arc::new(FsDisk::open(data).map_err(to_failure)?);
+    // The scan looks many rows up, and a larger ledger has more files that may hold each.
+    new_cluster::compact_state(disk.clone()).await.map_err(|fault| not_restored(manifest, &fault))?;
+    let inspection = Inspection::open(disk).await.map_err(|fault| not_restored(manifest, &fault))?;
     let checked =
         tokio::task::spawn_blocking(move || check_invariants(inspection.state()).map_err(|found| found.len()));
     let checked = checked.await.map_err(|error| Failure::failed(format!("the scan: {error}")))?;

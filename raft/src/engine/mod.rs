@@ -140,6 +140,9 @@ pub trait Engine: Debug + Send + Sync + 'static {
         Ok(())
     }
 
+    /// Merges all files, so that each lookup reads only one. It takes as long as writing the database again.
+    fn compact(&self) {}
+
     /// Fails if the database's directory was removed or replaced, or if an operation has met corruption. It is cheap.
     fn check_health(&self) -> Result<(), EngineError> {
         Ok(())

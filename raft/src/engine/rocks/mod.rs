@@ -270,6 +270,10 @@ impl Engine for RocksEngine {
         Ok(())
     }
 
+    fn compact(&self) {
+        self.db.compact_range(None::<&[u8]>, None::<&[u8]>);
+    }
+
     fn check_health(&self) -> Result<(), EngineError> {
         self.check_location()?;
         self.corruption.get().map_or(Ok(()), |reason| Err(EngineError::Corrupt(reason.clone())))
