@@ -66,7 +66,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_INCREMENTAL RUST_TES
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit setup setup-release tools package screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
-.PHONY: bench-payouts
+.PHONY: bench-payouts bench-drill
 
 run: tools-run build
 	"$(PROGRAM)" demo
@@ -204,7 +204,7 @@ RELEASE := $(CARGO_TARGET_DIR)/release
 MEASURED := $(or $(OF),$(RELEASE)/holdfast)
 WRITE := $(if $(OF),,--write docs/results/BENCHMARKS.md)
 BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
-bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders
+bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-drill bench-greedy bench-orders
 
 bench-build: setup-release tools-bench tools-run
 	$(COMPILED_ROCKSDB) cargo build --release --locked -p holdfast
@@ -231,6 +231,9 @@ bench-failover: bench-build
 # The log archive: its cost in throughput, the time of a replay, and the loss when all nodes are destroyed.
 bench-archive: bench-build
 	"$(RELEASE)/holdfast-bench" archive --holdfast "$(MEASURED)" $(if $(QUICK),,--rounds 9) $(WRITE)
+
+bench-drill: bench-build
+	"$(RELEASE)/holdfast-bench" drill --holdfast "$(MEASURED)" $(WRITE)
 
 bench-greedy: bench-build
 	"$(RELEASE)/holdfast-bench" greedy --holdfast "$(MEASURED)" $(if $(QUICK),--rounds 4) $(WRITE)

@@ -10,6 +10,7 @@
 mod aims;
 mod archive;
 mod compare;
+mod drill;
 mod failover;
 mod greedy;
 mod http;
@@ -27,6 +28,7 @@ use clap::Parser;
 use aims::AimsArgs;
 use archive::ArchiveArgs;
 use compare::CompareArgs;
+use drill::DrillArgs;
 use failover::FailoverArgs;
 use greedy::GreedyArgs;
 use orders::OrdersArgs;
@@ -43,6 +45,7 @@ enum CommandLine {
     Failover(FailoverArgs),
     Aims(AimsArgs),
     Archive(ArchiveArgs),
+    Drill(DrillArgs),
     Greedy(GreedyArgs),
     Orders(OrdersArgs),
     #[command(hide = true)]
@@ -56,6 +59,7 @@ async fn main() -> ExitCode {
         CommandLine::Failover(args) => failover::run(args).await,
         CommandLine::Aims(args) => aims::run(args).await,
         CommandLine::Archive(args) => archive::run(args).await,
+        CommandLine::Drill(args) => drill::run(args).await,
         CommandLine::Greedy(args) => greedy::run(args).await,
         CommandLine::Orders(args) => orders::run(args).await,
         CommandLine::Service(args) => systems::service::run(args).await,

@@ -1,4 +1,4 @@
-//! CPU time and written bytes of processes, as Linux counts them in `/proc`.
+//! The CPU time of processes, and the work of their machine, as Linux counts them in `/proc`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,7 +11,7 @@ const TICK_US: u64 = 10_000;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Usage {
     pub processor_us: u64,
-    /// Bytes that were handed to the disk. `None`: the system shows them only to others.
+    /// Bytes that the whole machine has sent to its disks. `None`: the system does not show them.
     pub written_bytes: Option<u64>,
 }
 
@@ -34,12 +34,9 @@ impl Usage {
                 all.insert(pid, stat);
             }
         }
-        let mut usage = Usage { processor_us: 0, written_bytes: Some(0) };
-        for (pid, stat) in all.iter().filter(|(pid, _)| is_below(**pid, roots, &all)) {
-            usage.processor_us += (stat.own_ticks + stat.ended_ticks) * TICK_US;
-            usage.written_bytes = usage.written_bytes.zip(written_bytes(*pid)).map(|(sum, bytes)| sum + bytes);
-        }
-        Ok(usage)
+        let below = all.iter().filter(|(pid, _)| is_below(**pid, roots, &all));
+        let ticks: u64 = below.map(|(_, stat)| stat.own_ticks + stat.ended_ticks).sum();
+        Ok(Usage { processor_us: ticks * TICK_US, written_bytes: written_bytes() })
     }
 
     /// Returns what was used since `before`.
@@ -95,13 +92,12 @@ fn parse_stat(text: &str) -> Option<Stat> {
     })
 }
 
-fn written_bytes(pid: u32) -> Option<u64> {
-    match fs::read_to_string(format!("/proc/{pid}/io")) {
-        Ok(text) => text.lines().find_map(|line| line.strip_prefix("write_bytes: "))?.trim().parse().ok(),
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => None,
-        // It has just ended.
-        Err(_) => Some(0),
-    }
+/// Returns the bytes that this machine has sent to its disks so far. A process's own counter adds a whole folio of the
+/// page cache, which may have megabytes, whenever a write makes it dirty.
+fn written_bytes() -> Option<u64> {
+    let text = fs::read_to_string("/proc/vmstat").ok()?;
+    let kib: u64 = text.lines().find_map(|line| line.strip_prefix("pgpgout "))?.parse().ok()?;
+    Some(kib * 1_024)
 }
 
 /// Returns the context switches of all processes of this machine so far. Those of one process would lack the threads

@@ -156,7 +156,11 @@ impl HoldfastCluster {
             let organiser = self.new_seller().await?;
             let tickets = vec![show::publish(self.address(0), &organiser, turn.work, count).await?];
             match turn.work {
-                Work::Hold => Stock { tickets, sessions: vec![organiser] },
+                Work::Hold => {
+                    // One account may have 10,000 keys by default, which a fast turn would use up.
+                    self.set_policy(r#"{"idempotency_keys_per_user_max":1000000}"#.into()).await?;
+                    Stock { tickets, sessions: vec![organiser] }
+                }
                 _ => self.stock(tickets, turn).await?,
             }
         } else {

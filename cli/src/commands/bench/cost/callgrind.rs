@@ -29,44 +29,23 @@ exec "$here/measured" "$@"
 const COUNTER_SOURCE: &str = include_str!("allocated.c");
 const COUNTER: &str = "allocated.so";
 
-/// The functions whose calls are counted: the one that reads a row, and the one that writes or deletes a row.
-const COUNTED: [&str; 2] = [
-    "<holdfast_raft::state::store::StateStore as holdfast_ledger::storage::store::Read>::get",
-    "holdfast_raft::state::store::StateStore::set",
-];
-
-/// What a process has executed since its last profile.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Profile {
-    /// Without those of the library that counts allocations.
-    pub instructions: u64,
-    /// Rows read, and rows written.
-    pub calls: [u64; 2],
-}
-
-impl Profile {
-    /// Reads Callgrind's format (<https://valgrind.org/docs/manual/cl-format.html>). A line `calls=COUNT …` follows the
-    /// name of the function that was called. Other lines without a name have a position and the instructions there,
-    /// which include those of the called function after a line `calls=`.
-    fn parse(text: &str) -> Option<Profile> {
-        let (mut total, mut of_counter, mut calls) = (None, 0, [0; 2]);
-        let (mut kind, mut is_counter, mut is_call) = (None, false, false);
-        for line in text.lines() {
-            if let Some(object) = line.strip_prefix("ob=") {
-                is_counter = object.ends_with(COUNTER);
-            } else if let Some(function) = line.strip_prefix("cfn=") {
-                kind = COUNTED.iter().position(|counted| *counted == function);
-            } else if let Some((count, kind)) = line.strip_prefix("calls=").zip(kind) {
-                calls[kind] += count.split(' ').next()?.parse::<u64>().ok()?;
-            } else if let Some(count) = line.strip_prefix("totals: ") {
-                total = count.trim().parse::<u64>().ok();
-            } else if let Some((_, count)) = line.split_once(' ').filter(|_| is_counter && !is_call) {
-                of_counter += count.parse().unwrap_or(0);
-            }
-            is_call = line.starts_with("calls=");
+/// Returns the instructions in a profile, without those of the library that counts allocations.
+///
+/// In Callgrind's format (<https://valgrind.org/docs/manual/cl-format.html>), a line without a name has a position and
+/// the instructions there, which include those of the called function after a line `calls=`.
+fn instructions(profile: &str) -> Option<u64> {
+    let (mut total, mut of_counter, mut is_counter, mut is_call) = (None, 0, false, false);
+    for line in profile.lines() {
+        if let Some(object) = line.strip_prefix("ob=") {
+            is_counter = object.ends_with(COUNTER);
+        } else if let Some(count) = line.strip_prefix("totals: ") {
+            total = count.trim().parse::<u64>().ok();
+        } else if let Some((position, count)) = line.split_once(' ').filter(|_| is_counter && !is_call) {
+            of_counter += if position.contains('=') { 0 } else { count.parse().unwrap_or(0) };
         }
-        Some(Profile { instructions: total?.checked_sub(of_counter)?, calls })
+        is_call = line.starts_with("calls=");
     }
+    total?.checked_sub(of_counter)
 }
 
 pub struct Callgrind {
@@ -120,8 +99,8 @@ impl Callgrind {
         self.dir.join("holdfast")
     }
 
-    /// Takes the profile of a process, which then counts from zero again. `copy` names a file that keeps it.
-    pub async fn take(&self, pid: u32, copy: Option<PathBuf>) -> Result<Profile, Failure> {
+    /// Returns the instructions of a process, which then counts from zero again. `copy` names a file for its profile.
+    pub async fn take(&self, pid: u32, copy: Option<PathBuf>) -> Result<u64, Failure> {
         let to_failure =
             |error: &dyn std::fmt::Display| Failure::failed(format!("the profile of process {pid}: {error}"));
         let prefix = format!("--vgdb-prefix={}", self.dir.join("vgdb").display());
@@ -136,7 +115,7 @@ impl Callgrind {
         if let Some(copy) = copy {
             fs::write(&copy, &text).map_err(|error| Failure::failed(format!("{}: {error}", copy.display())))?;
         }
-        Profile::parse(&text).ok_or_else(|| to_failure(&"it is incomplete"))
+        instructions(&text).ok_or_else(|| to_failure(&"it is incomplete"))
     }
 
     /// Removes the file that a process has just written, and returns its text.
@@ -155,18 +134,15 @@ mod tests {
     use super::*;
 
     const PROFILE: &str = "events: Ir\nob=/a/allocated.so\nfn=malloc\n0 30\ncob=/a/libc.so.6\ncfn=malloc\ncalls=2 0\n0 70\n\
-                           ob=/a/libc.so.6\nfn=malloc\n3281 70\nob=/a/measured\nfn=main\n0 20\ncfn=malloc\ncalls=2 0\n0 100\n\
-                           cfn=holdfast_raft::state::store::StateStore::set\ncalls=3 0\n0 90\n\
-                           fn=holdfast_raft::state::store::StateStore::set\n0 90\n";
+                           ob=/a/libc.so.6\nfn=malloc\n3281 70\nob=/a/measured\nfn=main\n0 20\ncfn=malloc\ncalls=2 0\n0 100\n";
 
     #[test]
-    fn rows_are_counted_and_the_counting_of_allocations_is_not() {
-        let profile = Profile::parse(&format!("{PROFILE}\ntotals: 210\n"));
-        assert_eq!(profile, Some(Profile { instructions: 180, calls: [0, 3] }));
+    fn the_counting_of_allocations_is_left_out() {
+        assert_eq!(instructions(&format!("{PROFILE}\ntotals: 120\n")), Some(90));
     }
 
     #[test]
     fn a_profile_without_its_end_is_rejected() {
-        assert_eq!(Profile::parse(PROFILE), None);
+        assert_eq!(instructions(PROFILE), None);
     }
 }

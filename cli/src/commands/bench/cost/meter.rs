@@ -19,8 +19,6 @@ use crate::operator_client::Operators;
 const SETTLING: Duration = Duration::from_secs(3);
 /// How long the processes are watched without work. With the settling, it is a multiple of their timers' periods.
 const IDLE: Duration = Duration::from_secs(27);
-/// The meanings of a profile's calls.
-const COUNTED_CALLS: [Quantity; 2] = [Quantity::RowsRead, Quantity::RowsWritten];
 /// The meanings of a process's counters of allocations.
 const ALLOCATED: [Quantity; 2] = [Quantity::Allocations, Quantity::AllocatedBytes];
 const REQUESTS: &str = "holdfast_http_requests_total";
@@ -174,6 +172,7 @@ impl<'a> Meter<'a> {
         let mut counts = Counts::default();
         for (table, rows) in response.map(|(_, tables)| tables).unwrap_or_default() {
             counts.add_each([Quantity::ReadFrom(table), Quantity::WrittenTo(table)], rows);
+            counts.add_each([Quantity::RowsRead, Quantity::RowsWritten], rows);
         }
         Ok(counts)
     }
@@ -183,9 +182,7 @@ impl<'a> Meter<'a> {
         for (role, pid) in self.processes() {
             let file = |name| format!("{name}.{role:?}.callgrind").to_lowercase();
             let copy = self.profiles.as_ref().zip(name).map(|(dir, name)| dir.join(file(name)));
-            let profile = self.callgrind.take(*pid, copy).await?;
-            counts.0.insert(Quantity::Instructions(*role), profile.instructions as f64);
-            counts.add_each(COUNTED_CALLS, profile.calls);
+            counts.0.insert(Quantity::Instructions(*role), self.callgrind.take(*pid, copy).await? as f64);
         }
         Ok(counts)
     }
