@@ -109,8 +109,8 @@ pub fn is_tagged(command: &holdfast_ledger::command::Command) -> bool {
 }
 
 /// Without it, the ledger lets a guest add webhooks.
-pub fn has_sellers_webhooks(version: Version) -> bool {
-    Feature::SellersWebhooks.enabled(version)
+pub fn rejects_guest_webhooks(version: Version) -> bool {
+    Feature::NoGuestWebhooks.enabled(version)
 }
 
 /// Without them, a node merges a change with the entity that it has read.

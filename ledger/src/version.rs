@@ -190,8 +190,8 @@ features! {
     ReturnUrls = 9,
     /// Sellers who send tickets themselves are told when a buyer's address is corrected.
     ReaddressedDeliveries = 9,
-    /// Only an account that may sell gets webhooks.
-    SellersWebhooks = 9,
+    /// A guest adds no webhook.
+    NoGuestWebhooks = 9,
     /// A ticket without the name of a price gets its category's current one.
     CurrentPrices = 9,
     /// Staff hold tickets, and confirm or release them later. Their orders can have an external id.

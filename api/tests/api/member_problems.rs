@@ -55,7 +55,7 @@ impl Cluster {
             cluster.grow().await;
         }
         until("all vote", async || cluster.nodes[0].status().members.iter().all(|(_, _, votes)| *votes)).await;
-        until("no change is under way", async || cluster.nodes[0].plan(None).await.unwrap().refusal.is_none()).await;
+        until("no change is in progress", async || cluster.nodes[0].plan(None).await.unwrap().refusal.is_none()).await;
         cluster
     }
 

@@ -87,9 +87,9 @@ async fn create_own(
     let (url, event_types) =
         body.without_read_only::<WebhookBody, WebhookView>().parse_known::<WebhookBody>()?.read(true)?;
     let organiser = own(&app, &caller).await?.value.organiser;
-    if !versions::has_sellers_webhooks(app.cluster_version()) {
+    if !versions::rejects_guest_webhooks(app.cluster_version()) {
         let seen = app.read(Consistency::Stale, |state| query::user(state, organiser)).await?;
-        if !seen.value.is_some_and(|user| user.roles.seller) {
+        if seen.value.is_none_or(|user| user.guest.is_some()) {
             return Err(refused(&Refusal::Forbidden, seen.now_ms).log_index(seen.index));
         }
     }

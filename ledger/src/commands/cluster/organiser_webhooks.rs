@@ -3,10 +3,10 @@
 //!
 //! - URL and secret follow the rules of an operator's webhook. A change enables a disabled webhook.
 //! - Only events about tickets, orders, refunds, shows and categories can be chosen.
-//! - All organisers share a limit, so since version 9 an account that may not sell, such as a guest's, adds none.
+//! - All organisers share a limit, so since version 9 a guest adds none.
 //! - Another organiser's webhook, or an operator's, counts as not found. Operators see and remove all webhooks.
 //!
-//! Stories: "organisers have webhooks of their own", "only sellers add webhooks".
+//! Stories: "organisers have webhooks of their own", "a guest adds no webhook".
 
 use super::put_webhook::{Put, check, write};
 use super::remove_webhook::remove_rows;
@@ -31,7 +31,7 @@ pub(crate) fn put<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: Option<We
         let before = Webhook { disabled: None, ..own(entry, organiser, id)? };
         return write(entry, Some((id, before)), Some(organiser), put);
     }
-    if entry.has(Feature::SellersWebhooks) && !entry.user_required(organiser)?.roles.seller {
+    if entry.has(Feature::NoGuestWebhooks) && entry.user_required(organiser)?.guest.is_some() {
         return Err(Refusal::Forbidden.into());
     }
     let owners: Vec<_> = query::webhooks(entry.state)?.into_iter().filter_map(|(_, it)| it.organiser).collect();
