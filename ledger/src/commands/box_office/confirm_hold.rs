@@ -55,7 +55,6 @@ pub(crate) fn run<S: Write>(
     check_published(entry, show_id, &show)?;
     let tickets = confirmable_tickets(entry, (id, &order), show_id, method)?;
     if is_late {
-        follow_moved_seats(entry, &mut order, &tickets)?;
         let standing = check_still_free(entry, (id, &order), show_id, &tickets)?;
         take_again(entry, &mut order, &tickets, &standing)?;
     }
@@ -99,19 +98,6 @@ fn confirmable_tickets<S: Write>(
         }
     }
     Ok(tickets)
-}
-
-/// Lets a seat that has moved to another category count against that category's price of the same name.
-fn follow_moved_seats<S: Write>(entry: &mut Entry<S>, order: &mut Order, tickets: &[Ticket]) -> Result<(), StoreError> {
-    for ((price, terms), ticket) in order.price_ids.iter_mut().zip(&order.terms).zip(tickets) {
-        let Some(seat) = ticket.allocation.filter(|allocation| allocation.seat.is_some()) else { continue };
-        let category = entry.category_required(seat.category)?;
-        *price = match terms.category.as_ref() == Some(&category.name) {
-            true => price.filter(|price| category.price_with_id(*price).is_some()),
-            false => terms.price_name.as_deref().and_then(|name| category.named_price(name)).map(|price| price.id),
-        };
-    }
-    Ok(())
 }
 
 /// Checks that the stock of an expired order can be sold to its buyer.

@@ -12,7 +12,8 @@
 //! A repeated command changes nothing.
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "lock runs out while
-//! the bank is slow and the seat is sold to another", "late authorisation is voided".
+//! the bank is slow and the seat is sold to another", "late authorisation is voided", "a late payment follows a moved
+//! seat".
 
 use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
 use crate::entry::orders::locks::count_by_show;

@@ -72,6 +72,9 @@ impl<S: Write> Entry<'_, S> {
         let live = order.status.holds_tickets();
         let event_type = if live { EventType::OrderCompleted } else { EventType::OrderReinstated };
         let expected = if live { Holding::Locked { order: id } } else { Holding::Free };
+        if !live {
+            order.price_ids = self.late_price_ids(order, &self.tickets_of(order)?)?;
+        }
         let deliveries = self.deliveries_of(order)?;
         let hold = self.first_delivery_hold(order, deliveries.as_deref().unwrap_or_default());
         self.update_order(id, order, event_type, |order| {

@@ -66,12 +66,30 @@ impl<S: Write> Entry<'_, S> {
         Ok(self.cached.categories.required(self.state, *id.as_bytes())?.current_price(now_ms, amount_minor, earlier))
     }
 
+    /// Returns the price against which each line of an expired order counts if it is sold now. Since version 9, a seat
+    /// that has moved to another category counts against that category's price of the same name.
+    pub fn late_price_ids(&mut self, order: &Order, tickets: &[Ticket]) -> Result<Vec<Option<PriceId>>, StoreError> {
+        let mut ids = order.price_ids.clone();
+        if !self.has(Feature::SoldSeats) {
+            return Ok(ids);
+        }
+        for ((id, terms), ticket) in ids.iter_mut().zip(&order.terms).zip(tickets) {
+            let Some(seat) = ticket.stock_allocation().filter(|allocation| allocation.seat.is_some()) else { continue };
+            let category = self.category_required(seat.category)?;
+            *id = match terms.category.as_ref() == Some(&category.name) {
+                true => id.filter(|id| category.price_with_id(*id).is_some()),
+                false => terms.price_name.as_deref().and_then(|name| category.named_price(name)).map(|price| price.id),
+            };
+        }
+        Ok(ids)
+    }
+
     /// Returns whether the limits of an expired order's prices allow its sale. `tickets` has one ticket for each line.
     /// Periods and codes are not checked again, because a lock keeps its price.
     pub fn limits_allow(&mut self, order: &Order, tickets: &[Ticket]) -> Result<bool, StoreError> {
         let mut wanted: BTreeMap<(CategoryId, PriceId), u32> = BTreeMap::new();
-        for (ticket, price) in tickets.iter().zip(&order.price_ids) {
-            if let Some((allocation, price)) = ticket.allocation.zip(*price) {
+        for (ticket, price) in tickets.iter().zip(self.late_price_ids(order, tickets)?) {
+            if let Some((allocation, price)) = ticket.allocation.zip(price) {
                 *wanted.entry((allocation.category, price)).or_default() += 1;
             }
         }
