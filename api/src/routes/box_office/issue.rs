@@ -12,7 +12,7 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use super::buyer_name::read_name;
-use super::view::{Reader, permitted, respond_to_command};
+use super::view::{Reader, precheck, respond_to_command};
 use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
@@ -222,7 +222,7 @@ pub async fn issue_tickets(
     let show = path_id(&id, "id")?;
     let sent = body.parse_known::<IssueBody>()?;
     let command = sent.command(show)?;
-    permitted(&app, &caller, show, Permission::Issue).await?;
+    precheck(&app, &caller, show, Permission::Issue).await?;
     let (status, tickets) = match &command {
         Command::IssueTickets(issue) => (StatusCode::CREATED, issue.items.len()),
         Command::IssueOrHold { order, .. } => (StatusCode::CREATED, order.items.len()),

@@ -25,6 +25,24 @@ use crate::wire::headers::{json, marked};
 /// Returns a show, if the caller may do this for its organiser. The read is linearizable, so later reads of the request
 /// need not contact the leader.
 pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permission) -> Result<Show, ApiError> {
+    read_permitted(app, caller, id, permission, Consistency::Linearizable).await
+}
+
+/// Checks a permission that the ledger checks again with the caller's command. So only a rejection contacts the leader.
+pub async fn precheck(app: &App, caller: &Caller, id: ShowId, permission: Permission) -> Result<(), ApiError> {
+    if app.is_ready() && read_permitted(app, caller, id, permission, Consistency::Stale).await.is_ok() {
+        return Ok(());
+    }
+    permitted(app, caller, id, permission).await.map(drop)
+}
+
+async fn read_permitted(
+    app: &App,
+    caller: &Caller,
+    id: ShowId,
+    permission: Permission,
+    consistency: Consistency,
+) -> Result<Show, ApiError> {
     let check = |state: &Ledger| {
         if let Err(refusal) = versions::require_box_office(state.meta().version) {
             return Ok(Err(refusal));
@@ -35,7 +53,7 @@ pub async fn permitted(app: &App, caller: &Caller, id: ShowId, permission: Permi
         let Some(organiser) = show.organiser else { return Ok(Err(Refusal::NotOwner)) };
         Ok(query::permit(state, caller.principal(), organiser, permission)?.map(|()| show))
     };
-    let seen = app.read(Consistency::Linearizable, check).await?;
+    let seen = app.read(consistency, check).await?;
     seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index))
 }
 
