@@ -4,7 +4,6 @@ use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::entities::{Order, OrderStatus, Payment, PaymentMethod, TaxRate};
 use holdfast_ledger::id::{OrderId, PaymentId};
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use http::StatusCode;
@@ -97,7 +96,7 @@ impl Parts {
             },
             attempts_left: payments::attempts_left(order, &state.meta().policy),
             held: held.map(|held| HeldOrder::read(state, held)).transpose()?,
-            history: query::history(state, id.0, None, PAGE_ROWS_MAX)?.rows.iter().map(history::view).collect(),
+            history: query::order_history(state, id, order)?.iter().map(history::view).collect(),
             receipts: receipts::visible(state, id, caller.principal())?,
             email: OrderEmail::read(state, caller, id)?,
             methods: query::methods_of_order(state, order)?,

@@ -38,7 +38,7 @@ impl<S: Read> State<S> {
 }
 
 /// Adds the versions to the last changes of an entity at `version`.
-fn numbered(version: u64, last_changes: Vec<Change>) -> Vec<(u64, Change)> {
+pub(crate) fn numbered(version: u64, last_changes: Vec<Change>) -> Vec<(u64, Change)> {
     let first = version + 1 - last_changes.len() as u64;
     (first..).zip(last_changes).collect()
 }

@@ -94,7 +94,7 @@ pub use payouts::{
     is_request_stale, may_transfer, payout_account_tasks, unknown_transfers,
 };
 pub use productions::{admission_at, dates_of_production};
-pub use record::{Events, change, events, history};
+pub use record::{Events, change, events, history, order_history};
 pub use refunds::{
     charge_account, is_being_refunded, refund_requests_of_seller, refund_sums, refundable, refundable_lines,
     refunds_held, refunds_of_order, refunds_owed, shows_suspended,

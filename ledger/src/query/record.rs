@@ -1,9 +1,10 @@
 //! Queries about the past: events, and the changes of entities.
 
 use super::pages::{Cursor, List, Page, page};
-use crate::entities::Change;
+use crate::entities::{Change, Order};
+use crate::entry::history::numbered;
 use crate::event::Event;
-use crate::id::Id;
+use crate::id::{Id, OrderId};
 use crate::limits::PAGE_ROWS_MAX;
 use crate::state::State;
 use crate::storage::event_row::{EventRow, ROW_EVENTS_MAX};
@@ -58,6 +59,22 @@ pub fn history<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(u64, Change)>, StoreError> {
+    history_ending_in(state, entity, state.changes_in_row(entity)?, after, limit)
+}
+
+/// Returns the first page of an order's [`history`], for a caller who has read the order.
+pub fn order_history<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<(u64, Change)>, StoreError> {
+    let in_row = numbered(order.version, order.last_changes.clone());
+    Ok(history_ending_in(state, id.0, in_row, None, PAGE_ROWS_MAX)?.rows)
+}
+
+fn history_ending_in<S: Read>(
+    state: &State<S>,
+    entity: Id,
+    in_row: Vec<(u64, Change)>,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(u64, Change)>, StoreError> {
     let list = List { table: Table::History, prefix: entity.as_bytes(), order: Direction::Ascending };
     let mut older = page(state, &list, after, limit, |key| {
         let version = key.last_chunk().map(|bytes| u64::from_be_bytes(*bytes));
@@ -68,7 +85,7 @@ pub fn history<S: Read>(
         return Ok(older);
     }
     // The last changes follow, from the entity's row.
-    for (version, change) in state.changes_in_row(entity)? {
+    for (version, change) in in_row {
         if after.is_some_and(|after| !after.is_before(&keys::change(entity, version))) {
             continue;
         }

@@ -8,12 +8,14 @@ use axum::response::Response;
 use holdfast_events::wire::Price;
 use holdfast_intake::display;
 use holdfast_ledger::command::Service;
+use holdfast_ledger::entities::Order;
 use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::{GUEST_ORDERS_MAX, ORDER_TICKETS_MAX};
 use holdfast_ledger::money::Currency;
-use holdfast_ledger::query::{self, HeldTicket};
+use holdfast_ledger::query::{self, HeldTicket, HeldTickets, LastShow};
 use holdfast_ledger::show_times::CURRENT_MS;
 use holdfast_ledger::storage::store::StoreError;
+use holdfast_ledger::validity::Code;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -28,8 +30,8 @@ use crate::wire::fields::path_id;
 use crate::wire::headers::json;
 use crate::wire::shapes::{Amount, CurrencyCode, EntityId};
 
-/// The number of a user's newest orders in which their other tickets are looked for.
-const OTHER_ORDERS_MAX: usize = 50;
+/// The number of a user's newest orders in which their upcoming and other tickets are looked for.
+const NEWEST_ORDERS_MAX: usize = GUEST_ORDERS_MAX as usize;
 
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -42,14 +44,21 @@ pub struct TicketsQuery {
     pub others: Option<bool>,
 }
 
-fn upcoming_tickets(state: &Ledger, user: UserId) -> Result<Vec<TicketId>, StoreError> {
-    let now_ms = state.meta().now_ms;
-    let orders = query::tickets_held(state, user, now_ms, None, GUEST_ORDERS_MAX as usize)?.rows;
+fn upcoming_tickets(orders: &[HeldTickets], now_ms: u64) -> Vec<TicketId> {
     let is_upcoming = |HeldTicket { ticket, .. }: &&HeldTicket| {
         ticket.details.starts_ms.is_none_or(|at_ms| now_ms < at_ms + CURRENT_MS) || Some(now_ms) < ticket.lasts_until_ms
     };
     let upcoming = orders.iter().flat_map(|order| &order.tickets).filter(is_upcoming);
-    Ok(upcoming.map(|held| held.code.ticket).take(ORDER_TICKETS_MAX).collect())
+    upcoming.map(|held| held.code.ticket).take(ORDER_TICKETS_MAX).collect()
+}
+
+fn has_organised_ticket(state: &Ledger, tickets: &[TicketId]) -> Result<bool, StoreError> {
+    for id in tickets {
+        if query::ticket(state, *id)?.is_some_and(|ticket| ticket.allocation.is_some()) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// What identifies a ticket's entry in a calendar.
@@ -108,37 +117,47 @@ struct Pass {
     organised_show: Option<ShowId>,
 }
 
-/// Returns the user's further tickets for the organised shows of `passes`, oldest order first.
-fn other_tickets(state: &Ledger, user: UserId, passes: &[Pass]) -> Result<Vec<TicketId>, StoreError> {
+/// Returns the further tickets in `orders` for the organised shows of `passes`, oldest order first.
+fn other_tickets(orders: &[HeldTickets], passes: &[Pass]) -> Vec<TicketId> {
     let shows: BTreeSet<ShowId> = passes.iter().filter_map(|pass| pass.organised_show).collect();
-    if shows.is_empty() {
-        return Ok(Vec::new());
-    }
-    let orders = query::tickets_held(state, user, state.meta().now_ms, None, OTHER_ORDERS_MAX)?.rows;
     let held = orders.iter().rev().flat_map(|order| &order.tickets);
     let of_shows = held.filter(|held| held.ticket.show.is_some_and(|show| shows.contains(&show)));
     let others = of_shows.map(|held| held.code.ticket).filter(|id| passes.iter().all(|it| it.held.code.ticket != *id));
-    Ok(others.take(ORDER_TICKETS_MAX).collect())
+    others.take(ORDER_TICKETS_MAX).collect()
 }
 
 impl Pass {
-    fn read_all(state: &Ledger, user: UserId, tickets: &[TicketId]) -> Result<Vec<Pass>, StoreError> {
-        tickets.iter().filter_map(|id| Pass::read(state, user, *id).transpose()).collect()
+    /// Returns the tickets that the user holds, and whose codes are neither void nor suspended by a resale. Those in
+    /// `known` are not read again.
+    fn read_all(
+        state: &Ledger,
+        user: UserId,
+        ids: &[TicketId],
+        known: &[HeldTickets],
+    ) -> Result<Vec<Pass>, StoreError> {
+        let (mut passes, mut shows) = (Vec::new(), LastShow::default());
+        for id in ids {
+            let mut tickets = known.iter().flat_map(|order| order.tickets.iter().map(|held| (held, &order.row)));
+            if let Some((held, order)) = tickets.find(|(held, _)| held.code.ticket == *id) {
+                passes.push(Pass::read(state, &mut shows, held.clone(), order)?);
+            } else if let Some(held) = query::held_ticket(state, user, *id, state.meta().now_ms)?
+                && let Some(order) = query::order(state, held.code.order)?
+            {
+                passes.push(Pass::read(state, &mut shows, held, &order)?);
+            }
+        }
+        passes.retain(|pass| pass.held.no_code().is_none());
+        Ok(passes)
     }
 
-    /// Returns a ticket if the user holds it, and its code is neither void nor suspended by a resale.
-    fn read(state: &Ledger, user: UserId, ticket: TicketId) -> Result<Option<Pass>, StoreError> {
-        let held = query::held_ticket(state, user, ticket, state.meta().now_ms)?;
-        let Some(held) = held.filter(|held| held.no_code().is_none()) else { return Ok(None) };
-        let Some(order) = query::order(state, held.code.order)? else { return Ok(None) };
-        let show = held.ticket.show.map(|id| query::show(state, id)).transpose()?.flatten();
-        let organised = held.ticket.show.zip(show.filter(|show| show.organiser.is_some()));
-        let calendar = match &organised {
-            Some((id, show)) => CalendarKey::of_show(&id.to_string(), show.version),
-            None => CalendarKey::of_ticket(&held.code.order.to_string(), &ticket.to_string(), held.ticket.version),
+    fn read(state: &Ledger, shows: &mut LastShow, held: HeldTicket, order: &Order) -> Result<Pass, StoreError> {
+        let Code { ticket, order: order_id, .. } = held.code;
+        let organised_show = held.ticket.show.filter(|_| held.ticket.allocation.is_some());
+        let calendar = match organised_show {
+            Some(id) => CalendarKey::of_show(&id.to_string(), shows.required(state, id)?.version),
+            None => CalendarKey::of_ticket(&order_id.to_string(), &ticket.to_string(), held.ticket.version),
         };
-        let completion = Completion::read(state, held.code.order, &order)?;
-        Ok(Some(Pass { completion, held, calendar, organised_show: organised.map(|(id, _)| id) }))
+        Ok(Pass { completion: Completion::read(state, order_id, order)?, held, calendar, organised_show })
     }
 
     fn view(&self, app: &App) -> PassView<'_> {
@@ -179,10 +198,15 @@ pub async fn emailed(
         return Err(ApiError::bad_field("ids", "invalid", "At most 100 tickets can be named"));
     }
     let read = |state: &Ledger| {
-        let ids = if upcoming == Some(true) { upcoming_tickets(state, user)? } else { ids.clone() };
-        let mut passes = Pass::read_all(state, user, &ids)?;
+        let now_ms = state.meta().now_ms;
+        let newest = match upcoming == Some(true) || (others == Some(true) && has_organised_ticket(state, &ids)?) {
+            true => query::tickets_held(state, user, now_ms, None, NEWEST_ORDERS_MAX)?.rows,
+            false => Vec::new(),
+        };
+        let ids = if upcoming == Some(true) { upcoming_tickets(&newest, now_ms) } else { ids.clone() };
+        let mut passes = Pass::read_all(state, user, &ids, &newest)?;
         if others == Some(true) {
-            passes.extend(Pass::read_all(state, user, &other_tickets(state, user, &passes)?)?);
+            passes.extend(Pass::read_all(state, user, &other_tickets(&newest, &passes), &newest)?);
         }
         Ok(passes)
     };

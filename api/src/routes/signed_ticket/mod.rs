@@ -21,7 +21,6 @@ use axum::response::{IntoResponse, Response};
 use holdfast_ledger::entities::{Order, OrderStatus};
 use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{OrderId, TicketId, UserId};
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query::{self, HeldTicket};
 use holdfast_ledger::storage::store::StoreError;
@@ -90,10 +89,10 @@ struct Completion {
 
 impl Completion {
     fn read(state: &Ledger, id: OrderId, order: &Order) -> Result<Completion, StoreError> {
-        let history = query::history(state, id.0, None, PAGE_ROWS_MAX)?;
+        let history = query::order_history(state, id, order)?;
         let completes = |event_type| matches!(event_type, EventType::OrderCompleted | EventType::OrderReinstated);
         // An order has few changes, and all are kept. Without the change, the index and the time of the lock are used.
-        Ok(match history.rows.iter().rev().find(|(_, change)| completes(change.event_type)) {
+        Ok(match history.iter().rev().find(|(_, change)| completes(change.event_type)) {
             Some((_, change)) => Completion { index: change.index, time_ms: change.time_ms },
             None => Completion { index: order.fence.index, time_ms: order.created_ms },
         })
