@@ -84,7 +84,13 @@ fn was_requested(evidence: &Evidence, claim: &str, amount_minor: u64) -> bool {
 /// Returns the calls that may have had an effect, also in a lost lineage.
 fn effective(evidence: &Evidence) -> impl Iterator<Item = &Call> {
     let has_succeeded = |call: &Call| call.answer.as_ref().is_some_and(|answer| answer.status < 300);
-    evidence.calls.iter().chain(&evidence.lost).filter(move |call| has_succeeded(call) || call.may_have_happened())
+    // A restore can lose the key of an earlier attempt, so the rejection of its retry says nothing about it.
+    let spans_restore = |call: &Call| {
+        let span = call.invoked_ns..=call.returned_ns.unwrap_or(u64::MAX);
+        call.attempts > call.undone + 1 && evidence.ended_lineages.iter().any(|end| span.contains(&end.until_ns))
+    };
+    let calls = evidence.calls.iter().chain(&evidence.lost);
+    calls.filter(move |call| has_succeeded(call) || call.may_have_happened() || spans_restore(call))
 }
 
 /// Returns whether the request may have refunded this ticket. An amount does if it is all that is left.
