@@ -20,4 +20,4 @@ configMapGenerator:
       - nats.conf
 images:
   - name: holdfast
-    newTag: 0.4.0
+    newTag: 0.5.0

@@ -190,7 +190,7 @@ spec:
               name: holdfast-mail
         - name: HOLDFAST_API
           value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
-        image: registry.example.org/holdfast:0.4.0
+        image: registry.example.org/holdfast:0.5.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -280,7 +280,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.4.0
+        image: registry.example.org/holdfast:0.5.0
         name: operator
         resources:
           limits:
@@ -361,7 +361,7 @@ spec:
         envFrom:
         - secretRef:
             name: holdfast-bank
-        image: registry.example.org/holdfast:0.4.0
+        image: registry.example.org/holdfast:0.5.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -475,7 +475,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: registry.example.org/holdfast:0.4.0
+        image: registry.example.org/holdfast:0.5.0
         lifecycle:
           preStop:
             sleep:

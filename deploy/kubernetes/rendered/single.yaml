@@ -184,7 +184,7 @@ spec:
               optional: true
         - name: HOLDFAST_API
           value: http://holdfast-0.holdfast:3000
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -274,7 +274,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         name: operator
         resources:
           limits:
@@ -356,7 +356,7 @@ spec:
         - secretRef:
             name: holdfast-bank
             optional: true
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         livenessProbe:
           httpGet:
             path: /livez
@@ -455,7 +455,7 @@ spec:
         - secretRef:
             name: holdfast-backup
             optional: true
-        image: holdfast:0.4.0
+        image: holdfast:0.5.0
         lifecycle:
           preStop:
             sleep:
