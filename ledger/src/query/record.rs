@@ -59,19 +59,19 @@ pub fn history<S: Read>(
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(u64, Change)>, StoreError> {
-    history_ending_in(state, entity, state.changes_in_row(entity)?, after, limit)
+    history_ending_in(state, entity, || state.changes_in_row(entity), after, limit)
 }
 
 /// Returns the first page of an order's [`history`], for a caller who has read the order.
 pub fn order_history<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Vec<(u64, Change)>, StoreError> {
-    let in_row = numbered(order.version, order.last_changes.clone());
+    let in_row = || Ok(numbered(order.version, order.last_changes.clone()));
     Ok(history_ending_in(state, id.0, in_row, None, PAGE_ROWS_MAX)?.rows)
 }
 
 fn history_ending_in<S: Read>(
     state: &State<S>,
     entity: Id,
-    in_row: Vec<(u64, Change)>,
+    in_row: impl FnOnce() -> Result<Vec<(u64, Change)>, StoreError>,
     after: Option<&Cursor>,
     limit: usize,
 ) -> Result<Page<(u64, Change)>, StoreError> {
@@ -85,7 +85,7 @@ fn history_ending_in<S: Read>(
         return Ok(older);
     }
     // The last changes follow, from the entity's row.
-    for (version, change) in in_row {
+    for (version, change) in in_row()? {
         if after.is_some_and(|after| !after.is_before(&keys::change(entity, version))) {
             continue;
         }

@@ -54,6 +54,13 @@ impl AddressKeys {
         keys.redundant.retain(|key| !keys.needed.contains(key));
         keys
     }
+
+    fn into_keys(mut self, with_redundant: bool) -> Keys {
+        if with_redundant {
+            self.needed.append(&mut self.redundant);
+        }
+        self.needed
+    }
 }
 
 /// Returns prefixes of keys. Each address that contains `part` has a needed key with one of them.
@@ -65,14 +72,14 @@ pub(crate) fn search_prefixes(part: &str) -> impl Iterator<Item = Vec<u8>> {
 impl<S: Read> State<S> {
     /// Returns the keys that the index has for a user's current address.
     pub(crate) fn stored_email_keys(&self, user: UserId, address: &str) -> Result<Keys, StoreError> {
-        let AddressKeys { mut needed, mut redundant } = AddressKeys::of(user, address);
-        if let Some(key) = redundant.first()
-            && (!Feature::SparseEmailIndex.enabled(self.meta.version)
-                || self.store.get(Table::UsersByEmailPart, key)?.is_some())
-        {
-            needed.append(&mut redundant);
-        }
-        Ok(needed)
+        let keys = AddressKeys::of(user, address);
+        let has_redundant = match keys.redundant.first() {
+            Some(key) if Feature::SparseEmailIndex.enabled(self.meta.version) => {
+                self.store.get(Table::UsersByEmailPart, key)?.is_some()
+            }
+            _ => true,
+        };
+        Ok(keys.into_keys(has_redundant))
     }
 
     /// Returns whether the index has this user's address.
@@ -98,11 +105,7 @@ impl<S: Write> Entry<'_, S> {
     }
 
     fn new_email_keys(&self, user: UserId, address: &str) -> Keys {
-        let AddressKeys { mut needed, mut redundant } = AddressKeys::of(user, address);
-        if !self.has(Feature::SparseEmailIndex) {
-            needed.append(&mut redundant);
-        }
-        needed
+        AddressKeys::of(user, address).into_keys(!self.has(Feature::SparseEmailIndex))
     }
 
     /// Indexes the next users from before version 6.
