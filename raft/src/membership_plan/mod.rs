@@ -142,6 +142,17 @@ pub struct Side {
     pub faults_tolerated_now: usize,
 }
 
+impl Side {
+    /// Checks that a node is a member that votes.
+    pub fn voting(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+        match (self.members.contains(&node_id), self.voters.contains(&node_id)) {
+            (false, _) => Err(ChangeRefusal::NotAMember { node_id }),
+            (true, false) => Err(ChangeRefusal::NotAVoter { node_id }),
+            (true, true) => Ok(()),
+        }
+    }
+}
+
 /// The state of a member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemberState {
@@ -280,8 +291,7 @@ impl View {
     }
 
     fn voting(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
-        self.known(node_id)?;
-        if self.voters().contains(&node_id) { Ok(()) } else { Err(ChangeRefusal::NotAVoter { node_id }) }
+        self.side(self.nodes.keys().copied().collect(), &self.configs).voting(node_id)
     }
 
     fn working(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {

@@ -6,7 +6,6 @@ use axum::extract::rejection::JsonRejection;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::entities::Operation;
 use holdfast_ledger::limits::PREFERRED_LEADERS_MAX;
-use holdfast_raft::membership_plan::ChangeRefusal;
 use holdfast_raft::node::{Consistency, ManageError, Node};
 use serde::{Deserialize, Serialize};
 
@@ -39,13 +38,7 @@ pub async fn replace(
     if needed > plan.version {
         return Err(Rejected::for_good(&format!("this needs cluster version {needed}: `holdfast cluster raise`")));
     }
-    if let Some(&node_id) = preferred.nodes.iter().find(|id| !plan.before.voters.contains(id)) {
-        let refusal = match plan.before.members.contains(&node_id) {
-            true => ChangeRefusal::NotAVoter { node_id },
-            false => ChangeRefusal::NotAMember { node_id },
-        };
-        return Err(ManageError::Refused(refusal).into());
-    }
+    preferred.nodes.iter().try_for_each(|id| plan.before.voting(*id)).map_err(ManageError::Refused)?;
     by.asks(&node, Operation::SetPolicy, None).await?;
     match node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?.outcome.settled {
         Ok(_) => Ok(Json(preferred)),
