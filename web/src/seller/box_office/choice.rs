@@ -110,6 +110,10 @@ fn category_of(key: &str) -> &str {
     key.split_once(':').map_or(key, |(category, _)| category)
 }
 
+fn price_name_of(key: &str) -> Option<&str> {
+    key.split_once(':').map(|(_, name)| name)
+}
+
 /// Returns the category, the key and the number of each count above 0.
 pub fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
     let mut counts = Vec::new();
@@ -127,7 +131,7 @@ pub fn counts(form: &Form) -> Result<Vec<(&str, &str, usize)>, PageError> {
 /// Returns the parts for `count` tickets of an offer, at the prices that the form has shown. They have these `seats`, or
 /// else the best available.
 fn priced(form: &Form, key: &str, count: usize, seats: Option<&[&str]>) -> Vec<Value> {
-    let (category, name) = (category_of(key), key.split_once(':').map(|(_, name)| name));
+    let (category, name) = (category_of(key), price_name_of(key));
     let is_current = name == Some("");
     let mut prices = if is_current { steps::shown(form, category, count) } else { Vec::new() };
     // A complimentary ticket must not use up the limit of the current price.
@@ -165,7 +169,7 @@ fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
     for (category, key, count) in counts(form)? {
         let own = if names_seats { Some(seats.entry(category).or_default()) } else { seats.get_mut(category) };
         if own.as_ref().is_some_and(|own| own.len() < count) {
-            let name = key.split_once(':').map_or("standard price", |(_, name)| name);
+            let name = price_name_of(key).unwrap_or("standard price");
             return Err(PageError::bad("invalid", &format!("Tick a seat for each ticket at the price “{name}”")));
         }
         let own: Option<Vec<&str>> = own.map(|own| own.drain(..count).collect());
