@@ -27,6 +27,7 @@ const LOCAL_SENDER: &str = "Tickets <tickets@localhost>";
 const READY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Send emails to buyers and sellers, and post signed events to webhooks
+///
 /// Any number of instances may run, because they share the events. The ledger knows what was sent, so none needs a disk.
 #[derive(Debug, Args)]
 pub struct NotificationsArgs {
