@@ -78,6 +78,8 @@ package() {
         *:pdf-reader) echo poppler-utils ;;
         fedora:shellcheck | suse:shellcheck) echo ShellCheck ;;
         *:tracer) echo strace ;;
+        debian:faketime) echo faketime ;;
+        *:faketime) echo libfaketime ;;
         *:profiler) echo valgrind ;;
         alpine:emulator) echo qemu-x86_64 ;;
         suse:emulator) echo qemu-linux-user ;;

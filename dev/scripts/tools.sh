@@ -9,7 +9,7 @@
 #   models    Spin, and a C compiler for the verifiers that it generates
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
-#   cluster   a server that speaks S3, and strace
+#   cluster   a server that speaks S3, strace and faketime
 #   payments  an older nats-server, Postfix, fonts, pdftotext, and the libraries of the example in events/examples/
 #   browser   Chromium with its driver, fonts, axe-core, and the libraries of the example in api/examples/
 #   manuals   the S3 server, promtool, HAProxy, nginx, QEMU, PostgreSQL, etcd, the schemas of Kubernetes, a generator of clients
@@ -301,6 +301,7 @@ if is_for payments; then
 fi
 if is_for cluster; then
     command -v strace >/dev/null || needs tracer
+    command -v faketime >/dev/null || needs faketime
 fi
 if is_for manuals; then
     [ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || needs balancer

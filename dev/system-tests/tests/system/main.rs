@@ -9,6 +9,7 @@ mod bank;
 mod behind_a_cdn;
 mod bench;
 mod browser;
+mod clocks;
 mod companions;
 mod corruption;
 mod cpu;
