@@ -10,6 +10,7 @@ mod broker;
 mod cancellation;
 mod pile;
 mod relay;
+mod released;
 mod replaced;
 mod steps;
 mod table;
@@ -36,7 +37,6 @@ use crate::support::{Load, TIMEOUT, TestDir, WAIT, holdfast_within, plan, progra
 
 pub const RECENT: &str = "nats-server";
 const BUYERS: usize = 4;
-const TICKETS: usize = 2_000;
 const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const CHECK_TIMEOUT_PER_EVENT: Duration = Duration::from_millis(5);
 
@@ -97,6 +97,8 @@ struct Setting {
     server: &'static str,
     nodes: usize,
     payments: usize,
+    /// The number of tickets on sale for the load.
+    tickets: usize,
     mails_refused: u32,
     mails_dropped: u32,
     /// Whether the services reach the broker through gates.
@@ -104,7 +106,7 @@ struct Setting {
 }
 
 const USUAL: Setting =
-    Setting { server: RECENT, nodes: 3, payments: 2, mails_refused: 0, mails_dropped: 0, gated: false };
+    Setting { server: RECENT, nodes: 3, payments: 2, tickets: 2_000, mails_refused: 0, mails_dropped: 0, gated: false };
 
 impl Drill {
     async fn start(setting: Setting) -> Drill {
@@ -128,6 +130,8 @@ impl Drill {
             &secret,
             "--provider-rate",
             "0",
+            "--public-url",
+            "https://tickets.example",
         ]);
         let plan = DeploymentPlan {
             nodes: Plan { program: build, ..plan(dir.path(), setting.nodes) },
@@ -148,7 +152,7 @@ impl Drill {
             deployment.add_service(service, copies, &nats, &flags).await.expect("the service starts");
         }
         let follower = Follower::start(&deployment.broker.url(), 2);
-        let load = Load::start(&deployment.cluster, BUYERS, TICKETS).await;
+        let load = Load::start(&deployment.cluster, BUYERS, setting.tickets).await;
         let people = People::sign_up(&deployment.cluster).await;
         load.wait_for(5).await;
         Drill { deployment, stripe, mail, follower, load, people, own: BTreeMap::new(), gates, dir }

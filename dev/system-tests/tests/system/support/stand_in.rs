@@ -45,7 +45,12 @@ impl StandIn {
 
     /// Changes its behaviour, or reads its records: `/test/{what}`.
     pub async fn control(&self, what: &str, params: &[(&str, &str)]) -> Value {
-        let request = http(TIMEOUT).post(format!("{}/test/{what}", self.url)).form(params);
-        request.send().await.expect("the stand-in answers").json().await.expect("JSON")
+        control(&self.url, what, params).await
     }
+}
+
+/// Does [`StandIn::control`] for the stand-in at `url`.
+pub async fn control(url: &str, what: &str, params: &[(&str, &str)]) -> Value {
+    let request = http(TIMEOUT).post(format!("{url}/test/{what}")).form(params);
+    request.send().await.expect("the stand-in responds").json().await.expect("JSON")
 }

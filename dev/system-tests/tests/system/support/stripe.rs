@@ -21,7 +21,7 @@ use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 
-use super::stand_in::StandIn;
+use super::stand_in::{self, StandIn};
 use super::{WAIT, program};
 
 /// A rate that nobody reaches. The limits have separate tests.
@@ -172,6 +172,11 @@ impl Stripe {
         let (caught, receiver) = oneshot::channel();
         self.lock().traps.push(Interception { step, moment, order, caught });
         receiver
+    }
+
+    /// Changes the fake's behaviour, or reads its records.
+    pub async fn control(&self, what: &str, params: &[(&str, &str)]) -> Value {
+        stand_in::control(&self.behind, what, params).await
     }
 
     /// Returns all intents that were created.

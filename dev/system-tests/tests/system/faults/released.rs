@@ -1,0 +1,151 @@
+//! A shop of the last release is upgraded during a sale, while refunds and a payout are open.
+
+use std::os::unix::fs::symlink;
+
+use holdfast_cli::client::ApiRequest;
+use holdfast_ledger::version::Versions;
+use holdfast_measure::wait::until;
+use serde_json::{Value, json};
+
+use super::{Drill, Setting, USUAL};
+use crate::members::done;
+use crate::support::people::PRICE_MINOR;
+use crate::support::shop::reconcile;
+use crate::support::stripe::{Moment, Step};
+use crate::support::{TestDir, program};
+
+const ACCOUNT: &str = "/api/sales/payout-account";
+/// The seller's part of one ticket, after the fee of 10 %.
+const PAYOUT_MINOR: u64 = PRICE_MINOR * 9 / 10;
+
+impl Drill {
+    async fn as_seller(&self, request: ApiRequest<'_>) -> Value {
+        let reply = self.people.client.send(request.by(&self.people.seller)).await.unwrap();
+        reply.expect(200, "the seller's request").unwrap()
+    }
+
+    async fn enable_payouts(&self) {
+        let policy = json!({ "enabled": true, "feePercent": "10", "delayDays": 0 });
+        let reply = self.people.as_operator(ApiRequest::put("/api/operator/payout-policy", policy)).await;
+        reply.expect(200, "the policy").unwrap();
+        let link = self.as_seller(ApiRequest::post(ACCOUNT, json!({ "country": "US" }))).await;
+        self.stripe.control("onboard", &[("url", link["url"].as_str().unwrap())]).await;
+        assert_eq!(self.as_seller(ApiRequest::get(ACCOUNT)).await["status"], "ready");
+    }
+
+    /// Returns the balance of the one seller who has an account at the provider.
+    async fn balance(&self) -> Value {
+        let balances = self.people.as_operator(ApiRequest::get("/api/operator/balances")).await.body;
+        balances.as_array().unwrap().iter().find(|row| row["account"] == "ready").cloned().unwrap_or_default()
+    }
+
+    /// Sells one ticket, and requests the transfer of its price.
+    async fn request_payout(&mut self) {
+        let locked = self.people.lock_one().await;
+        locked.pay("tok_visa");
+        self.settled(&locked, Step::Capture).await;
+        until("the sale is due", async || self.balance().await["due"] == PAYOUT_MINOR / 100).await;
+        let payout = json!({ "sellerId": self.balance().await["sellerId"], "currency": "USD", "channel": "provider" });
+        let reply = self.people.as_operator(ApiRequest::post("/api/operator/payouts", payout)).await;
+        assert!(reply.status < 300, "{reply:?}");
+    }
+
+    /// Waits until the ledger has this many payouts, and requires the same of the provider.
+    async fn until_paid_out(&self, count: u64) {
+        until("the payout is booked", async || self.balance().await["paidOut"] == count * PAYOUT_MINOR / 100).await;
+        let transfers = self.stripe.control("transfers", &[]).await;
+        let amounts: Vec<_> = transfers.as_array().unwrap().iter().map(|row| row["amount"].clone()).collect();
+        assert_eq!(amounts, vec![PAYOUT_MINOR; count as usize]);
+    }
+
+    /// Makes a change while two refunds are open: the provider has made one of them, and has not seen the other.
+    async fn with_open_refunds(&mut self, change: impl AsyncFnOnce(&mut Drill)) {
+        let (unseen, first) = self.brought_to(Step::Refund, Moment::Arrived).await;
+        let (made, second) = self.brought_to(Step::Refund, Moment::Done).await;
+        change(self).await;
+        first.drop_answer();
+        second.drop_answer();
+        self.settled(&unseen, Step::Refund).await;
+        self.settled(&made, Step::Refund).await;
+        self.load.wait_for(20).await;
+    }
+
+    async fn replace_services(&mut self) {
+        let replace = async |drill: &mut Drill| {
+            let deployment = &mut drill.deployment;
+            for old in deployment.payments.iter_mut().chain(&mut deployment.notifications) {
+                let new = old.twin().await.expect("it starts");
+                drill.load.wait_for(20).await;
+                std::mem::replace(old, new).stop();
+            }
+        };
+        self.with_open_refunds(replace).await;
+        let sent = self.mail.taken().len();
+        until("the new service sends emails", async || self.mail.taken().len() >= sent + 20).await;
+    }
+
+    async fn replace_nodes(&mut self) {
+        for node in 0..3 {
+            let replace = async |drill: &mut Drill| {
+                let cluster = &mut drill.deployment.cluster;
+                assert_eq!(cluster.stop(node).expect("it stops"), Some(0));
+                cluster.restart(node).expect("it starts");
+                cluster.wait_for_voters().await.expect("all vote again");
+            };
+            self.with_open_refunds(replace).await;
+        }
+    }
+}
+
+/// The released build pays one payout and requests a second, which the provider holds back until after the raise.
+async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
+    let dir = TestDir::new();
+    let installed = dir.path().join("holdfast");
+    symlink(std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary"), &installed).expect("a link");
+    let mut drill = Drill::of_build(installed.clone(), Setting { payments: 1, tickets: 6_000, ..USUAL }).await;
+    let version = |drill: &Drill| done(&drill.deployment.cluster, 0, &["version"])["version"].clone();
+    assert_ne!(version(&drill), Versions::SHIPPED.max);
+    drill.enable_payouts().await;
+    drill.request_payout().await;
+    drill.until_paid_out(1).await;
+    drill.stripe.control("fault", &[("endpoint", "transfer"), ("hold", "1")]).await;
+    drill.request_payout().await;
+    until("the transfer is in flight", async || drill.stripe.control("held", &[]).await["held"] == true).await;
+
+    std::fs::remove_file(&installed).expect("removed");
+    symlink(program(), &installed).expect("a link");
+    replace_all(&mut drill).await;
+    drill.with_open_refunds(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
+    assert_eq!(version(&drill), Versions::SHIPPED.max);
+
+    let balance = drill.balance().await;
+    assert!(!balance["requested"].is_null(), "the payout still waits: {balance}");
+    drill.stripe.control("release", &[]).await;
+    drill.until_paid_out(2).await;
+    drill.request_payout().await;
+    drill.until_paid_out(3).await;
+    let (agrees, report) = reconcile(&drill.deployment, &drill.dir, &drill.stripe.url, &[]).await;
+    println!("{report}");
+    assert!(agrees && report["differences"] == json!([]) && report["transfers"] == 3);
+    drill.end("upgrade", order).await.assert_clean();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a released binary: make upgrade-test"]
+async fn a_released_cluster_gets_the_new_services_first() {
+    let replace_all = async |drill: &mut Drill| {
+        drill.replace_services().await;
+        drill.replace_nodes().await;
+    };
+    upgrade("the services, the nodes, and the raise", replace_all).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a released binary: make upgrade-test"]
+async fn a_released_cluster_gets_the_new_services_last() {
+    let replace_all = async |drill: &mut Drill| {
+        drill.replace_nodes().await;
+        drill.replace_services().await;
+    };
+    upgrade("the nodes, the services, and the raise", replace_all).await;
+}
