@@ -64,7 +64,7 @@ fn known() -> BTreeSet<String> {
 #[test]
 fn tables_name_only_existing_things() {
     let known = known();
-    for title in ["Faults", "Guarantees"] {
+    for title in ["Faults", "Guarantees", "Drills with real processes"] {
         for line in section(title).iter().filter(|line| line.starts_with('|')) {
             let unknown: Vec<&str> = names(line).into_iter().filter(|name| !known.contains(*name)).collect();
             assert!(unknown.is_empty(), "{title}: there is no {unknown:?}");
