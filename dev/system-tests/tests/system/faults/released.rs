@@ -72,12 +72,20 @@ impl Drill {
 
     async fn replace_services(&mut self) {
         let replace = async |drill: &mut Drill| {
-            let deployment = &mut drill.deployment;
-            for old in deployment.payments.iter_mut().chain(&mut deployment.notifications) {
-                let new = old.twin().await.expect("it starts");
-                drill.load.wait_for(20).await;
-                std::mem::replace(old, new).stop();
-            }
+            // The new service takes over a payment whose intent the old one has created, but not recorded.
+            let (locked, created) = drill.brought_to(Step::Create, Moment::Done).await;
+            drill.deployment.payments[0].pause().expect("it runs");
+            let payments = drill.deployment.payments[0].twin().await.expect("it starts");
+            let notifications = drill.deployment.notifications[0].twin().await.expect("it starts");
+            drill.settled(&locked, Step::Create).await;
+            drill.deployment.payments[0].resume().expect("it runs");
+            drop(created);
+            drill.load.wait_for(20).await;
+            std::mem::replace(&mut drill.deployment.payments[0], payments).stop();
+            std::mem::replace(&mut drill.deployment.notifications[0], notifications).stop();
+            // The refund must find the right intent, and keeps this sale out of the seller's next payout.
+            drill.people.refund(&locked.order).await;
+            drill.settled(&locked, Step::Refund).await;
         };
         self.with_open_refunds(replace).await;
         let sent = self.mail.taken().len();
@@ -127,6 +135,8 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     let (agrees, report) = reconcile(&drill.deployment, &drill.dir, &drill.stripe.url, &[]).await;
     println!("{report}");
     assert!(agrees && report["differences"] == json!([]) && report["transfers"] == 3);
+    // The two builds create an intent with different parameters, so one cannot repeat the other's request.
+    println!("orders with a second, unconfirmed intent: {:?}", drill.stripe.forget_superseded().await);
     drill.end("upgrade", order).await.assert_clean();
 }
 

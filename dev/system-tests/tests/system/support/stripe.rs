@@ -202,6 +202,14 @@ impl Stripe {
         intents
     }
 
+    /// Forgets each intent that was never confirmed, and whose order another one has paid. Returns those orders.
+    pub async fn forget_superseded(&self) -> Vec<String> {
+        let intents = self.intents().await;
+        let is_paid = |order: &str| intents.iter().any(|it| it.order == order && it.status == "succeeded");
+        let superseded = intents.iter().filter(|it| it.status == "requires_confirmation" && is_paid(&it.order));
+        superseded.filter_map(|it| self.lock().intents.remove(&it.id)).collect()
+    }
+
     fn lock(&self) -> std::sync::MutexGuard<'_, Charges> {
         self.book.lock().expect("nothing panics under the lock")
     }
