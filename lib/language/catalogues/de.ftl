@@ -630,7 +630,7 @@ order-payment-came-too-late = Ihre Zahlung kam zu spät
 order-pay-or-release-first = Sie haben noch diese Tickets reserviert. Bezahlen Sie sie oder geben Sie sie frei, bevor Sie andere wählen.
 order-finish-this-payment-first = Diese Zahlung läuft noch. Um andere Tickets zu wählen, drücken Sie zuerst „Anders bezahlen“.
 order-online-banking = Online-Banking
-order-leads-to-bank-pays-at-once = führt zur Bank, die sofort zahlt
+order-leads-to-bank-pays-at-once = Führt zur Bank, die sofort zahlt
 order-waiting-for-your-bank = Warten auf Ihre Bank
 order-takes-longer-than-usual =
     { $count ->

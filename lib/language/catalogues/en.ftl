@@ -623,7 +623,7 @@ order-payment-came-too-late = Your payment came too late
 order-pay-or-release-first = You still hold these tickets. Pay for them or release them before you choose others.
 order-finish-this-payment-first = This payment is still in progress. To choose other tickets, press “Pay another way” first.
 order-online-banking = Online banking
-order-leads-to-bank-pays-at-once = leads to the bank, which pays at once
+order-leads-to-bank-pays-at-once = Leads to the bank, which pays at once
 order-waiting-for-your-bank = Waiting for your bank
 order-takes-longer-than-usual =
     { $count ->

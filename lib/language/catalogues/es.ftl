@@ -638,7 +638,7 @@ order-payment-came-too-late = Tu pago llegó demasiado tarde
 order-pay-or-release-first = Aún tienes reservadas estas entradas. Págalas o libéralas antes de elegir otras.
 order-finish-this-payment-first = Este pago sigue en curso. Para elegir otras entradas, pulsa primero «Pagar de otra forma».
 order-online-banking = Banca en línea
-order-leads-to-bank-pays-at-once = lleva al banco, que paga al instante
+order-leads-to-bank-pays-at-once = Lleva al banco, que paga al instante
 order-waiting-for-your-bank = Esperando a tu banco
 order-takes-longer-than-usual =
     { $count ->
