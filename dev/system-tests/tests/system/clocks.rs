@@ -26,7 +26,7 @@ async fn a_lock_keeps_its_deadline_and_price_under_a_leader_whose_clock_is_ahead
     let people = People::sign_up(&cluster).await;
     let locked = people.lock_one().await;
     let raise = ApiRequest::put(format!("/api/tickets/{}/next-price", locked.ticket), json!({ "price": 99 }));
-    people.client.send(raise.by(&people.seller)).await.unwrap().expect(200, "a higher price").unwrap();
+    people.as_seller(raise).await.expect(200, "a higher price").unwrap();
 
     cluster.stop(0).unwrap();
     fs::remove_file(&installed).unwrap();

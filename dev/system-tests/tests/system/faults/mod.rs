@@ -41,7 +41,7 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(250);
 const CHECK_TIMEOUT_PER_EVENT: Duration = Duration::from_millis(5);
 
 /// The result of a drill.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Default)]
 pub struct Outcome {
     pub fault: &'static str,
     pub done: String,
@@ -58,6 +58,8 @@ pub struct Outcome {
     pub catch_up: Duration,
     /// One line for each fault that was found.
     pub findings: Vec<String>,
+    /// Keeps the logs of a drill with findings until its test fails.
+    _logs: Option<TestDir>,
 }
 
 impl Outcome {
@@ -185,8 +187,7 @@ impl Drill {
         self.deployment.cluster.stop_all();
         self.audit_stream(&url, &scan, &mut outcome).await;
         self.deployment.stop();
-        drop(self.dir);
-        outcome
+        Outcome { _logs: (!outcome.findings.is_empty()).then_some(self.dir), ..outcome }
     }
 
     /// Returns how many of the test's own orders were refunded.

@@ -1,5 +1,6 @@
 //! A shop of the last release is upgraded during a sale, while refunds and a payout are open.
 
+use std::collections::BTreeSet;
 use std::os::unix::fs::symlink;
 
 use holdfast_cli::client::ApiRequest;
@@ -14,25 +15,19 @@ use crate::support::shop::reconcile;
 use crate::support::stripe::{Moment, Step};
 use crate::support::{TestDir, program};
 
-const ACCOUNT: &str = "/api/sales/payout-account";
 /// The seller's part of one ticket, after the fee of 10 %.
 const PAYOUT_MINOR: u64 = PRICE_MINOR * 9 / 10;
 
+/// The orders for which the old and the new payments service may each have created an intent. Their parameters differ,
+/// so one cannot repeat the other's request.
+struct Handover {
+    /// All that had an intent when the old service stopped.
+    begun: BTreeSet<String>,
+    /// The one for which the drill makes both create one.
+    provoked: String,
+}
+
 impl Drill {
-    async fn as_seller(&self, request: ApiRequest<'_>) -> Value {
-        let reply = self.people.client.send(request.by(&self.people.seller)).await.unwrap();
-        reply.expect(200, "the seller's request").unwrap()
-    }
-
-    async fn enable_payouts(&self) {
-        let policy = json!({ "enabled": true, "feePercent": "10", "delayDays": 0 });
-        let reply = self.people.as_operator(ApiRequest::put("/api/operator/payout-policy", policy)).await;
-        reply.expect(200, "the policy").unwrap();
-        let link = self.as_seller(ApiRequest::post(ACCOUNT, json!({ "country": "US" }))).await;
-        self.stripe.control("onboard", &[("url", link["url"].as_str().unwrap())]).await;
-        assert_eq!(self.as_seller(ApiRequest::get(ACCOUNT)).await["status"], "ready");
-    }
-
     /// Returns the balance of the one seller who has an account at the provider.
     async fn balance(&self) -> Value {
         let balances = self.people.as_operator(ApiRequest::get("/api/operator/balances")).await.body;
@@ -59,18 +54,19 @@ impl Drill {
     }
 
     /// Makes a change while two refunds are open: the provider has made one of them, and has not seen the other.
-    async fn with_open_refunds(&mut self, change: impl AsyncFnOnce(&mut Drill)) {
+    async fn with_open_refunds<T>(&mut self, change: impl AsyncFnOnce(&mut Drill) -> T) -> T {
         let (unseen, first) = self.brought_to(Step::Refund, Moment::Arrived).await;
         let (made, second) = self.brought_to(Step::Refund, Moment::Done).await;
-        change(self).await;
+        let result = change(self).await;
         first.drop_answer();
         second.drop_answer();
         self.settled(&unseen, Step::Refund).await;
         self.settled(&made, Step::Refund).await;
         self.load.wait_for(20).await;
+        result
     }
 
-    async fn replace_services(&mut self) {
+    async fn replace_services(&mut self) -> Handover {
         let replace = async |drill: &mut Drill| {
             // The new service takes over a payment whose intent the old one has created, but not recorded.
             let (locked, created) = drill.brought_to(Step::Create, Moment::Done).await;
@@ -83,13 +79,16 @@ impl Drill {
             drill.load.wait_for(20).await;
             std::mem::replace(&mut drill.deployment.payments[0], payments).stop();
             std::mem::replace(&mut drill.deployment.notifications[0], notifications).stop();
+            let begun = drill.stripe.intents().await.into_iter().map(|intent| intent.order).collect();
             // The refund must find the right intent, and keeps this sale out of the seller's next payout.
             drill.people.refund(&locked.order).await;
             drill.settled(&locked, Step::Refund).await;
+            Handover { begun, provoked: locked.order }
         };
-        self.with_open_refunds(replace).await;
+        let handover = self.with_open_refunds(replace).await;
         let sent = self.mail.taken().len();
         until("the new service sends emails", async || self.mail.taken().len() >= sent + 20).await;
+        handover
     }
 
     async fn replace_nodes(&mut self) {
@@ -106,14 +105,15 @@ impl Drill {
 }
 
 /// The released build pays one payout and requests a second, which the provider holds back until after the raise.
-async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
+async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill) -> Handover) {
     let dir = TestDir::new();
     let installed = dir.path().join("holdfast");
     symlink(std::env::var_os("HOLDFAST_RELEASED").expect("the path of a released binary"), &installed).expect("a link");
     let mut drill = Drill::of_build(installed.clone(), Setting { payments: 1, tickets: 6_000, ..USUAL }).await;
     let version = |drill: &Drill| done(&drill.deployment.cluster, 0, &["version"])["version"].clone();
     assert_ne!(version(&drill), Versions::SHIPPED.max);
-    drill.enable_payouts().await;
+    drill.people.payout_policy(json!({ "enabled": true, "feePercent": "10", "delayDays": 0 })).await;
+    drill.people.onboard(&drill.stripe.behind, "US").await;
     drill.request_payout().await;
     drill.until_paid_out(1).await;
     drill.stripe.control("fault", &[("endpoint", "transfer"), ("hold", "1")]).await;
@@ -122,7 +122,7 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
 
     std::fs::remove_file(&installed).expect("removed");
     symlink(program(), &installed).expect("a link");
-    replace_all(&mut drill).await;
+    let handover = replace_all(&mut drill).await;
     drill.with_open_refunds(async |drill| drop(done(&drill.deployment.cluster, 0, &["raise"]))).await;
     assert_eq!(version(&drill), Versions::SHIPPED.max);
 
@@ -135,8 +135,9 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
     let (agrees, report) = reconcile(&drill.deployment, &drill.dir, &drill.stripe.url, &[]).await;
     println!("{report}");
     assert!(agrees && report["differences"] == json!([]) && report["transfers"] == 3);
-    // The two builds create an intent with different parameters, so one cannot repeat the other's request.
-    println!("orders with a second, unconfirmed intent: {:?}", drill.stripe.forget_superseded().await);
+    let superseded = drill.stripe.forget_superseded(&handover.begun).await;
+    println!("orders with a second, unconfirmed intent: {superseded:?}");
+    assert!(superseded.contains(&handover.provoked));
     drill.end("upgrade", order).await.assert_clean();
 }
 
@@ -144,8 +145,9 @@ async fn upgrade(order: &str, replace_all: impl AsyncFnOnce(&mut Drill)) {
 #[ignore = "needs a released binary: make upgrade-test"]
 async fn a_released_cluster_gets_the_new_services_first() {
     let replace_all = async |drill: &mut Drill| {
-        drill.replace_services().await;
+        let handover = drill.replace_services().await;
         drill.replace_nodes().await;
+        handover
     };
     upgrade("the services, the nodes, and the raise", replace_all).await;
 }
@@ -155,7 +157,7 @@ async fn a_released_cluster_gets_the_new_services_first() {
 async fn a_released_cluster_gets_the_new_services_last() {
     let replace_all = async |drill: &mut Drill| {
         drill.replace_nodes().await;
-        drill.replace_services().await;
+        drill.replace_services().await
     };
     upgrade("the nodes, the services, and the raise", replace_all).await;
 }

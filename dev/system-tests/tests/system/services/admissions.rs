@@ -18,7 +18,7 @@ fn from_now(wait: Duration) -> String {
 impl Shop {
     async fn change(&self, show: &str, change: Value) {
         let request = ApiRequest::patch(format!("/api/shows/{show}"), change);
-        accepted(self.people.client.send(request.by(&self.people.seller)).await.expect("a response"));
+        accepted(self.people.as_seller(request).await);
     }
 
     /// Scans the code of a holder's only ticket. Returns `admitted now`, or the reason of the rejection.

@@ -122,7 +122,7 @@ async fn refunds_reach_the_right_tickets_and_payers() {
     let listing = shop.resell(&reseller, &first.tickets[0], "33").await;
     let (_, second) = shop.buy_ticket(&listing).await;
     let correction = ApiRequest::put(format!("/api/tickets/{listing}"), seat("33", "2040-05-02T19:00:00Z"));
-    let moved = accepted(shop.people.client.send(correction.by(&shop.people.seller)).await.expect("a response"));
+    let moved = accepted(shop.people.as_seller(correction).await);
     let cancel = format!("/api/shows/{}/cancel", moved["showId"].as_str().expect("a show"));
     accepted(shop.post(&shop.people.operator, &cancel, json!({})).await);
     shop.until_refunds(&first, &[("done", 3_300), ("done", 700)]).await;

@@ -6,8 +6,7 @@ use serde_json::{Value, json};
 use super::restores::PUBLIC_URL;
 use super::trading::{accepted, id, rows};
 use super::{Shop, until};
-
-const ACCOUNT: &str = "/api/sales/payout-account";
+use crate::support::people::PAYOUT_ACCOUNT;
 
 impl Shop {
     /// Opens a shop with a fee of 10 % and no delay, whose seller has a ready account.
@@ -15,20 +14,9 @@ impl Shop {
         let shop = Shop::open().await;
         // An account belongs to a provider, which the ledger knows at the latest after a sale.
         shop.sold("pm_card_visa").await;
-        shop.payout_policy(json!({ "enabled": true, "feePercent": "10", "delayDays": 0 })).await;
-        shop.onboard("de").await;
+        shop.people.payout_policy(json!({ "enabled": true, "feePercent": "10", "delayDays": 0 })).await;
+        shop.people.onboard(&shop.stripe.url, "de").await;
         shop
-    }
-
-    async fn payout_policy(&self, change: Value) {
-        accepted(self.people.as_operator(ApiRequest::put("/api/operator/payout-policy", change)).await);
-    }
-
-    async fn onboard(&self, country: &str) {
-        let link = accepted(self.post(&self.people.seller, ACCOUNT, json!({ "country": country })).await);
-        assert_eq!(self.get(&self.people.seller, ACCOUNT).await["status"], "incomplete");
-        self.stripe.control("onboard", &[("url", link["url"].as_str().unwrap())]).await;
-        assert_eq!(self.get(&self.people.seller, ACCOUNT).await["status"], "ready");
     }
 
     /// Sells a ticket that the seller has to send. Returns its id and its order's.
@@ -52,13 +40,7 @@ impl Shop {
 
     async fn set_date(&self, ticket: &str, starts: &str) -> Value {
         let edit = json!({ "title": "Cup final", "price": 100, "eventName": "Cup final", "startsAt": starts });
-        accepted(
-            self.people
-                .client
-                .send(ApiRequest::put(format!("/api/tickets/{ticket}"), edit).by(&self.people.seller))
-                .await
-                .unwrap(),
-        )
+        accepted(self.people.as_seller(ApiRequest::put(format!("/api/tickets/{ticket}"), edit)).await)
     }
 
     async fn until_balance(&self, member: &str, value: Value) {
@@ -83,7 +65,7 @@ impl Shop {
 
     async fn end_pause(&self) {
         assert_eq!(self.transfer().await, "payouts_paused");
-        self.payout_policy(json!({ "paused": false })).await;
+        self.people.payout_policy(json!({ "paused": false })).await;
         until("the transfers are compared", async || self.operator_get("payout-policy").await["comparing"].is_null())
             .await;
     }
@@ -185,15 +167,15 @@ async fn a_seller_corrects_an_account_that_cannot_be_paid() {
     shop.stripe.control("restrict", &[]).await;
     shop.transfer().await;
     shop.until_balance("account", json!("incomplete")).await;
-    let abroad = shop.post(&shop.people.seller, ACCOUNT, json!({ "country": "BR" })).await;
+    let abroad = shop.post(&shop.people.seller, PAYOUT_ACCOUNT, json!({ "country": "BR" })).await;
     assert!(abroad.body.to_string().contains("pay you by hand"), "{}", abroad.body);
     shop.stripe.control("needs-card-payments", &[]).await;
-    shop.onboard("FR").await;
+    shop.people.onboard(&shop.stripe.url, "FR").await;
 
     shop.stripe.control("delete-accounts", &[]).await;
     shop.transfer().await;
     shop.until_balance("account", json!("incomplete")).await;
-    shop.onboard("FR").await;
+    shop.people.onboard(&shop.stripe.url, "FR").await;
 
     shop.stripe.control("currencies", &[("names", "usd")]).await;
     shop.transfer().await;

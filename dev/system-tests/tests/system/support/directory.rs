@@ -9,6 +9,7 @@ use tempfile::TempDir;
 const TAIL_LINES: usize = 15;
 
 /// A temporary directory that is kept if its test fails.
+#[derive(Debug)]
 pub struct TestDir(TempDir);
 
 impl TestDir {

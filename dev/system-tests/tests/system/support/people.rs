@@ -9,8 +9,9 @@ use holdfast_cli::testbed::cluster::Cluster;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use super::{TIMEOUT, WAIT, http};
+use super::{TIMEOUT, WAIT, http, stand_in};
 
+pub const PAYOUT_ACCOUNT: &str = "/api/sales/payout-account";
 const PASSWORD: &str = "password";
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 /// The price of each ticket, in the main unit and in minor ones.
@@ -62,7 +63,26 @@ impl People {
 
     /// Sends the seller's request to put a ticket on sale.
     pub async fn sell(&self, ticket: Value) -> Reply {
-        self.client.send(ApiRequest::post("/api/tickets", ticket).by(&self.seller)).await.expect("a response")
+        self.as_seller(ApiRequest::post("/api/tickets", ticket)).await
+    }
+
+    pub async fn as_seller(&self, request: ApiRequest<'_>) -> Reply {
+        self.client.send(request.by(&self.seller)).await.expect("a response")
+    }
+
+    pub async fn payout_policy(&self, change: Value) {
+        let reply = self.as_operator(ApiRequest::put("/api/operator/payout-policy", change)).await;
+        reply.expect(200, "the policy").unwrap();
+    }
+
+    /// Gives the seller a ready account at the test double of Stripe that has this URL.
+    pub async fn onboard(&self, stripe: &str, country: &str) {
+        let status = async || self.as_seller(ApiRequest::get(PAYOUT_ACCOUNT)).await.body["status"].clone();
+        let reply = self.as_seller(ApiRequest::post(PAYOUT_ACCOUNT, json!({ "country": country }))).await;
+        let link = reply.expect(200, "the link").unwrap();
+        assert_eq!(status().await, "incomplete");
+        stand_in::control(stripe, "onboard", &[("url", link["url"].as_str().unwrap())]).await;
+        assert_eq!(status().await, "ready");
     }
 
     /// Lets a new buyer lock the ticket. They try until nobody else has it.

@@ -5,7 +5,7 @@
 //! or drop it.
 
 use std::any::Any;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -118,7 +118,8 @@ pub struct Intent {
 pub struct Stripe {
     /// The value of the workers' `--stripe-url`.
     pub url: String,
-    behind: String,
+    /// The URL of the test double behind the proxy.
+    pub behind: String,
     http: reqwest::Client,
     book: Arc<Mutex<Charges>>,
     _process: Box<dyn Any + Send + Sync>,
@@ -202,9 +203,10 @@ impl Stripe {
         intents
     }
 
-    /// Forgets each intent that was never confirmed, and whose order another one has paid. Returns those orders.
-    pub async fn forget_superseded(&self) -> Vec<String> {
-        let intents = self.intents().await;
+    /// Forgets each unconfirmed intent of these orders, if another one has paid its order. Returns the orders of those.
+    pub async fn forget_superseded(&self, orders: &BTreeSet<String>) -> Vec<String> {
+        let mut intents = self.intents().await;
+        intents.retain(|it| orders.contains(&it.order));
         let is_paid = |order: &str| intents.iter().any(|it| it.order == order && it.status == "succeeded");
         let superseded = intents.iter().filter(|it| it.status == "requires_confirmation" && is_paid(&it.order));
         superseded.filter_map(|it| self.lock().intents.remove(&it.id)).collect()
