@@ -58,18 +58,11 @@ impl Links {
     where
         F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
-        let (to, timeout) = (hello.expected_node_id, self.settings.connect_timeout());
+        let to = hello.expected_node_id;
         // The floor is read before the peer is asked, because the peer may acknowledge more while its response is in
         // flight.
         let floor = self.floors.of(to);
-        let session = match Session::open(&*self.transport, addr, hello, timeout).await {
-            Ok(session) => session,
-            Err(OpenError::Refused(rejected)) => {
-                self.check_rejection(&rejected, own_reach).await?;
-                return Err(OpenError::Refused(rejected));
-            }
-            Err(error) => return Err(error),
-        };
+        let session = self.connect(addr, hello, own_reach).await?;
         self.note_build(to, session.welcome().build.clone());
         if let Some(what) = floor.missed_by(&session.welcome().reach) {
             tracing::error!(node_id = to, what, "a peer has lost data that it had acknowledged; it is refused");
@@ -78,8 +71,33 @@ impl Links {
         Ok(session)
     }
 
-    /// Stops this node if a peer's rejection shows that it must not take part.
-    async fn check_rejection<F>(&self, rejected: &SessionRefusal, own_reach: impl Fn() -> F) -> Result<(), OpenError>
+    /// Sends the greeting, and a second one if this node's own acknowledgements have overtaken the first.
+    ///
+    /// Under load, they overtake every greeting. But the rejection names the floor, and a log that reaches it afterwards
+    /// has lost nothing. So the second greeting passes any floor of the log.
+    async fn connect<F>(&self, addr: &str, hello: &Hello, own_reach: impl Fn() -> F) -> Result<Session, OpenError>
+    where
+        F: Future<Output = Result<DurableExtent, SessionRefusal>>,
+    {
+        let timeout = self.settings.connect_timeout();
+        let rejected = match Session::open(&*self.transport, addr, hello, timeout).await {
+            Err(OpenError::Refused(rejected)) => rejected,
+            opened => return opened,
+        };
+        let Some(reach) = self.check_rejection(&rejected, own_reach).await? else {
+            return Err(OpenError::Refused(rejected));
+        };
+        let again = Hello { reach: reach.with_checked_log(), ..hello.clone() };
+        Session::open(&*self.transport, addr, &again, timeout).await
+    }
+
+    /// Stops this node if a peer's rejection shows that it must not take part. Returns this node's present reach if the
+    /// rejection names a floor that it meets.
+    async fn check_rejection<F>(
+        &self,
+        rejected: &SessionRefusal,
+        own_reach: impl Fn() -> F,
+    ) -> Result<Option<DurableExtent>, OpenError>
     where
         F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
@@ -91,18 +109,18 @@ impl Links {
                 if *node_id == own && !self.versions.contains(*version) =>
             {
                 self.too_old(*version);
-                return Ok(());
+                return Ok(None);
             }
-            _ => return Ok(()),
+            _ => return Ok(None),
         };
+        let reach = own_reach().await.map_err(OpenError::Refused)?;
+        let Some(what) = floor.missed_by(&reach) else { return Ok(Some(reach)) };
         // This peer remembers this node's acknowledgements. Another peer may not, and would accept its vote.
-        if let Some(what) = floor.missed_by(&own_reach().await.map_err(OpenError::Refused)?) {
-            match known_at.filter(|addr| **addr != self.record.peer_addr) {
-                Some(addr) => self.started_twice(addr),
-                None => drop(self.fatal.latch(Corruption::WentBack { what: what.into() }.into())),
-            }
+        match known_at.filter(|addr| **addr != self.record.peer_addr) {
+            Some(addr) => self.started_twice(addr),
+            None => drop(self.fatal.latch(Corruption::WentBack { what: what.into() }.into())),
         }
-        Ok(())
+        Ok(None)
     }
 
     /// Returns whether the member `id` still runs at the address in its record, as another process than the one that
@@ -114,7 +132,7 @@ impl Links {
         let timeout = self.settings.connect_timeout();
         let advertised = async {
             let hello = self.hello(id, record, Lane::Control).await.ok()?;
-            let session = Session::open(&*self.transport, &record.peer_addr, &hello, timeout).await.ok()?;
+            let session = self.connect(&record.peer_addr, &hello, || self.reach()).await.ok()?;
             let nothing = format::encode(&Addresses::new());
             let response = TypeConfig::timeout(timeout, session.call(method::ADDRESSES, &nothing)).await.ok()?.ok()?;
             format::decode::<Addresses>(&response).ok()?.remove(&id)
@@ -160,11 +178,10 @@ mod tests {
     use crate::types::LogId;
     use crate::version::Build;
 
-    /// Runs `meanwhile` while a handshake is in progress, and then completes it.
-    struct Host<D> {
-        meanwhile: D,
-        response: Result<DurableExtent, SessionRefusal>,
-    }
+    /// Responds to each greeting with the result of its function.
+    struct Host<D>(D);
+
+    type Response = Result<DurableExtent, SessionRefusal>;
 
     struct Nothing;
 
@@ -174,11 +191,10 @@ mod tests {
         }
     }
 
-    impl<D: Fn() + Send + Sync + 'static> Acceptor for Host<D> {
-        fn accept<'a>(&'a self, _: &'a Hello) -> BoxFuture<'a, Admission> {
-            (self.meanwhile)();
+    impl<D: Fn(&Hello) -> Response + Send + Sync + 'static> Acceptor for Host<D> {
+        fn accept<'a>(&'a self, hello: &'a Hello) -> BoxFuture<'a, Admission> {
             let welcome = |reach| Welcome { reach, build: Build::of(Versions::SHIPPED), version: 1 };
-            let response = self.response.clone().map(|reach| (welcome(reach), Box::new(Nothing) as Box<dyn Handler>));
+            let response = self.0(hello).map(|reach| (welcome(reach), Box::new(Nothing) as Box<dyn Handler>));
             std::future::ready(response).boxed()
         }
     }
@@ -197,14 +213,16 @@ mod tests {
     async fn greeted(
         links: &Arc<Links>,
         network: &MemoryNetwork,
-        host: Host<impl Fn() + Send + Sync + 'static>,
+        host: impl Fn(&Hello) -> Response + Send + Sync + 'static,
         own: u64,
     ) -> Result<Session, OpenError> {
         let mut listener = network.listen("host:0").await.expect("a free address");
         let addr = listener.local_addr();
         tokio::spawn(async move {
-            let connection = listener.accept().await.expect("somebody connects");
-            serve(connection, &host).await;
+            let host = Host(host);
+            loop {
+                serve(listener.accept().await.expect("somebody connects"), &host).await;
+            }
         });
         let hello = Hello {
             cluster_id: 1,
@@ -239,10 +257,12 @@ mod tests {
         let network = MemoryNetwork::default();
         let links = links(&network);
         let floors = links.clone();
-        let acknowledges = move || floors.floors.acknowledged(2, log_id(9), log_id(9));
-        let overtaken = Host { meanwhile: acknowledges, response: Ok(reach(7)) };
+        let overtaken = move |_: &Hello| {
+            floors.floors.acknowledged(2, log_id(9), log_id(9));
+            Ok(reach(7))
+        };
         greeted(&links, &network, overtaken, 5).await.expect("its greeting is older than its last acknowledgement");
-        let went_back = Host { meanwhile: || {}, response: Ok(reach(7)) };
+        let went_back = |_: &Hello| Ok(reach(7));
         let rejected = greeted(&links, &network, went_back, 5).await.err();
         assert!(
             matches!(rejected, Some(OpenError::Refused(SessionRefusal::WentBack { node_id: 2, .. }))),
@@ -255,13 +275,13 @@ mod tests {
         let network = MemoryNetwork::default();
         let links = links(&network);
         let floor = crate::session::Floor { term: 1, log_id: Some(LogIdRecord { term: 1, index: 8 }) };
-        let refusing = || Host {
-            meanwhile: || {},
-            response: Err(SessionRefusal::WentBack { node_id: 1, what: "log".into(), floor }),
+        let refusing = move |hello: &Hello| match floor.missed_by(&hello.reach) {
+            Some(what) => Err(SessionRefusal::WentBack { node_id: 1, what: what.into(), floor }),
+            None => Ok(reach(8)),
         };
-        assert!(greeted(&links, &network, refusing(), 8).await.is_err(), "it may try again");
+        greeted(&links, &network, refusing, 8).await.expect("its second greeting is accepted");
         assert!(links.fatal.latched().is_none(), "it has acknowledged more since its greeting");
-        assert!(greeted(&links, &network, refusing(), 7).await.is_err());
+        assert!(greeted(&links, &network, refusing, 7).await.is_err());
         assert!(links.fatal.latched().is_some(), "it has lost an entry");
     }
 }

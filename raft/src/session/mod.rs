@@ -49,6 +49,14 @@ pub struct DurableExtent {
     pub last_log_id: Option<LogIdRecord>,
 }
 
+impl DurableExtent {
+    /// Returns the extent for the greeting of a node that has just compared its log with the peer's floor. It has the
+    /// highest log id, which peers of every release accept, and use for nothing else.
+    pub(crate) fn with_checked_log(self) -> DurableExtent {
+        DurableExtent { last_log_id: Some(LogIdRecord { term: u64::MAX, index: u64::MAX }), ..self }
+    }
+}
+
 /// The minimum that a node's durable data must contain, because the node has acknowledged it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Floor {

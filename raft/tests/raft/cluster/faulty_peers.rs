@@ -182,3 +182,23 @@ async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
     network.heal();
     until("the promotion is complete", async || plan().await.is_ok_and(|plan| plan.unfinished.is_none())).await;
 }
+
+/// Its acknowledgements overtake each of its greetings.
+#[tokio::test(start_paused = true)]
+async fn a_follower_connects_to_a_new_leader_that_keeps_committing() {
+    let network = FilteredNetwork::connecting_in(Duration::from_millis(50));
+    let mut cluster = Cluster::of_three(Environment::Filtered(network, Vec::new()), Settings::default()).await;
+    // A follower has forwarded nothing to the next leader, so it needs a new connection.
+    cluster.stop(cluster.leader().await).await;
+    let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    let sale = async {
+        for buyer in 0..200 {
+            put(leader, &format!("buyer{buyer}")).await;
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    tokio::select! {
+        () = sale => panic!("the follower has forwarded nothing during the sale"),
+        _ = put(follower, "anna") => {}
+    }
+}

@@ -42,9 +42,15 @@ type Filter = Box<dyn FnMut(Request) -> Fate + Send>;
 pub struct FilteredNetwork {
     network: MemoryNetwork,
     filter: Arc<Mutex<Option<Filter>>>,
+    connect_time: Option<Duration>,
 }
 
 impl FilteredNetwork {
+    /// Returns a network on which a new connection takes this long, as it does with TCP and TLS.
+    pub fn connecting_in(time: Duration) -> FilteredNetwork {
+        FilteredNetwork { connect_time: Some(time), ..FilteredNetwork::default() }
+    }
+
     pub fn filter(&self, filter: impl FnMut(Request) -> Fate + Send + 'static) {
         *self.filter.lock().unwrap() = Some(Box::new(filter));
     }
@@ -86,6 +92,9 @@ impl FilteredNetwork {
 impl Transport for FilteredNetwork {
     fn connect<'a>(&'a self, addr: &'a str, timeout: Duration) -> BoxFuture<'a, io::Result<Connection>> {
         async move {
+            if let Some(time) = self.connect_time {
+                tokio::time::sleep(time).await;
+            }
             let far = self.network.connect(addr, timeout).await?;
             let end = |outgoing, incoming| Connection { peer: addr.into(), principal: None, outgoing, incoming };
             let (requests, responses) = (mpsc::channel(FRAMES_QUEUED_MAX), mpsc::channel(FRAMES_QUEUED_MAX));
