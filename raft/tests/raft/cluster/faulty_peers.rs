@@ -9,7 +9,7 @@ use holdfast_ledger::version::Versions;
 use holdfast_measure::wait::until;
 use holdfast_raft::fault::StorageFault;
 use holdfast_raft::membership_plan::ChangeRefusal;
-use holdfast_raft::node::{Consistency, JoinRequest, ManageError, ProblemKind, Start};
+use holdfast_raft::node::{Consistency, JoinRequest, ManageError, Node, ProblemKind, Start};
 use holdfast_raft::session::Lane;
 use holdfast_raft::settings::Settings;
 
@@ -183,14 +183,14 @@ async fn a_promotion_that_a_stall_has_interrupted_waits_for_no_operator() {
     until("the promotion is complete", async || plan().await.is_ok_and(|plan| plan.unfinished.is_none())).await;
 }
 
-/// Its acknowledgements overtake each of its greetings.
-#[tokio::test(start_paused = true)]
-async fn a_follower_connects_to_a_new_leader_that_keeps_committing() {
+/// Returns a cluster in which a follower's acknowledgements overtake each of its greetings during a sale.
+async fn with_slow_connections() -> Cluster {
     let network = FilteredNetwork::connecting_in(Duration::from_millis(50));
-    let mut cluster = Cluster::of_three(Environment::Filtered(network, Vec::new()), Settings::default()).await;
-    // A follower has forwarded nothing to the next leader, so it needs a new connection.
-    cluster.stop(cluster.leader().await).await;
-    let (leader, follower) = (cluster.node(cluster.leader().await), cluster.node(cluster.follower().await));
+    Cluster::of_three(Environment::Filtered(network, Vec::new()), Settings::default()).await
+}
+
+/// Commits without a pause, and panics unless `forwarding` completes meanwhile.
+async fn during_a_sale(leader: &Node, forwarding: impl Future) {
     let sale = async {
         for buyer in 0..200 {
             put(leader, &format!("buyer{buyer}")).await;
@@ -199,6 +199,33 @@ async fn a_follower_connects_to_a_new_leader_that_keeps_committing() {
     };
     tokio::select! {
         () = sale => panic!("the follower has forwarded nothing during the sale"),
-        _ = put(follower, "anna") => {}
+        _ = forwarding => {}
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_connects_to_a_new_leader_that_keeps_committing() {
+    let mut cluster = with_slow_connections().await;
+    // A follower has forwarded nothing to the next leader, so it needs a new connection.
+    cluster.stop(cluster.leader().await).await;
+    let leader = cluster.node(cluster.leader().await);
+    let follower = cluster.node(cluster.follower().await);
+    during_a_sale(leader, put(follower, "anna")).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restarted_follower_connects_to_a_leader_that_keeps_committing() {
+    let mut cluster = with_slow_connections().await;
+    let leader = cluster.node(cluster.leader().await).clone();
+    let follower = cluster.follower().await;
+    cluster.stop(follower).await;
+    let forwarding = async {
+        cluster.restart(follower).await;
+        until("the follower has caught up", async || {
+            has(cluster.node(follower), Consistency::Stale, "buyer0").await.is_ok_and(|has| has)
+        })
+        .await;
+        put(cluster.node(follower), "anna").await
+    };
+    during_a_sale(&leader, forwarding).await;
 }
