@@ -99,13 +99,15 @@ inline begin_read() {
     }
 }
 
-/* reads.rs::run */
+/* reads.rs::run
+ * Rounds overlap, and share no state. So the model follows one on each node, and may leave it for a later one. */
 inline begin_round() {
     d_step {
-        me.phase == idle ->
+        me.phase != forwarded ->
         printf("%d begins a round\n", self);
-        me.round = me.round | me.queue;
+        me.round = me.queue;
         me.queue = 0;
+        me.read_index = 0;
         me.phase = begun
     }
 }
