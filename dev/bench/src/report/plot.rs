@@ -52,16 +52,19 @@ pub fn latencies(results: &Results) -> String {
         ];
         let colour = colour(series);
         let line = format!("<path d='M{:.1} {y:.0}H{:.1}' stroke='{colour}'/>", x(times_us[0]), x(times_us[2]));
-        let marks = times_us.map(|us| {
-            let (at, below) = (x(us), y + 15.0);
-            let ms = us / 1_000.0;
+        // p99.9 is often so close to p99 that both labels do not fit below their dots.
+        let (below, beside) = ((0.0, 15.0, "middle"), (8.0, 4.0, "start"));
+        let marks = times_us.into_iter().zip([below, below, beside]).map(|(us, (right, down, anchor))| {
+            let (at, ms) = (x(us), us / 1_000.0);
             let text = if ms < 10.0 { format!("{ms:.1}") } else { format!("{ms:.0}") };
             format!(
                 "<circle cx='{at:.1}' cy='{y:.0}' r='4' fill='{colour}'/>\
-                 <text x='{at:.1}' y='{below:.0}' text-anchor='middle' font-size='10'>{text}</text>"
+                 <text x='{:.1}' y='{:.0}' text-anchor='{anchor}' font-size='10'>{text}</text>",
+                at + right,
+                y + down
             )
         });
-        format!("{line}{}\n", marks.concat())
+        format!("{line}{}\n", marks.collect::<String>())
     })
 }
 
