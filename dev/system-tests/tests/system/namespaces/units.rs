@@ -27,6 +27,8 @@ mount -t overlay overlay -o "lowerdir=/,upperdir=$1/upper,workdir=$1/work" "$1/r
 cd "$1/root"
 mount --bind /dev dev
 mount -t proc proc proc
+# The account is there if this machine has ever had the package.
+if grep -q '^holdfast:' etc/passwd; then chroot . /usr/sbin/userdel holdfast; fi
 mkdir desk
 mount --bind "$2" desk
 mount --bind "$3" desk/deploy
