@@ -38,6 +38,7 @@ mod network;
 pub mod new_cluster;
 pub mod node;
 mod node_ids;
+pub mod opaque_arc;
 mod proposer;
 pub mod raise;
 mod reads;
