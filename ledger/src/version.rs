@@ -252,7 +252,7 @@ pub struct Versions {
 
 impl Versions {
     /// The versions of this build, as it is shipped.
-    pub const SHIPPED: Versions = Versions { min: 1, max: 9 };
+    pub const SHIPPED: Versions = Versions { min: 1, max: 10 };
 
     pub fn contains(&self, version: Version) -> bool {
         (self.min..=self.max).contains(&version)

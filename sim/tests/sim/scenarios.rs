@@ -106,12 +106,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("broker-loses-what-is-past-its-day", &["operator removes LEDGER"]),
     (
         "newcomer-of-an-older-build",
-        &["operator raises the version: Ok(Ok(10))", "operator of n3 hears that its build is too old"],
+        &["operator raises the version: Ok(Ok(11))", "operator of n3 hears that its build is too old"],
     ),
     (
         "newcomer-goes-back-to-an-older-build",
         &[
-            "n3 stops: the cluster is at version 10, and this build knows versions 1 to 9",
+            "n3 stops: the cluster is at version 11, and this build knows versions 1 to 10",
             "puts the newer build back on n3",
         ],
     ),
@@ -122,12 +122,12 @@ const TELL: &[(&str, &[&str])] = &[
     ("bits-flip-on-the-wire", &[" damaged"]),
     ("voter-is-cut-off-as-it-votes", &["at after_vote_save", " lost"]),
     ("half-open-connections", &[" lost"]),
-    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(10))"]),
+    ("upgrade-one-by-one-while-tickets-sell", &["TooOld { node_id: 1", "operator raises the version: Ok(Ok(11))"]),
     (
         "downgrade-after-the-raise",
         &[
-            "operator raises the version: Ok(Ok(10))",
-            "is at version 10, and this build knows versions 1 to 9",
+            "operator raises the version: Ok(Ok(11))",
+            "is at version 11, and this build knows versions 1 to 10",
             "puts the newer build back",
         ],
     ),
