@@ -90,14 +90,6 @@ check_compilers() {
     libclang_works || stop "libclang still does not work:" "$(tail -n 3 "$work/complaints")"
 }
 
-# Removes the builds of another clone. Cargo compares only times, so it would take that clone's newer build for this one's.
-forget_other_clones() {
-    marker="$target/built-from"
-    [ "$(cat "$marker" 2>/dev/null)" = "$root_dir" ] && return
-    find "$target" -maxdepth 4 -type d -path '*/.fingerprint/holdfast*' -prune -exec rm -rf {} + 2>/dev/null || true
-    echo "$root_dir" >"$marker"
-}
-
 check_target
 work=$(mktemp -d "$target/.setup.XXXXXX")
 compiling=""
@@ -107,7 +99,7 @@ trap 'exit 143' TERM HUP
 check_rust
 # Cargo reads RocksDB's interface with libclang, even if the library is compiled already.
 check_compilers
-forget_other_clones
+[ -z "${HOLDFAST_CLONE-}" ] || "$here/clones.sh" "$target" "${CACHE_MB:-20000}"
 if [ "${ROCKSDB_LIB_DIR-$target/rocksdb}" != "$target/rocksdb" ]; then
     library=librocksdb.so
     [ -z "${ROCKSDB_STATIC-}" ] || library=librocksdb.a

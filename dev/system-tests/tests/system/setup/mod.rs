@@ -1,6 +1,8 @@
 //! Tests of `dev/scripts/setup.sh` on other systems than this one: the packages that it names, and its messages about
 //! steps that it cannot do itself.
 
+mod clones;
+
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
