@@ -85,10 +85,12 @@ fn guide(document: &Value) -> String {
         }
     }
     let schema = &document["components"]["schemas"]["ErrorCode"];
-    text += "\n## Error codes\n\n| code | returned by | meaning |\n|---|---|---|\n";
-    for code in codes(&schema["anyOf"][0]["enum"]) {
-        let by = if codes(&schema["x-general"]).any(|general| general == code) { "any operation" } else { "see above" };
-        text += &format!("| `{code}` | {by} | {}. |\n", schema["x-meanings"][code].as_str().expect("a meaning"));
+    let general: BTreeSet<&str> = codes(&schema["x-general"]).collect();
+    for (heading, is_general) in [("## Error codes\n\n### Of any operation", true), ("### Of some operations", false)] {
+        text += &format!("\n{heading}\n\n| code | meaning |\n|---|---|\n");
+        for code in codes(&schema["anyOf"][0]["enum"]).filter(|code| general.contains(code) == is_general) {
+            text += &format!("| `{code}` | {}. |\n", schema["x-meanings"][code].as_str().expect("a meaning"));
+        }
     }
     text
 }
