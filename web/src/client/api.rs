@@ -38,11 +38,11 @@ enum Reads {
     /// Linearizable. All reads of a page share one read index.
     #[default]
     Confirmed,
-    /// This node's state, until a form makes its write. The ledger checks the command that results from them.
+    /// This node's state, until a buyer's lock or payment makes its write.
     BeforeWrite,
     /// This node's state.
     Local,
-    /// This node's state, because the cluster is unavailable.
+    /// This node's state, because the cluster is unavailable. A write could contain what was read, so none is sent.
     Paused,
 }
 
@@ -321,6 +321,9 @@ impl<'a> ApiCall<'a> {
             self.api.confirm_reads();
             if let Some(error) = self.api.barred.get() {
                 return Err(error.clone());
+            }
+            if self.api.is_paused() {
+                return Err(PageError::not_caught_up());
             }
         }
         let is_local = self.method.is_safe() && *self.api.reads() != Reads::Confirmed;

@@ -73,6 +73,11 @@ impl PageError {
         PageError::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Something of ours broke")
     }
 
+    /// Returns a 503: this node's state may be outdated, so nothing was done.
+    pub fn not_caught_up() -> PageError {
+        PageError::new(StatusCode::SERVICE_UNAVAILABLE, "not_caught_up", "This node is behind the others")
+    }
+
     /// Returns a 401: nobody is signed in.
     pub fn not_signed_in() -> PageError {
         PageError::new(StatusCode::UNAUTHORIZED, "not_signed_in", "Sign in first")

@@ -36,6 +36,7 @@ struct ChangedTicket {
 }
 
 async fn start(visit: &Visit, id: &str, form: &Form) -> Result<ApiResponse, PageError> {
+    visit.begin_purchase();
     let (mut body, sent) = (json!({ "orderId": id }), Sent::read(form)?);
     if form.get("free").is_empty() {
         body["token"] = json!(form.get("token"));

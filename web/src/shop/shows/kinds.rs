@@ -236,6 +236,7 @@ fn party(show: &Show, category: &Category, form: &Form) -> Result<Option<(Value,
 
 /// Locks the tickets of a form, at the prices that it has shown. The second value tells whether some have a later step.
 pub async fn order(visit: &Visit, id: &str, form: &Form) -> Result<(Placed, bool), PageError> {
+    visit.begin_purchase();
     let BuyersShow { show, code, .. } = BuyersShow::read(visit, id).await?;
     if !code.problem.is_empty() {
         return Err(PageError::bad("wrong_code", code.problem));

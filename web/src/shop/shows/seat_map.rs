@@ -100,6 +100,7 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
     if visit.is_anonymous() {
         return Ok(go(&sign_in_to(visit.page())));
     }
+    visit.begin_purchase();
     let seats = form.form_state().all("seat").collect::<Vec<_>>().join(" ");
     let ticked: Vec<String> = lines_of(&seats).into_iter().map(|(ticket, _)| ticket.to_string()).collect();
     if !form.get("has-prices").is_empty() && lacks_price(&form, &seats) {

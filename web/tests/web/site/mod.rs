@@ -3,6 +3,7 @@
 mod basics;
 mod contacts;
 mod forms;
+mod lagging;
 mod languages;
 mod old_cluster;
 mod overload;
