@@ -187,6 +187,7 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["attempts_used_up email_required order_not_found payment_declined sale_suspended seller_banned"])
         .errors(&["answers_required payment_abandoned show_cancelled ticket_changed too_many_requests", ENDED_ORDERS])
+        .errors(&["payments_off"])
         .original()
         .route(routes!(abandon), Need::Buy, Load::Exempt)
         .takes_if_match()
@@ -231,6 +232,9 @@ pub async fn pay(
         Some(order) => free_order(&app, &caller, order, body.token.is_some()).await?,
         None => None,
     };
+    if free.is_none() && !app.settings.takes_payments {
+        return Err(ApiError::conflict("payments_off", "This shop takes no payments"));
+    }
     let token = if free.is_some() { None } else { token(body.token, &mut field_errors) };
     let order = field_errors.require(order, "orderId", BAD_VALUE);
     let email = body.email.and_then(|raw| users::new_email(Some(raw), &mut field_errors));

@@ -61,7 +61,7 @@ pub async fn run(args: DevArgs) -> Result<(), Failure> {
         voters_target: Some(1),
         ..Settings::default()
     };
-    let settings = Resolved { http, bus: EventBroker::Inside, ..settings.resolve()? };
+    let settings = Resolved { http, bus: EventBroker::Inside, is_sandbox_chosen: true, ..settings.resolve()? };
     let email = settings.data.join(MAIL);
     node::run(settings, false, |addresses, node| {
         announce!("Holdfast is ready: {}", addresses.url);

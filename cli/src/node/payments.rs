@@ -11,6 +11,7 @@ use axum::Router;
 use axum::body::Body;
 use holdfast_api::App;
 use holdfast_ledger::command::{Actor, Command, Service, Submitted};
+use holdfast_ledger::entities::Provider;
 use holdfast_raft::node::{Consistency, Node};
 use holdfast_services::client::{InProcess, Signed};
 use holdfast_services::key::ServiceKey;
@@ -44,8 +45,18 @@ pub async fn state_elsewhere(node: Node) {
     }
 }
 
+/// Returns whether the sandbox within a node may process the cluster's payments.
+fn is_sandbox_in_charge(node: &Node) -> bool {
+    let deployment = node.read_now(|state| state.deployment());
+    deployment.is_ok_and(|it| it.provider == Provider::Sandbox && !it.payments_elsewhere)
+}
+
 /// Works until dropped.
 pub async fn run(app: App, router: Router, seed: [u8; SEED_BYTES], sandbox: Arc<Sandbox>) {
+    // An excluded sandbox reports an error, which would be wrong for a node that is meant to take no payments.
+    while !app.settings.takes_payments && !is_sandbox_in_charge(&app.node) {
+        tokio::time::sleep(STATEMENT_INTERVAL).await;
+    }
     let key = ServiceKey::from_seed(Service::Payments, &seed);
     publish(&app.node, &key).await;
     let api = Arc::new(InProcess::<Router, Body>::new(router));

@@ -32,6 +32,8 @@ pub enum Payments {
     Elsewhere,
     /// Elsewhere, with Stripe: a price that Stripe cannot charge is rejected when a ticket is put on sale
     Stripe,
+    /// Nowhere: new payments are rejected, and the checkout offers no cards
+    None,
 }
 
 /// The settings of one node, complete and checked.
@@ -69,6 +71,8 @@ pub struct Resolved {
     pub timing: Timing,
     pub password_cost: PasswordCost,
     pub payments: Payments,
+    /// Whether `payments` is `Beside` by the operator's choice, and not by default.
+    pub is_sandbox_chosen: bool,
     pub bus: EventBroker,
     /// The certificate between nodes and on the operator listener. `None`: no TLS there.
     pub tls: Option<TlsFiles>,

@@ -91,7 +91,9 @@ impl Running {
         files: OpenFiles,
     ) -> Running {
         let rotation = Arc::new(Rotation::new(node.clone(), dir, signing, PUBLISHED_WAIT));
-        let sandbox = (settings.payments == Payments::Beside).then(|| Arc::new(Sandbox::at(&addresses.url)));
+        // A node that takes no new payments still finishes and refunds those of the sandbox.
+        let sandbox = matches!(settings.payments, Payments::Beside | Payments::None)
+            .then(|| Arc::new(Sandbox::at(&addresses.url)));
         let (serving, stop) = (Serving::default(), watch::Sender::new(false));
         Running { node, settings, addresses, files, broker, rotation, sandbox, serving, stop }
     }
@@ -247,6 +249,8 @@ impl Running {
             events,
             card_script: settings.card_script.clone(),
             charges_cards: settings.payments == Payments::Stripe,
+            takes_payments: settings.payments != Payments::None,
+            is_sandbox_chosen: settings.is_sandbox_chosen,
             ..holdfast_api::Settings::default()
         };
         App::new(self.node.clone(), key, settings)

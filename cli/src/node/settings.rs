@@ -223,8 +223,8 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_ARCHIVE_INTERVAL_MS", value_name = "MILLISECONDS")]
     pub archive_interval_ms: Option<u32>,
 
-    /// Process payments in this node, with the sandbox provider, or leave them to `holdfast payments` [default: beside;
-    /// with --nats: stripe]
+    /// Process payments in this node with the sandbox provider, leave them to `holdfast payments`, or take none
+    /// [default: beside; with --nats: stripe]
     #[arg(long, env = "HOLDFAST_PAYMENTS", value_enum, value_name = "WHERE")]
     pub payments: Option<Payments>,
 
@@ -376,6 +376,7 @@ impl Settings {
             voters_target: self.voters_target.unwrap_or(3),
             timing: Timing::resolve(self.heartbeat_ms, self.election_timeout_ms)?,
             payments: self.payments.unwrap_or(payments),
+            is_sandbox_chosen: self.payments == Some(Payments::Beside),
             backups: self.backup_to.map(|to| Schedule {
                 to,
                 interval: Duration::from_secs(interval_s.into()),

@@ -1553,6 +1553,7 @@ refusal-attempts_used_up = Für diese Bestellung ist kein weiterer Zahlungsversu
 refusal-answers_required = Beantworten Sie zuerst die Pflichtfragen.
 refusal-answers_closed = Die Weitergabe ist beendet. Angaben kann nur noch der Veranstalter ändern.
 refusal-payment_abandoned = Diese Zahlung wurde abgebrochen. Sie können erneut bezahlen.
+refusal-payments_off = Dieser Shop nimmt hier keine Zahlungen an. Kaufen Sie Ihre Tickets beim Veranstalter.
 refusal-idempotency_key_reused = Wir haben dieses Formular schon mit Ihrer ersten Eingabe ausgeführt. Prüfen Sie das Ergebnis, bevor Sie es erneut senden.
 refusal-sold_out = Es sind nicht mehr genug Tickets übrig.
 refusal-all_held = Die letzten Tickets sind reserviert. Unbezahlte kommen zurück: Versuchen Sie es bald erneut.

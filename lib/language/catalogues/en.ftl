@@ -1546,6 +1546,7 @@ refusal-attempts_used_up = No further payment can be tried for this order.
 refusal-answers_required = Answer the required questions first.
 refusal-answers_closed = Transfers have ended, so only the organiser can change an answer.
 refusal-payment_abandoned = That payment was given up. You can pay again.
+refusal-payments_off = This shop takes no payments here. Buy your tickets from the organiser.
 refusal-idempotency_key_reused = We have carried this form out already, with what you typed first. Look at the result before you send it again.
 refusal-sold_out = There are not enough tickets left.
 refusal-all_held = Other buyers hold the last tickets. Those that are not paid for come back: try again soon.

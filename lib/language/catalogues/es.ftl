@@ -1557,6 +1557,7 @@ refusal-attempts_used_up = No se pueden hacer más intentos de pago para este pe
 refusal-answers_required = Responde primero a las preguntas obligatorias.
 refusal-answers_closed = El plazo de cesión ha terminado, así que solo el organizador puede cambiar una respuesta.
 refusal-payment_abandoned = Ese pago se ha cancelado. Puedes pagar de nuevo.
+refusal-payments_off = Esta tienda no acepta pagos aquí. Compra tus entradas al organizador.
 refusal-idempotency_key_reused = Ya hemos procesado este formulario con lo que escribiste primero. Revisa el resultado antes de enviarlo de nuevo.
 refusal-sold_out = No quedan suficientes entradas.
 refusal-all_held = Las últimas entradas están reservadas. Las que no se paguen volverán: inténtalo pronto.

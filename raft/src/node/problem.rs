@@ -66,7 +66,7 @@ pub enum ProblemKind {
     ShowsSuspended,
     /// Payouts are paused, or a transfer to a seller has failed or is uncertain.
     PayoutsStopped,
-    /// A flag of the node differs from the shop's setting, or the node cannot show the right checkout.
+    /// A flag of the node differs from the shop's setting, or the node has the wrong checkout.
     SettingsDiffer,
     /// The node has a quorum, but no write is committed.
     WritesFail,

@@ -55,6 +55,7 @@ pub(super) struct OrderPage {
     notice: &'static str,
     /// The buyer has tried to place another order, which this one prevents.
     is_in_the_way: bool,
+    takes_payments: bool,
     cards: Vec<TestCard>,
     /// The provider's own form in their place.
     card_form: Option<CardForm>,
@@ -263,7 +264,8 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         OrderStatus::Created | OrderStatus::Complete | OrderStatus::Cancelled | OrderStatus::Refunded => None,
     };
     let (checkout, refund_rule) = Checkout::of(visit, &order, show.map(Into::into));
-    let card_form = visit.card_form.clone().filter(|_| !order.is_free());
+    let takes_payments = visit.pages.app.settings.takes_payments;
+    let card_form = visit.card_form.clone().filter(|_| takes_payments && !order.is_free());
     let name = order.name.as_deref().unwrap_or_default();
     let form_state = FormState::of(&[("token", test_cards()[0].token), ("email", &email.email), ("name", name)]);
     Ok(OrderPage {
@@ -283,6 +285,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         form_state,
         alert: String::new(),
         notice,
+        takes_payments,
         cards: test_cards(),
         card_form,
         key: fresh_key(),

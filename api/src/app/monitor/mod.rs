@@ -11,6 +11,7 @@ mod nodes;
 mod results;
 mod services;
 mod settings;
+mod test_cards;
 
 use std::time::Duration;
 

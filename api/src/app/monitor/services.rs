@@ -29,7 +29,8 @@ pub(super) async fn check(app: &App) {
     let Ok((deployment, keys, emitted)) = read else { return };
     let leads = app.node.stats().leads;
     // A service within a node's process does not poll, and does not stop alone.
-    let pays_elsewhere = deployment.payments_elsewhere || deployment.provider != Provider::Sandbox;
+    let pays_elsewhere =
+        app.settings.takes_payments && (deployment.payments_elsewhere || deployment.provider != Provider::Sandbox);
     for (service, is_process, kind, message) in [
         (Service::Payments, pays_elsewhere, ProblemKind::PaymentsDown, PAYMENTS_DOWN),
         (Service::Notifications, deployment.relays_events, ProblemKind::NotificationsDown, NOTIFICATIONS_DOWN),

@@ -5,6 +5,7 @@ use std::time::Duration;
 use holdfast_ledger::entities::{Provider, ShopSetting};
 use holdfast_raft::node::ProblemKind;
 
+use super::test_cards::TestCards;
 use crate::app::shop::REFRESH_INTERVAL;
 use crate::app::{App, Ledger};
 use crate::versions;
@@ -15,9 +16,10 @@ const CHANGE_MAX: Duration = Duration::from_secs(10);
 impl App {
     /// Follows the ledger's settings until it is dropped, and reports a node that shows buyers something else.
     pub async fn follow_shop(self) {
+        let mut test_cards = TestCards::new();
         loop {
             self.refresh_shop();
-            let message = wrong_checkout(&self).or_else(|| differing_flags(&self));
+            let message = wrong_checkout(&self).or_else(|| test_cards.check(&self)).or_else(|| differing_flags(&self));
             self.observe(ProblemKind::SettingsDiffer, CHANGE_MAX, message);
             tokio::time::sleep(REFRESH_INTERVAL).await;
         }

@@ -143,3 +143,11 @@ async fn refunds_show_on_the_order_and_in_the_list() {
     checkout.browser.get("/orders").await.has("<span class=\"tag off\">Refunded</span>");
     assert_eq!(world.sandbox.list(None).await.unwrap()[0].refunded_minor, 2_000);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_node_without_payments_offers_no_cards() {
+    let url = World::fresh().await.with(holdfast_api::Settings { takes_payments: false, ..settings() });
+    let checkout = Checkout::at(&url, "20", "USD").await;
+    let page = checkout.browser.get(&checkout.order).await.is(200);
+    page.has("This shop takes no payments here").has("id=\"cancel\"").has_not("tok_visa").has_not("id=\"pay\"");
+}
