@@ -66,7 +66,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCRE
 
 .PHONY: run build env check test-crate test test-long test-build sim sim-build models fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
-.PHONY: doc audit tidy setup setup-release tools package screens $(SUITES:%=suite-%)
+.PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
 .PHONY: bench-payouts bench-drill
 
@@ -114,6 +114,8 @@ test-long:
 suite-cluster suite-payments suite-browser suite-manuals: suite-%: tools-% test-build
 	@$(STAGE) $* $(QUICK_ENV) $(RUN_TESTS) $* $(WORKSPACE_TESTS) $(TESTS)
 
+suite-manuals: manual
+
 # Hundreds of runs repay the time that it takes to optimise the simulator.
 suite-seeds: tools-check test-build
 	@$(STAGE) simulator-build $(SIM_ENV) cargo test --no-run --profile sim $(SIM_TARGET) -p holdfast-sim --test sim
@@ -140,10 +142,16 @@ sim: tools-check
 	@$(SIM_ENV) $(RUN_TESTS) simulator $(SIM_TESTS) $(TESTS)
 
 # Makes the packages for users: an archive and a Debian package in $(CARGO_TARGET_DIR)/packages.
-package: setup-release
+package: setup-release manual
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast
 	$(SIM_ENV) CARGO_TARGET_DIR="$(CARGO_TARGET_DIR)/sim" cargo build --profile sim --locked -p holdfast-sim
-	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/sim/sim" "$(CARGO_TARGET_DIR)/packages"
+	@deploy/package.sh "$(CARGO_TARGET_DIR)/release/holdfast" "$(CARGO_TARGET_DIR)/sim/sim/sim" "$(CARGO_TARGET_DIR)/manual" \
+		"$(CARGO_TARGET_DIR)/packages"
+
+# Builds the manual as a site in $(CARGO_TARGET_DIR)/manual, and checks its links. It needs no RocksDB, so it does without setup.sh.
+manual:
+	@dev/scripts/tools.sh "$(CARGO_TARGET_DIR)/tools" manual
+	@python3 dev/manual/build.py "$(CARGO_TARGET_DIR)/tools" "$(CARGO_TARGET_DIR)/manual"
 
 fmt: setup
 	cargo fmt --all --check

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Packs the program and the simulator for machines without this clone: an archive, and a package for Debian and its descendants.
-# Usage: package.sh PROGRAM SIMULATOR DIR
+# Usage: package.sh PROGRAM SIMULATOR MANUAL DIR
+# MANUAL is the site of `make manual`.
 # Writes holdfast-VERSION-linux-ARCH.tar.gz to DIR, and holdfast_VERSION_ARCH.deb if there is a dpkg-deb.
 set -eu
 
@@ -9,8 +10,9 @@ umask 022
 here=$(cd "$(dirname "$0")" && pwd)
 program=$1
 simulator=$2
-mkdir -p "$3"
-out=$(cd "$3" && pwd)
+manual=$3
+mkdir -p "$4"
+out=$(cd "$4" && pwd)
 version=$("$program" version --json | sed -n 's/.*"build":"\([^"]*\)".*/\1/p')
 [ -n "$version" ] || { echo "package: $program does not say its version" >&2; exit 1; }
 machine=$(uname -m)
@@ -34,6 +36,8 @@ install -m 644 "$here/systemd/node.toml" "$here/systemd/payments.env" "$here/sys
 echo 'u holdfast - "Holdfast, a ledger for tickets" /var/lib/holdfast' >"$root/usr/lib/sysusers.d/holdfast.conf"
 cat "$here/../LICENSE-MIT" "$here/../LICENSE-APACHE" >"$root/usr/share/doc/holdfast/copyright"
 cp -r "$here/../README.md" "$here/../CHANGELOG.md" "$here/../SECURITY.md" "$here/../docs" "$root/usr/share/doc/holdfast"
+# The site is for browsers. The Markdown above is for terminals, and messages refer to it.
+cp -r "$manual" "$root/usr/share/doc/holdfast/manual"
 mkdir "$root/usr/share/doc/holdfast/deploy" "$root/usr/share/doc/holdfast/language"
 cp -r "$here/../lib/language/catalogues" "$root/usr/share/doc/holdfast/language"
 sed 's|\.\./lib/language/|../language/|' "$here/../docs/selling/LANGUAGES.md" >"$root/usr/share/doc/holdfast/docs/selling/LANGUAGES.md"

@@ -1,10 +1,11 @@
 #!/bin/bash
 # Lints each Python and shell file that lint-exempt.txt does not list, and checks the types of the Python that is not a test.
+# It also lints the workflows, if actionlint is installed.
 # Usage: lint.sh TOOLS_DIR
 set -euo pipefail
 
 tools=$(cd "$1" && pwd)
-PATH="$tools/linters/bin:$tools/shellcheck/bin:$PATH"
+PATH="$tools/linters/bin:$tools/shellcheck/bin:$tools/actionlint/bin:$PATH"
 cd "$(dirname "$0")/../.."
 
 # Git is not asked, because the sources may come from an archive. The target directory and virtual environments may be in the clone.
@@ -22,4 +23,7 @@ while read -r file; do
         *.py) mypy --strict --no-error-summary --cache-dir "$tools/linters/cache" "$file" || code=1 ;;
     esac
 done <<<"$files"
+if command -v actionlint >/dev/null; then
+    actionlint .github/workflows/*.yml || code=1
+fi
 exit $code

@@ -4,9 +4,10 @@
 # Usage: tools.sh DIR PURPOSE
 #   run       nats-server, for `holdfast demo`
 #   check     cargo-nextest
-#   test      both, an SMTP server, Chromium with its driver, the linters of JavaScript, Python and shell, and the libraries
-#             of the example in api/examples/
+#   test      both, an SMTP server, Chromium with its driver, the linters of JavaScript, Python, shell and workflows, and the
+#             libraries of the example in api/examples/
 #   models    Spin, and a C compiler for the verifiers that it generates
+#   manual    mdBook and Mermaid, for the manual's site
 #   bench     PostgreSQL, etcd, Valgrind and strace
 # Each long suite has nats-server, cargo-nextest and the SMTP server, and:
 #   cluster   a server that speaks S3, strace and faketime
@@ -25,6 +26,10 @@ axe_sha256=e6b0ce02b84d892e2e33e403485e7f3d6c29e2be6df65daf44d89ba564139745
 old_nats_version=2.9.10
 # This is the version of Debian 12.
 shellcheck_version=0.9.0
+actionlint_version=1.7.12
+mdbook_version=0.5.2
+mermaid_version=12.4.0
+mermaid_sha256=3cdf7c097d6c27ff134023e2ee41289663f35382a1b5591295d82df43bcce97b
 # shellcheck source-path=SCRIPTDIR
 . "$here/system.sh"
 
@@ -194,13 +199,42 @@ python_linters() {
 # Installs conda-forge's ShellCheck, unless the system has the pinned version.
 shell_linter() {
     PATH="$tools/shellcheck/bin:$PATH" shellcheck --version 2>/dev/null | grep -qx "version: $shellcheck_version" && return
-    rm -rf "$tools/shellcheck"
-    if command -v micromamba >/dev/null; then
-        echo "setup: installing ShellCheck $shellcheck_version with micromamba"
-        micromamba create --quiet --yes --prefix "$tools/shellcheck" --override-channels --channel conda-forge \
-            "shellcheck==$shellcheck_version" && return
-    fi
+    from_conda shellcheck "$shellcheck_version" && return
     echo "setup: ShellCheck $shellcheck_version is not available, so the system's version is used, whose findings may differ"
+}
+
+# from_conda NAME VERSION: installs conda-forge's package in the directory NAME. It fails if there is no micromamba.
+from_conda() {
+    rm -rf "${tools:?}/$1"
+    command -v micromamba >/dev/null || return 1
+    echo "setup: installing $1 $2 with micromamba"
+    micromamba create --quiet --yes --prefix "$tools/$1" --override-channels --channel conda-forge "$1==$2"
+}
+
+workflow_linter() {
+    "$tools/actionlint/bin/actionlint" --version 2>/dev/null | grep -qx "$actionlint_version" && return
+    from_conda actionlint "$actionlint_version" ||
+        echo "setup: actionlint $actionlint_version is not available, so the workflows are checked only if it is in PATH"
+}
+
+site_generator() {
+    [ "$("$tools/mdbook/bin/mdbook" --version 2>/dev/null)" = "mdbook v$mdbook_version" ] && return
+    from_conda mdbook "$mdbook_version" && return
+    echo "setup: compiling mdBook $mdbook_version, which takes some minutes"
+    quietly cargo install --locked --debug --force --root "$tools/mdbook" --target-dir "$work/mdbook" "mdbook@$mdbook_version"
+}
+
+# Installs Mermaid's small build, which is one file, with its licences.
+diagrams() {
+    [ "$(cat "$tools/.mermaid" 2>/dev/null)" = "$mermaid_sha256" ] && return
+    echo "setup: fetching Mermaid"
+    archive="$work/mermaid-js-tiny-$mermaid_version.tgz"
+    (cd "$work" && quietly npm pack --silent "@mermaid-js/tiny@$mermaid_version")
+    echo "$mermaid_sha256  $archive" | sha256sum --check --quiet
+    tar -xzf "$archive" -C "$work"
+    mkdir -p "$tools/mermaid"
+    mv "$work/package/dist/mermaid.tiny.js" "$work/package/LICENSE" "$work/package/THIRD_PARTY_NOTICES" "$tools/mermaid"
+    echo "$mermaid_sha256" >"$tools/.mermaid"
 }
 
 python_servers() {
@@ -281,7 +315,7 @@ fi
 if is_for test cluster manuals; then
     command -v curl >/dev/null && command -v ip >/dev/null || needs network
 fi
-if is_for test payments browser; then
+if is_for test payments browser manual; then
     command -v npm >/dev/null || needs node
 fi
 if is_for test; then
@@ -333,10 +367,11 @@ case $purpose in
     run) beside broker ;;
     check) beside test_runner ;;
     models) ;;
+    manual) beside site_generator diagrams ;;
     bench) beside etcd_server ;;
     test)
         beside script_linters manifests
-        beside python_linters shell_linter
+        beside python_linters shell_linter workflow_linter
         beside storefront
         ;;
     cluster) beside s3_server ;;
@@ -348,7 +383,7 @@ case $purpose in
         ;;
     *) echo "setup: there are no tools for $purpose" >&2 && exit 2 ;;
 esac
-is_for run check models bench || beside broker python_servers test_runner
+is_for run check models manual bench || beside broker python_servers test_runner
 for group in $running; do
     wait "$group" || exit 1
 done

@@ -36,10 +36,14 @@ esac
     std::fs::create_dir(&programs).expect("a directory");
     std::fs::write(programs.join("cargo"), compile).expect("written");
     std::fs::set_permissions(programs.join("cargo"), Permissions::from_mode(0o755)).expect("its mode");
+    // The manual's tools would be downloaded again for this target directory, so one page stands in for the site.
+    std::fs::create_dir_all(built.join("manual")).expect("a directory");
+    std::fs::write(built.join("manual/index.html"), "The manual").expect("written");
     let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
     let mut make = Command::new("make");
     // The compiler's tools are not needed, so their target counts as made.
-    make.args(["--silent", "--old-file=setup-release", "package"]).current_dir(deploy().join(".."));
+    make.args(["--silent", "--old-file=setup-release", "--old-file=manual", "package"]);
+    make.current_dir(deploy().join(".."));
     make.env("PATH", path).env("CARGO_TARGET_DIR", &built);
     // The best compression of this large program would take most of a test's time.
     make.env("DPKG_DEB_COMPRESSOR_LEVEL", "1");
@@ -110,6 +114,7 @@ async fn a_ticket_is_bought_from_each_package() {
             "etc/holdfast/node.toml",
             "usr/bin/holdfast-sim",
             "usr/share/holdfast/scenarios/all-lose-their-power.toml",
+            "usr/share/doc/holdfast/manual/index.html",
             "usr/share/man/man1/holdfast.1.gz",
             "usr/share/bash-completion/completions/holdfast",
         ] {
