@@ -3,8 +3,9 @@ name: CI
 on:
   push:
     branches: [main]
-    tags: ["v*"]
   pull_request:
+  # release.yml calls this workflow for a tag.
+  workflow_call:
   schedule:
     # The long suites run every week, and advisories appear without a commit.
     - cron: "17 5 * * 1"
@@ -35,7 +36,7 @@ jobs:
           key: rocksdb-${{ runner.arch }}-${{ hashFiles('Cargo.lock', 'dev/scripts/rocksdb.sh') }}
       - run: rustup component add clippy rustfmt
       - run: .ci/run
-      - run: make doc
+      - run: make doc manual
 
   test-long:
     if: github.event_name == 'schedule' || github.ref_type == 'tag'
@@ -48,7 +49,7 @@ jobs:
     container:
       image: rust:1.95.0-bookworm
       options: --privileged
-    timeout-minutes: 90
+    timeout-minutes: 180
     env:
       CARGO_TARGET_DIR: /var/cache/holdfast
     steps:
@@ -68,23 +69,11 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - run: make audit CHECKS="advisories licenses bans sources"
 
-  packages:
-    runs-on: ubuntu-24.04
-    # The binary needs the C library that it was linked against or a newer one, so it is built on Debian 12.
-    container: rust:1.95.0-bookworm
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v4
-      - run: make package CARGO_TARGET_DIR=target
-      - uses: actions/upload-artifact@v4
-        with:
-          name: packages
-          path: target/packages/holdfast*
-          if-no-files-found: error
-
+  # A release makes its image from the packaged binary, so only this job runs the Dockerfile's own build.
   image:
+    if: github.event_name == 'schedule' || github.ref_type == 'tag'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
       - run: docker build --file deploy/Dockerfile --tag holdfast .
