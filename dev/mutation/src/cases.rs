@@ -12,8 +12,8 @@ use crate::Result;
 
 /// The ledger's stories, from the root of the sources.
 const STORIES: &str = "ledger/tests/ledger/stories";
-/// The beginning of the names of the tests that run all stories, or the one that `STORY` names.
-const STORY_TESTS: &str = "transcripts::stories_";
+/// The beginnings of the names of the tests that run all stories, or the one that `STORY` names.
+const STORY_TESTS: [&str; 2] = ["transcripts::stories_", "newest::stories_"];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Case {
@@ -23,13 +23,15 @@ pub enum Case {
 
 /// Lists the tests of a program. Each story in `source` is a case, so a mutation runs only those that reach it.
 pub fn tests_of(program: &Path, source: &Path) -> Result<Vec<Case>> {
-    let mut stories: Vec<_> = fs::read_dir(source.join(STORIES))?.flatten().map(|file| Some(file.path())).collect();
+    let paths = fs::read_dir(source.join(STORIES))?.flatten().map(|file| file.path());
+    let mut stories: Vec<_> = paths.filter(|path| path.is_file()).map(Some).collect();
     stories.sort();
     let listed = Command::new(program).arg("--list").output();
     let listed = String::from_utf8(listed.map_err(|error| format!("{}: {error}", program.display()))?.stdout)?;
     let mut tests = Vec::new();
     for name in listed.lines().filter_map(|line| line.strip_suffix(": test")) {
-        let stories = if name.starts_with(STORY_TESTS) { stories.clone() } else { vec![None] };
+        let runs_stories = STORY_TESTS.iter().any(|tests| name.starts_with(tests));
+        let stories = if runs_stories { stories.clone() } else { vec![None] };
         tests.extend(stories.into_iter().map(|story| Case::Test { program: program.into(), name: name.into(), story }));
     }
     Ok(tests)

@@ -11,7 +11,7 @@ use holdfast_ledger::storage::store::MemoryStore;
 use holdfast_ledger::version::Version;
 use proptest::prelude::*;
 
-use crate::walk::{Step, Walker, policy, versioned_walk, walk, without_lines};
+use crate::walk::{Step, Walker, first_or_newest_walk, policy, versioned_walk, without_lines};
 
 /// Formats a reply without its ids.
 fn without_ids(settled: &Settled) -> String {
@@ -19,6 +19,7 @@ fn without_ids(settled: &Settled) -> String {
         Ok(Reply::Ticket { version, .. }) => format!("ticket v{version}"),
         Ok(Reply::Order { version, .. }) => format!("order v{version}"),
         Ok(Reply::Payment { .. }) => "payment".into(),
+        Ok(Reply::Refund { .. }) => "refund".into(),
         Ok(Reply::Request { expires_ms, .. }) => format!("a mail until {expires_ms}"),
         Ok(Reply::Place { version, .. }) => format!("place v{version}"),
         Ok(Reply::SignedIn { epoch, .. }) => format!("signed in, epoch {epoch}"),
@@ -51,9 +52,14 @@ fn counters(meta: &Meta) -> BTreeMap<&'static str, u64> {
 }
 
 /// Walks with the requests of each step divided into entries of at most `commands_max`, with the same time stamp.
-fn run(policy: &Policy, steps: &[Step], commands_max: usize) -> (Vec<String>, BTreeMap<&'static str, u64>) {
+fn run(
+    policy: &Policy,
+    version: Version,
+    steps: &[Step],
+    commands_max: usize,
+) -> (Vec<String>, BTreeMap<&'static str, u64>) {
     let mut state = State::open(MemoryStore::default()).expect("a store in memory");
-    let mut walker = Walker::new();
+    let mut walker = Walker::at(version);
     let mut told = Vec::new();
     let mut batches = walker.opening(policy);
     for step in std::iter::once(None).chain(steps.iter().map(Some)) {
@@ -101,7 +107,11 @@ proptest! {
     }
 
     #[test]
-    fn the_division_into_entries_changes_no_answer(policy in policy(), steps in walk(60), commands_max in 1usize..4) {
-        prop_assert_eq!(run(&policy, &steps, usize::MAX), run(&policy, &steps, commands_max));
+    fn the_division_into_entries_changes_no_answer(
+        policy in policy(),
+        (version, steps) in first_or_newest_walk(60),
+        commands_max in 1usize..4,
+    ) {
+        prop_assert_eq!(run(&policy, version, &steps, usize::MAX), run(&policy, version, &steps, commands_max));
     }
 }

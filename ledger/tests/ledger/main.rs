@@ -9,6 +9,7 @@ mod events;
 mod hash_store;
 mod journal;
 mod model;
+mod newest;
 mod raising;
 mod refund_walks;
 mod replicas;

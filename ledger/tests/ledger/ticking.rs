@@ -3,18 +3,18 @@
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::{Order, Policy};
 use holdfast_ledger::state::State;
-use holdfast_ledger::storage::codec;
+use holdfast_ledger::storage::forms::Versioned;
 use holdfast_ledger::storage::store::{self, MemoryStore, Read};
 use holdfast_ledger::storage::tables::Table;
 use proptest::prelude::*;
 
-use crate::walk::{Walker, policy, walk};
+use crate::walk::{Walker, first_or_newest_walk, policy};
 
 /// Returns the deadline of each live lock.
 fn deadlines(state: &State<MemoryStore>) -> Vec<u64> {
     let rows = state.store().range(Table::Orders, &[], None, store::Order::Ascending, usize::MAX);
-    let orders = rows.expect("a store in memory").into_iter().map(|(_, row)| codec::decode(&row).expect("an order"));
-    orders.filter(|order: &Order| order.status.holds_tickets()).map(|order| order.deadline_ms).collect()
+    let orders = rows.expect("a store in memory").into_iter().map(|(_, row)| Order::read(&row).expect("an order"));
+    orders.filter(|order| order.status.holds_tickets()).map(|order| order.deadline_ms).collect()
 }
 
 fn tick(state: &mut State<MemoryStore>, time_ms: u64) -> u32 {
@@ -37,10 +37,10 @@ fn tick_until_nothing_is_due(state: &mut State<MemoryStore>) -> Result<(), TestC
 
 proptest! {
     #[test]
-    fn ticks_end_and_leave_nothing_due(policy in policy(), steps in walk(60)) {
+    fn ticks_end_and_leave_nothing_due(policy in policy(), (version, steps) in first_or_newest_walk(60)) {
         let policy = Policy { sweep_entries_max: 1, ..policy };
         let mut state = State::open(MemoryStore::default()).expect("a store in memory");
-        let mut walker = Walker::new();
+        let mut walker = Walker::at(version);
         let mut batches = walker.opening(&policy);
         for step in std::iter::once(None).chain(steps.iter().map(Some)) {
             batches.extend(step.map(|step| walker.batch(step)));

@@ -11,10 +11,14 @@ use crate::hash_store::HashStore;
 use crate::story::{Story, replay, stories};
 
 /// Returns all stories, or only the one that `STORY` names.
-fn chosen() -> Vec<PathBuf> {
+pub fn chosen() -> Vec<PathBuf> {
     let Some(name) = std::env::var_os("STORY") else { return all() };
     let story = all().into_iter().find(|path| path.file_stem() == Some(&name));
     vec![story.unwrap_or_else(|| panic!("no story is called {}", name.display()))]
+}
+
+pub fn name_of(story: &Path) -> String {
+    story.file_stem().expect("a name").to_string_lossy().into()
 }
 
 fn all() -> Vec<PathBuf> {
@@ -42,16 +46,23 @@ fn stories_have_their_transcripts() {
 /// Two builds in one cluster must write the same bytes, so the hash of a story changes only with that story.
 #[test]
 fn stories_write_the_same_rows_on_another_store() {
-    let (all, chosen) = (all(), chosen());
-    assert_golden("story_hashes.txt", |known| {
+    assert_hashes("story_hashes.txt", |path| {
+        Some(replay(path, HashStore::default()).unwrap_or_else(|differs| panic!("{differs}")))
+    });
+}
+
+/// Asserts that a golden file has the `hash` of each chosen story, and no line for a story without one.
+pub fn assert_hashes(file: &str, hash: impl Fn(&Path) -> Option<u128>) {
+    let chosen = chosen();
+    assert_golden(file, |known| {
         let line = |path: &PathBuf| {
-            let name = path.file_stem().expect("a name").to_string_lossy() + " ";
+            let name = name_of(path) + " ";
             if !chosen.contains(path) {
-                return known.lines().filter(|line| line.starts_with(&*name)).map(|line| format!("{line}\n")).collect();
+                return known.lines().find(|line| line.starts_with(&name)).map(|line| format!("{line}\n"));
             }
-            format!("{name}{:032x}\n", replay(path, HashStore::default()).unwrap_or_else(|differs| panic!("{differs}")))
+            hash(path).map(|hash| format!("{name}{hash:032x}\n"))
         };
-        all.iter().map(line).collect()
+        all().iter().filter_map(line).collect()
     });
 }
 
@@ -59,8 +70,7 @@ fn stories_write_the_same_rows_on_another_store() {
 #[test]
 fn commands_name_their_stories() {
     let commands = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands"));
-    let told: BTreeSet<String> =
-        all().iter().map(|path| path.file_stem().expect("a name").to_string_lossy().replace('_', " ")).collect();
+    let told: BTreeSet<String> = all().iter().map(|path| name_of(path).replace('_', " ")).collect();
     let mut paths = vec![commands.to_path_buf()];
     while let Some(path) = paths.pop() {
         if path.is_dir() {

@@ -17,7 +17,7 @@ use holdfast_ledger::outcome::{Reply, Settled};
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
-use holdfast_ledger::version::{Feature, Version};
+use holdfast_ledger::version::{Feature, Version, Versions};
 
 use crate::refund_walks::{Ledger, Purchase};
 
@@ -67,14 +67,14 @@ pub struct Charge {
 
 impl Charge {
     pub fn new(prices: &[u64]) -> Charge {
-        Charge::at(Feature::Journal.since(), prices)
+        Charge::at(Versions::SHIPPED.max, prices)
     }
 
     pub fn at_version_7(prices: &[u64]) -> Charge {
         Charge::at(Feature::RefundRecords.since(), prices)
     }
 
-    fn at(version: Version, prices: &[u64]) -> Charge {
+    pub fn at(version: Version, prices: &[u64]) -> Charge {
         Charge::in_ledger(Ledger::at(version), prices)
     }
 
@@ -93,8 +93,12 @@ impl Charge {
     }
 
     pub fn upgrade(&mut self) -> &mut Charge {
+        self.upgrade_to(Versions::SHIPPED.max)
+    }
+
+    pub fn upgrade_to(&mut self, to: Version) -> &mut Charge {
         let before = (self.account(), self.bookings());
-        self.ledger.system(Command::RaiseVersion { to: Feature::Journal.since(), certificate: None }).unwrap();
+        self.ledger.system(Command::RaiseVersion { to, certificate: None }).unwrap();
         assert_eq!((self.account(), self.bookings()), before, "the raise changes no sum and no booking");
         self.run(&[Step::Backup])
     }

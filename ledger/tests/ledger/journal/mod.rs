@@ -6,6 +6,7 @@ mod lost;
 mod payouts;
 
 use holdfast_ledger::entities::Dispute;
+use holdfast_ledger::version::{Feature, Version, Versions};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -30,17 +31,28 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
+/// Generates a version that has `feature`: the newest in half of the cases.
+fn version_with(feature: Feature) -> impl Strategy<Value = Version> {
+    prop_oneof![feature.since()..Versions::SHIPPED.max, Just(Versions::SHIPPED.max)]
+}
+
 proptest! {
     #[test]
-    fn the_accountants_rows_equal_the_providers_movements(steps in vec(step(), 1..50)) {
-        let mut charge = Charge::new(&[50, 25, 3]);
+    fn the_accountants_rows_equal_the_providers_movements(
+        version in version_with(Feature::Journal),
+        steps in vec(step(), 1..50),
+    ) {
+        let mut charge = Charge::at(version, &[50, 25, 3]);
         charge.run(&steps).settle();
         prop_assert_eq!(charge.booked_by_id(), charge.moved_by_id());
     }
 
     #[test]
-    fn the_providers_money_is_the_sellers_balances_and_the_operators_share(steps in vec(payouts::step(step()), 1..50)) {
-        let mut shop = payouts::Shop::new();
+    fn the_providers_money_is_the_sellers_balances_and_the_operators_share(
+        version in version_with(Feature::GuardedBalances),
+        steps in vec(payouts::step(step()), 1..50),
+    ) {
+        let mut shop = payouts::Shop::at(version);
         steps.into_iter().for_each(|step| shop.take(step));
         shop.settle();
         prop_assert_eq!(shop.paid_out_minor(), shop.transferred_minor());
@@ -48,9 +60,13 @@ proptest! {
     }
 
     #[test]
-    fn a_journal_corrects_any_book_of_version_7(before in vec(step(), 1..30), after in vec(step(), 0..10)) {
+    fn a_journal_corrects_any_book_of_version_7(
+        before in vec(step(), 1..30),
+        version in version_with(Feature::Journal),
+        after in vec(step(), 0..10),
+    ) {
         let mut charge = Charge::at_version_7(&[50, 25, 3]);
-        charge.run(&before).upgrade().run(&after).settle();
+        charge.run(&before).upgrade_to(version).run(&after).settle();
         prop_assert_eq!(charge.booked_minor(), charge.held_minor());
     }
 }

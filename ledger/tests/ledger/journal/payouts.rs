@@ -9,7 +9,7 @@ use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::money::Currency;
 use holdfast_ledger::query;
 use holdfast_ledger::query::{BalanceFilter, SellerBalance};
-use holdfast_ledger::version::Feature;
+use holdfast_ledger::version::Version;
 use proptest::prelude::*;
 
 use super::charge::{Charge, Step};
@@ -75,8 +75,8 @@ fn set_policy(ledger: &mut Ledger, change: PayoutPolicyChange) {
 }
 
 impl Shop {
-    pub fn new() -> Shop {
-        let mut ledger = Ledger::at(Feature::GuardedBalances.since());
+    pub fn at(version: Version) -> Shop {
+        let mut ledger = Ledger::at(version);
         let fee = Some("7.5".parse::<TaxRate>().unwrap());
         set_policy(
             &mut ledger,

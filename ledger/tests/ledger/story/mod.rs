@@ -109,7 +109,7 @@ pub fn replay<S: Write>(path: &Path, store: S) -> Result<u128, String> {
     let told = goldenscript::generate(&mut story, &written).map_err(|error| format!("{}: {error}", path.display()))?;
     let differs = written.lines().zip(told.lines()).position(|(written, told)| written != told);
     let differs = differs.or_else(|| (written != told).then(|| written.lines().count().min(told.lines().count())));
-    differs.map_or(Ok(story.states_hash), |line| {
+    differs.map_or(Ok(story.states_hash()), |line| {
         let at = |text: &str| text.lines().nth(line).unwrap_or("(the end)").to_string();
         Err(format!("{}:{}: expected {:?}, got {:?}", path.display(), line + 1, at(&written), at(&told)))
     })
@@ -133,6 +133,10 @@ impl<S: Write> Story<S> {
     pub fn new(store: S) -> Story<S> {
         let state = State::open(store).expect("a store that opens");
         Story { state: Some(state), clock_ms: NOON_MS, names: Names::default(), entry: None, states_hash: 0 }
+    }
+
+    pub fn states_hash(&self) -> u128 {
+        self.states_hash
     }
 
     fn state(&self) -> &State<S> {

@@ -220,6 +220,12 @@ pub fn versioned_walk(steps_max: usize) -> impl Strategy<Value = (Version, Vec<S
     (FIRST..=Versions::SHIPPED.max).prop_flat_map(move |version| (Just(version), walk_at(version, steps_max)))
 }
 
+/// Generates a walk at the first or at the newest version, which are equally likely.
+pub fn first_or_newest_walk(steps_max: usize) -> impl Strategy<Value = (Version, Vec<Step>)> {
+    prop_oneof![Just(FIRST), Just(Versions::SHIPPED.max)]
+        .prop_flat_map(move |version| (Just(version), walk_at(version, steps_max)))
+}
+
 /// Generates a walk with the requests that a cluster at `version` knows.
 pub fn walk_at(version: Version, steps_max: usize) -> impl Strategy<Value = Vec<Step>> {
     let ask = match version {
