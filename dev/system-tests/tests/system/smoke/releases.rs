@@ -252,11 +252,17 @@ async fn a_directory_of_the_first_version_opens_and_continues() {
     assert_verified(&data);
 }
 
-/// The archive of this version also has an early backup, and the log from there to the directory's last entry.
 #[tokio::test(flavor = "multi_thread")]
-async fn the_log_of_version_7_decides_as_before_and_its_orders_survive_the_raise() {
+async fn released_logs_decide_as_before_and_their_orders_survive_the_raise() {
+    for version in [7, 9] {
+        replay_and_raise(version).await;
+    }
+}
+
+/// The archive of such a version also has an early backup, and the log from there to the directory's last entry.
+async fn replay_and_raise(version: u8) {
     let dir = TestDir::new();
-    let data = unpack(7, dir.path());
+    let data = unpack(version, dir.path());
     let replayed = output_of(&["backup", "drill", "--from", str_of(&dir.path().join("archived"))], 0);
     assert_eq!(replayed["state_hash"], state_hash(&data), "{replayed}");
 
@@ -269,7 +275,7 @@ async fn the_log_of_version_7_decides_as_before_and_its_orders_survive_the_raise
     };
     let before = sums().await;
     assert!(before.iter().any(|[.., refunded]| !refunded.is_null()), "{before:?}");
-    assert_eq!(done(&cluster, 0, &["version"])["version"], 7);
+    assert_eq!(done(&cluster, 0, &["version"])["version"], version);
     done(&cluster, 0, &["raise"]);
     assert_eq!(done(&cluster, 0, &["version"])["version"], Versions::SHIPPED.max);
     assert_eq!(sums().await, before);
