@@ -1,4 +1,4 @@
-//! Pictures of every page: `make screens` writes them to `screens/` in the target directory, and eight of them to
+//! Pictures of every page: `make screens` writes them to `screens/` in the target directory, and some of them to
 //! `docs/screens/`.
 
 use std::path::{Path, PathBuf};
@@ -13,11 +13,15 @@ use super::{OPERATOR, Storefront, pay, sign_in};
 use crate::support::browser::{Browser, DARK, DESK, Device};
 
 /// The pictures in the repository.
-const IN_DOCS: [&str; 8] = [
+const IN_DOCS: [&str; 12] = [
+    "counter-light",
+    "gate-in-phone",
+    "gate-used-phone",
     "home-light",
     "operator-light",
     "order-bought-phone",
     "order-pay-light",
+    "prices-light",
     "production-light",
     "seat-map-light",
     "show-light",
