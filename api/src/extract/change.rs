@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_ledger::command::{Command, Edit};
-use holdfast_ledger::query;
+use holdfast_ledger::compat::edits::whole_command;
 use holdfast_raft::node::Consistency;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -28,8 +28,7 @@ pub fn raw(value: &impl Serialize) -> Box<RawValue> {
 /// Returns the command for an edit. A cluster below version 9 gets the whole entity, merged at this node.
 pub async fn command(app: &App, caller: &Caller, edit: Edit) -> Result<Command, ApiError> {
     if !versions::has_edits(app.cluster_version()) {
-        let seen =
-            app.read(Consistency::Linearizable, |state| query::whole_command(state, caller.principal(), &edit)).await?;
+        let seen = app.read(Consistency::Linearizable, |state| whole_command(state, caller.principal(), &edit)).await?;
         if !versions::has_edits(seen.version) {
             return seen.value.map_err(|refusal| refused(&refusal, seen.now_ms).log_index(seen.index));
         }

@@ -7,7 +7,7 @@
 use self::tickets::create_tickets::{UNTAGGED, UNTIMED};
 
 use crate::command::{Command, Dates};
-use crate::compat::{OrderItems, OrderRequest};
+use crate::compat::{self, OrderItems, OrderRequest};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::UserId;
 use crate::outcome::Refusal;
@@ -22,7 +22,7 @@ mod orders;
 mod organisers;
 mod payments;
 pub(crate) mod payouts;
-mod refunds;
+pub(crate) mod refunds;
 mod rooms;
 mod shows;
 mod tickets;
@@ -123,8 +123,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::SetPaymentMethods { methods, days_ahead_max, .. } => {
             payments::set_payment_methods::run(entry, caller, methods.as_deref(), *days_ahead_max)
         }
-        Command::RequestRefund { order } => refunds::whole_order::request_refund::run(entry, caller, *order),
-        Command::RecordRefunded { payment } => refunds::whole_order::record_refunded::run(entry, caller, *payment),
+        Command::RequestRefund { order } => refunds::request_refund::run(entry, caller, *order),
+        Command::RecordRefunded { payment } => compat::refunds::record_refunded::run(entry, caller, *payment),
 
         Command::RegisterServiceKey { service, key_id, public_key } => {
             cluster::register_service_key::run(entry, caller, *service, key_id, public_key)
@@ -163,13 +163,13 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RelistTicket { ticket, price } => tickets::relist_ticket::run(entry, caller, *ticket, *price),
         Command::RecordRefundPending { payment } => {
-            refunds::whole_order::record_refund_pending::run(entry, caller, *payment)
+            compat::refunds::record_refund_pending::run(entry, caller, *payment)
         }
         Command::RecordRefundFailed { payment, failure } => {
-            refunds::whole_order::record_refund_failed::run(entry, caller, *payment, failure)
+            compat::refunds::record_refund_failed::run(entry, caller, *payment, failure)
         }
         Command::RecordExternalRefund { payment, amount_refunded_minor } => {
-            refunds::whole_order::record_external_refund::run(entry, caller, *payment, *amount_refunded_minor)
+            compat::refunds::record_external_refund::run(entry, caller, *payment, *amount_refunded_minor)
         }
         Command::RecordDispute { payment, status } => refunds::record_dispute::run(entry, caller, *payment, *status),
         Command::RecordAuthorizationCancelled { payment } => {
@@ -209,10 +209,8 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RemoveOrganiserWebhook { webhook } => cluster::organiser_webhooks::remove(entry, caller, *webhook),
 
-        Command::AskRefund { order, reason } => refunds::whole_order::ask_refund::run(entry, caller, *order, reason),
-        Command::RefuseRefund { order, reason } => {
-            refunds::whole_order::refuse_refund::run(entry, caller, *order, reason)
-        }
+        Command::AskRefund { order, reason } => compat::refunds::ask_refund::run(entry, caller, *order, reason),
+        Command::RefuseRefund { order, reason } => refunds::refuse_refund::run(entry, caller, *order, reason),
         Command::RefundLines { order, part } => refunds::refund_lines::run(entry, caller, *order, part),
         Command::RetryRefund { order, refund } => refunds::retry_refund::run(entry, caller, *order, *refund),
         Command::AskTicketRefund { order, tickets, reason } => {
@@ -228,7 +226,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             refunds::record_lost_refund::run(entry, caller, *payment, (*refund, *reason), amounts)
         }
         Command::RecordOutsideRefunds { payment, version, outside_minor, failure } => {
-            refunds::record_outside_refunds::run(
+            compat::refunds::record_outside_refunds::run(
                 entry,
                 caller,
                 (*payment, *version),
@@ -351,7 +349,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RecordPaymentsElsewhere => payments::record_payments_elsewhere::run(entry, caller),
         Command::RecordProviderRefunds { payment, version, refunds, disputed_minor } => {
-            refunds::record_provider_refunds::run(entry, caller, (*payment, *version), refunds, *disputed_minor)
+            compat::refunds::record_provider_refunds::run(entry, caller, (*payment, *version), refunds, *disputed_minor)
         }
         Command::ReportLostCharge { intent_id, report } => {
             payments::report_lost_charge::run(entry, caller, intent_id, report)

@@ -1,11 +1,14 @@
-//! Superseded commands, and the one current form in which all other code reads them.
+//! The rules that only older clusters, services and charges need, and the one current form of superseded commands.
 //!
-//! Commands are stored by position, so before version 8 each optional field needed a new command. This module converts
+//! Commands are stored by position, so before version 8 each optional field needed a new command. `orders` converts
 //! in both directions. For a request it chooses the oldest command that can express it. That command works in a cluster
 //! of an older version, and its hash under an idempotency key is the same before and after an upgrade.
 //!
-//! Commands that decide differently, such as those of the three refund paths, have no common form.
+//! Commands that decide differently, such as those in `refunds/`, have no common form and keep their own rules.
 
+pub mod edits;
 mod orders;
+pub(crate) mod refund_book;
+pub(crate) mod refunds;
 
 pub use orders::{OrderItems, OrderRequest};

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::Scan;
+use crate::compat::refund_book::lags_behind;
 use crate::entities::{
     BookingMethod, Dispute, Journal, LostCharge, LostChargeStatus, MovementKind, Order, OrderRefund, OrderStatus,
     Payment, PaymentStatus, PaymentStep, RefundChannel, RefundCounts, RefundHold, RefundStatus, RefundSum, RefundSums,
@@ -15,7 +16,7 @@ use crate::entry::refunds::refund_queue::{amounts_by_show, lane, queue_key};
 use crate::id::{OrderId, RefundId};
 use crate::limits::REFUNDS_REQUESTED_MAX;
 use crate::query;
-use crate::refund_book::{RefundBook, lags_behind};
+use crate::refund_book::RefundBook;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;

@@ -1,11 +1,11 @@
 //! Checks tickets, orders and payments: holders, prices, and the movement of money.
 
 use super::Scan;
+use crate::compat::refund_book::lags_behind;
 use crate::entities::{Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket, User};
 use crate::entry::changes::{is_available, is_listed};
 use crate::id::{OrderId, PaymentId, TicketId};
 use crate::money::PRICE_MINOR_MAX;
-use crate::refund_book::lags_behind;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;

@@ -1,13 +1,10 @@
 //! Merges an edit with its stored entity.
 
 use super::branding::branding;
-use super::organisers::{may, profile, workplace};
-use super::rooms::room;
-use super::seating::category;
-use super::shows::{organiser, show};
-use super::tickets::ticket;
+use super::organisers::{profile, workplace};
+use super::shows::organiser;
 use crate::command::{Command, Edit, PricedCategory};
-use crate::entities::{Category, Permission, Principal, RoomMode, ShowPolicy, Ticket, Webhook};
+use crate::entities::{Category, Principal, RoomMode, ShowPolicy, Ticket, Webhook};
 use crate::money::Currency;
 use crate::outcome::Refusal;
 use crate::state::State;
@@ -22,32 +19,6 @@ pub(crate) struct CachedEntities {
     /// Whether the caller may change the tickets of that ticket's seller.
     pub is_own_ticket: bool,
     pub room: Option<RoomMode>,
-}
-
-/// Returns the command that replaces the whole entity, for a cluster that is too old for edits. A change that comes
-/// between this read and that command is lost.
-pub fn whole_command<S: Read>(
-    state: &State<S>,
-    principal: Principal,
-    edit: &Edit,
-) -> Result<Result<Command, Refusal>, StoreError> {
-    let mut stored = CachedEntities::default();
-    match edit {
-        Edit::Category { show: id, category: category_id, .. } => {
-            let show = show(state, *id)?.filter(|show| show.categories.contains(category_id));
-            stored.category = category(state, *category_id)?.zip(show.map(|show| show.currency));
-        }
-        Edit::Ticket(edit) => {
-            stored.ticket = ticket(state, edit.ticket)?;
-            if let Some(saved) = &stored.ticket {
-                stored.is_own_ticket = may(state, principal, saved.seller, Permission::Shows)?;
-            }
-        }
-        Edit::NextPrice(id) => stored.ticket = ticket(state, *id)?,
-        Edit::Room(edit) => stored.room = room(state, edit.show)?.map(|room| room.mode),
-        _ => {}
-    }
-    merged(state, Some(principal), edit, stored)
 }
 
 /// Returns the command that replaces the whole entity. That command checks the caller's rights.

@@ -70,7 +70,6 @@ pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
 };
-pub use edits::whole_command;
 pub(crate) use edits::{CachedEntities, merged};
 pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};

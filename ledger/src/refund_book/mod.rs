@@ -7,12 +7,9 @@
 //! Since version 7 of the cluster, all money that goes back is a refund. Before, money that went back outside the
 //! ledger was a fourth part, a sum without a record.
 
-mod earlier;
 mod lost;
 pub(crate) mod outside;
 pub(crate) mod sources;
-
-pub(crate) use earlier::lags_behind;
 
 use crate::card_amounts;
 use crate::entities::{

@@ -172,7 +172,7 @@ impl RefundBook {
     }
 
     /// Adds a refund that is done, unless the sources have nothing for it.
-    pub(super) fn add_done(&mut self, mint: Mint, amount_minor: u64, channel: RefundChannel, sources: &[Source]) {
+    pub(crate) fn add_done(&mut self, mint: Mint, amount_minor: u64, channel: RefundChannel, sources: &[Source]) {
         let lines = self.take(amount_minor, sources);
         if lines.iter().any(|line| line.amount_minor > 0) {
             self.push(mint(), RefundReason::Provider, lines).go_by(channel, Done);

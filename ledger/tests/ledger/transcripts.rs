@@ -69,9 +69,9 @@ pub fn assert_hashes(file: &str, hash: impl Fn(&Path) -> Option<u128>) {
 /// Every command's file names its stories, and these exist.
 #[test]
 fn commands_name_their_stories() {
-    let commands = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/commands"));
+    let sources = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src"));
     let told: BTreeSet<String> = all().iter().map(|path| name_of(path).replace('_', " ")).collect();
-    let mut paths = vec![commands.to_path_buf()];
+    let mut paths = vec![sources.join("commands"), sources.join("compat/refunds")];
     while let Some(path) = paths.pop() {
         if path.is_dir() {
             paths.extend(std::fs::read_dir(path).expect("a directory").map(|file| file.expect("a file").path()));

@@ -16,6 +16,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
+use super::compat::refunds::{self, Refunds};
 use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
@@ -24,7 +25,6 @@ use super::payouts::comparison::{CompareError, Purpose, compare};
 use super::payouts::work::Round;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
 use super::reconcile::ReconcileError;
-use super::refunds::{self, Refunds};
 use super::row::{PaymentRow, lacks_failed_amount, payments_of, read_payment, report_step};
 use super::saga::Saga;
 use super::step_error::StepError;

@@ -17,9 +17,9 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 use tracing::{info, warn};
 
+use super::compat::outside_refunds::reported;
 use super::deployment::read_deployment;
 use super::journal;
-use super::outside_refunds::reported;
 use super::provider::{ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut};
 use super::reconcile::{ROWS_MAX, ReconcileError};
 use crate::client::{RequestError, Signed};

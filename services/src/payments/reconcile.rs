@@ -21,6 +21,7 @@ use holdfast_ledger::id::PaymentId;
 use serde::Serialize;
 
 use super::balances::{self, Balances};
+use super::compat::refunds::attempts;
 use super::deployment::read_deployment;
 use super::journal::Reporter;
 use super::lost_charges;
@@ -28,7 +29,6 @@ use super::payout_provider::TransferFilter;
 use super::payouts::comparison::{CompareError, Purpose, compare as compare_transfers};
 use super::payouts::work::Round;
 use super::provider::{ChargeStatus, Intent, MoneyBack, PaymentProvider, ProviderError};
-use super::refunds::attempts;
 use super::row::{PaymentRow, RefundRow, read_payment};
 use crate::client::{RequestError, Signed};
 use crate::versions::Versioned;

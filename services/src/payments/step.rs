@@ -20,13 +20,13 @@ use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tracing::{error, warn};
 
+use super::compat::refunds::Refunds;
 use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{
     Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
     is_confirmation_token,
 };
-use super::refunds::Refunds;
 use super::row::{PaymentRow, report_step};
 use super::step_error::StepError;
 use crate::client::Signed;

@@ -11,7 +11,7 @@
 //! Stories: "a ticket or an amount is refunded", "a failed refund keeps its money reserved".
 
 use crate::command::RefundPart;
-use crate::commands::refunds::whole_order::request_refund;
+use crate::commands::refunds::request_refund;
 use crate::entities::{OrderStatus, Provider, RefundReason};
 use crate::entry::refunds::owed_refunds::Refunding;
 use crate::entry::{Caller, Decided, Entry, unchanged};

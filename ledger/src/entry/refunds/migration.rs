@@ -5,11 +5,11 @@
 //!
 //! The same pass lists sold orders under their organised shows.
 
+use crate::compat::refund_book::lags_behind;
 use crate::entities::{Dispute, Order, OrderStatus, Payment, PaymentStep};
 use crate::entry::Entry;
 use crate::id::{Id, OrderId};
 use crate::limits::MIGRATED_PER_ENTRY_MAX;
-use crate::refund_book::lags_behind;
 use crate::state::State;
 use crate::storage::rows::decode;
 use crate::storage::store::{Read, StoreError, Write};

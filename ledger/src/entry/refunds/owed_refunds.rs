@@ -2,7 +2,7 @@
 //!
 //! A command opens the order's [`Refunding`], changes its [book](crate::refund_book), and has `save.rs` write it.
 //!
-//! Since version 7, the book of every captured payment is complete once it is open: see `refund_book/earlier.rs`.
+//! Since version 7, the book of every captured payment is complete once it is open: see `compat/refund_book.rs`.
 
 use crate::entities::{
     Dispute, Order, OrderStatus, Payment, PaymentStatus, Refund, RefundChannel, RefundReason, RefundStatus,

@@ -1,9 +1,10 @@
 //! Turns the sums and flags of versions 1 to 6 into refunds, with the same amounts.
 
-use super::{Mint, RefundBook, shares};
 use crate::entities::{
     Dispute, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Refund, RefundChannel, RefundReason, RefundStatus,
 };
+use crate::refund_book::sources::Source;
+use crate::refund_book::{Mint, RefundBook, shares};
 
 impl RefundBook {
     /// Records what the sales count as refunded beyond the refunds: money that went back at the provider, by a refund
@@ -36,7 +37,7 @@ impl RefundBook {
         match (payment.status, payment.next, &payment.refund) {
             // Version 1 stored no amount.
             (PaymentStatus::Refunded, ..) => {
-                self.add_done(mint, u64::MAX, RefundChannel::Provider, &[super::sources::Source::Left]);
+                self.add_done(mint, u64::MAX, RefundChannel::Provider, &[Source::Left]);
             }
             (_, Some(PaymentStep::Refund), refund) => {
                 let whole = self.add_whole(mint);

@@ -6,13 +6,15 @@ use holdfast_events::wire::payments::steps::{OutsideRefunds, ProviderRefunds, Re
 use holdfast_events::wire::refunds::{RefundChannel, RefundState};
 use holdfast_events::wire::types::DisputeStatus;
 
-use super::journal::refund_result;
-use super::provider::{MoneyBack, ProviderRefund, Refund};
 use super::refunds::{attempts, live, lost};
-use super::row::{PaymentRow, RefundRow, lacks_failed_amount};
+use crate::payments::journal::refund_result;
+use crate::payments::provider::{MoneyBack, ProviderRefund, Refund};
+use crate::payments::row::{PaymentRow, RefundRow, lacks_failed_amount};
 
 /// Returns refunds as the ledger takes them, oldest first. The provider lists the newest first.
-pub(super) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<ReportedBody> {
+pub(in crate::payments) fn reported<'a>(
+    refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>,
+) -> Vec<ReportedBody> {
     let row = |refund: &ProviderRefund| ReportedBody {
         id: refund.id.clone(),
         amount_minor: refund.amount_minor,
@@ -42,7 +44,11 @@ fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
 
 /// Returns the record of the refunds that were made at the provider, and of the cost of disputes about a part, if the
 /// ledger has anything to learn from them.
-pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<StepReport> {
+pub(in crate::payments) fn by_id(
+    row: &PaymentRow,
+    listed: &[ProviderRefund],
+    disputed_minor: Option<u64>,
+) -> Option<StepReport> {
     let outside: Vec<_> = listed.iter().filter(|it| is_outside(row, it, listed)).collect();
     let disputed_minor = disputed_minor.filter(|minor| *minor != row.disputed_minor());
     let disputed_minor = disputed_minor.filter(|_| row.dispute != Some(DisputeStatus::Lost));
@@ -52,7 +58,7 @@ pub(super) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor:
 }
 
 /// Returns the record of their sum, if a ledger at version 6 has another one.
-pub(super) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<StepReport> {
+pub(in crate::payments) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<StepReport> {
     if row.refunds.is_empty() {
         return None;
     }

@@ -1,5 +1,5 @@
 //! Refunds with ids in a cluster at version 6 or 7, where the service works out what the ledger has to record.
-//! [`journal`](super::journal) describes the reads.
+//! [`journal`](crate::payments::journal) describes the reads.
 
 use holdfast_events::wire::payments::steps::{LostRefund, RefundResult, ResultName, StepReport};
 use holdfast_events::wire::refunds::RefundState;
@@ -7,16 +7,18 @@ use holdfast_events::wire::types::DisputeStatus;
 use serde_json::json;
 use tracing::{info, warn};
 
-use super::journal::{READS_MAX, refund_result, request};
 use super::outside_refunds;
-use super::provider::{MoneyBack, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission};
-use super::row::{PaymentRow, RefundRow, read_payment, report_step};
-use super::step_error::StepError;
 use crate::client::{RequestError, Signed};
+use crate::payments::journal::{READS_MAX, refund_result, request};
+use crate::payments::provider::{
+    MoneyBack, PaymentProvider, ProviderError, ProviderRefund, Refund, RefundTag, Submission,
+};
+use crate::payments::row::{PaymentRow, RefundRow, read_payment, report_step};
+use crate::payments::step_error::StepError;
 use crate::versions::Versioned;
 
 /// The refunds of one payment.
-pub(super) struct Refunds<'a> {
+pub(in crate::payments) struct Refunds<'a> {
     pub api: &'a Signed,
     pub provider: &'a dyn PaymentProvider,
     pub intent_id: &'a str,
@@ -131,7 +133,7 @@ impl Refunds<'_> {
 }
 
 /// Returns the provider's refunds that were made for this one.
-pub(super) fn attempts<'a>(
+pub(in crate::payments) fn attempts<'a>(
     refund: &RefundRow,
     listed: &'a [ProviderRefund],
 ) -> impl Iterator<Item = (u32, &'a ProviderRefund)> + use<'a> {
@@ -140,7 +142,7 @@ pub(super) fn attempts<'a>(
 }
 
 /// Returns the attempt of a refund that has not failed. One that has arrived comes first, and then the oldest.
-pub(super) fn live<'a>(
+pub(in crate::payments) fn live<'a>(
     row: &PaymentRow,
     refund: &RefundRow,
     listed: &'a [ProviderRefund],
@@ -151,7 +153,7 @@ pub(super) fn live<'a>(
 
 /// Returns the tag of a refund that an earlier lineage of the ledger has made, and that this one lacks. From version 7,
 /// one that has failed counts too, because its money is still owed.
-pub(super) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
+pub(in crate::payments) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
     let is_lost = |tag: &&RefundTag| tag.id.0.lineage() < row.lineage && row.all_refunds().all(|it| it.id != tag.id);
     let counts = row.has_refund_records() || (refund.is_live() && row.takes_line_refunds());
     refund.tag.as_ref().filter(is_lost).filter(|_| counts)
