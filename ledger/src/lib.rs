@@ -24,6 +24,7 @@ pub mod outcome;
 pub mod planted;
 pub mod query;
 pub mod refusal_codes;
+pub mod secret;
 pub mod show_times;
 pub mod state;
 pub mod storage;

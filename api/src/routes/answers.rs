@@ -68,7 +68,7 @@ impl AnswerBody<'_> {
                 errors.require(fields::scalar(self.value).map(|text| tidy(&text)), "value", "Must be a string, or true")
             }
         };
-        Some(NewAnswer { question: question?.into_owned(), ticket, value: value? })
+        Some(NewAnswer { question: question?.into_owned(), ticket, value: value?.into() })
     }
 }
 

@@ -18,6 +18,7 @@ use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::{ANSWERS_MAX, LINK_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX};
 use holdfast_ledger::outcome::{Refusal, Reply};
 use holdfast_ledger::query;
+use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use holdfast_raft::shown::Subject;
@@ -273,7 +274,9 @@ pub async fn pay(
     }
     let confirmation = Command::confirm_order(order, answers.clone());
     let command = match token {
-        Some(token) => Command::begin_payment(order, token, PaymentFields { return_url, answers }),
+        Some(token) => {
+            Command::begin_payment(order, Secret(token), PaymentFields { return_url: return_url.map(Secret), answers })
+        }
         None => confirmation.clone(),
     };
     let result = match address {

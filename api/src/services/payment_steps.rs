@@ -109,7 +109,7 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
 pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) -> Result<Command, ApiError> {
     Ok(match report {
         StepReport::Intent { intent_id } => Command::RecordIntent { payment, intent_id },
-        StepReport::Action { url } => Command::RecordAction { payment, url },
+        StepReport::Action { url } => Command::RecordAction { payment, url: url.into() },
         StepReport::Authorized { fence, .. } => {
             Command::RecordAuthorized { payment, fence: parse_fence(&fence).ok_or_else(|| invalid("fence"))? }
         }

@@ -265,7 +265,7 @@ async fn the_first_operator_claims_the_role_once_with_the_printed_token() {
     let mut client = Client::signed_up(&world.url).await;
     let claim = |token: &str| json!({ "token": token });
     client.post("/api/users/claim-operator", claim(&token)).await.is(400);
-    world.as_system(Command::SetBootstrapToken { token_hash }).await;
+    world.as_system(Command::SetBootstrapToken { token_hash: token_hash.into() }).await;
     Client::anonymous(&world.url).post("/api/users/claim-operator", claim(&token)).await.is(401);
     let wrong = client.post("/api/users/claim-operator", claim("wrong")).await;
     wrong.fails(400, "This is not the token that was printed", Some("token"));

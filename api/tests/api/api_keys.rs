@@ -133,8 +133,11 @@ async fn door_codes_need_the_scope_buy_unless_the_key_is_older() {
         aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, token.as_bytes()).as_ref().try_into().unwrap();
     let session = buyer.get("/api/users/me/sessions").await.is(200).body[0]["id"].as_str().unwrap().parse().unwrap();
     let actor = Actor::User(SignedIn { user: user.parse().unwrap(), session, epoch: 0 });
-    let command =
-        Command::CreateApiKey { name: "Old".into(), scopes: Scopes { read: true, ..Scopes::default() }, token_hash };
+    let command = Command::CreateApiKey {
+        name: "Old".into(),
+        scopes: Scopes { read: true, ..Scopes::default() },
+        token_hash: holdfast_ledger::secret::Secret(token_hash),
+    };
     assert!(World::shared().await.app().propose(actor, None, command).await.unwrap().is_ok());
     let mut older = Client::anonymous(SHARED_URL).with("authorization", format!("Bearer {token}"));
 

@@ -1,6 +1,7 @@
 //! `holdfast log`: shows the content of a stopped node's log, and the effect of an entry.
 //!
-//! Password hashes and payment tokens are in the log because the ledger needs them. They are never printed.
+//! Password hashes, tokens and codes are in the log because the ledger needs them. Their type,
+//! [`Secret`](holdfast_ledger::secret::Secret), never prints them.
 
 use std::path::PathBuf;
 
@@ -14,8 +15,6 @@ use crate::failure::{Exit, Failure};
 
 /// Number of entries that are shown if none is named.
 const LAST_ENTRIES: u64 = 20;
-/// Printed instead of a secret.
-const HIDDEN: &str = "(hidden)";
 /// Maximum number of an entry's events that are printed.
 const EVENTS_MAX: u64 = 100;
 
@@ -145,65 +144,54 @@ fn print_effect(replayed: &Replayed) -> Result<(), Failure> {
 fn line(submitted: &Submitted) -> String {
     let Submitted { actor, idempotency, command } = submitted;
     let key = idempotency.as_ref().map(|key| format!(" (key {:?})", key.key)).unwrap_or_default();
-    format!("{actor:?}{key}: {:?}", without_secrets(command.clone()))
+    format!("{actor:?}{key}: {command:?}")
 }
 
 /// Returns only the command's name.
 fn name(command: &Command) -> String {
-    let text = format!("{:?}", without_secrets(command.clone()));
+    let text = format!("{command:?}");
     text.split([' ', '(']).next().unwrap_or_default().to_string()
-}
-
-fn without_secrets(mut command: Command) -> Command {
-    match &mut command {
-        Command::SignUp { password_hash, .. }
-        | Command::ChangePassword { password_hash }
-        | Command::ResetPassword { password_hash, .. } => *password_hash = HIDDEN.into(),
-        Command::PutWebhook { secret: Some(secret), .. } => *secret = HIDDEN.into(),
-        Command::BeginPayment { token, .. } => *token = HIDDEN.into(),
-        Command::BeginTaggedPayment { token, tagged, .. } => {
-            *token = HIDDEN.into();
-            tagged.return_url.iter_mut().for_each(|url| *url = HIDDEN.into());
-            tagged.answers.iter_mut().flatten().for_each(|answer| answer.value = HIDDEN.into());
-        }
-        // An answer may be about health.
-        Command::SetAnswers { answers, .. } | Command::ConfirmAnsweredOrder { answers, .. } => {
-            answers.iter_mut().for_each(|answer| answer.value = HIDDEN.into());
-        }
-        _ => {}
-    }
-    command
 }
 
 #[cfg(test)]
 mod tests {
-    use holdfast_ledger::command::{Actor, NewAnswer, PaymentFields};
+    use holdfast_ledger::command::{Actor, Edit, NewAnswer, PaymentFields, WebhookEdit};
+    use holdfast_ledger::secret::Secret;
 
     use super::*;
 
     #[test]
     fn secrets_are_not_printed() {
-        let answers = vec![NewAnswer { question: "diet".into(), ticket: None, value: "hunter2".into() }];
+        let secret = || Secret::from("hunter2");
+        let answers = vec![NewAnswer { question: "diet".into(), ticket: None, value: secret() }];
+        let webhook = WebhookEdit {
+            webhook: Default::default(),
+            is_for_organiser: false,
+            url: Some(secret()),
+            secret: Some(secret()),
+            event_types: None,
+        };
         let commands = [
-            Command::SignUp { email: "a@b.example".into(), password_hash: "hunter2".into(), agent: "".into() },
-            Command::ChangePassword { password_hash: "hunter2".into() },
-            Command::BeginPayment { order: Default::default(), token: "hunter2".into() },
+            Command::SignUp { email: "a@b.example".into(), password_hash: secret(), agent: "".into() },
+            Command::ClaimGuest { password_hash: Some(secret()) },
             Command::begin_payment(
                 Default::default(),
-                "hunter2".into(),
-                PaymentFields { return_url: Some("hunter2".into()), answers: Some(answers.clone()) },
+                secret(),
+                PaymentFields { return_url: Some(secret()), answers: Some(answers) },
             ),
-            Command::confirm_order(Default::default(), Some(answers)),
-            Command::PutWebhook {
+            Command::RecordAction { payment: Default::default(), url: secret() },
+            Command::PlaceCodedSeats { seats: Vec::new(), code: secret() },
+            Command::PutOrganiserWebhook {
                 webhook: None,
-                url: "https://a.example".into(),
-                secret: Some("hunter2".into()),
+                url: secret(),
+                secret: Some(secret()),
                 event_types: Vec::new(),
             },
+            Command::Edit { edit: Box::new(Edit::Webhook(webhook)), tagged: Default::default() },
         ];
         for command in commands {
             let text = line(&Submitted { actor: Actor::Anonymous, idempotency: None, command });
-            assert!(!text.contains("hunter2") && text.contains(HIDDEN), "{text}");
+            assert!(!text.contains("hunter2") && text.contains("(hidden)"), "{text}");
         }
     }
 }

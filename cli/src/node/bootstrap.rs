@@ -36,7 +36,7 @@ pub async fn token(node: &Node) -> Option<String> {
 /// Makes a new token for the first operator, and invalidates the one before. `None` while there is an administrator.
 pub async fn offer(node: &Node) -> Result<Option<String>, Unavailable> {
     let (token, token_hash) = new_operator_token();
-    let command = Command::SetBootstrapToken { token_hash };
+    let command = Command::SetBootstrapToken { token_hash: token_hash.into() };
     let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
     Ok(match response.outcome.settled {
         Ok(_) => Some(token),

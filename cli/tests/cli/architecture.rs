@@ -419,3 +419,18 @@ fn random_tests_generate_every_command() {
         names.iter().filter(|name| lines_with(&generators, &format!("Command::{name}")).is_empty()).collect();
     assert!(names.len() > 60 && missing.is_empty(), "no random test generates {missing:?}");
 }
+
+/// `holdfast log show` prints commands with `Debug`, so a secret in a plain type would be printed.
+#[test]
+fn fields_of_commands_that_are_named_like_secrets_hide_themselves() {
+    const NAMES: [&str; 6] = ["password_hash", "secret", "token", "token_hash", "code", "link"];
+    let mut files = Vec::new();
+    sources(&root().join("ledger/src/command"), &mut files);
+    let text: String = files.iter().map(|file| fs::read_to_string(file).expect("a source")).collect();
+    let fields = text.lines().filter(|line| !line.contains("//")).filter_map(|line| line.split_once(": "));
+    let is_secret = |name: &str| NAMES.iter().any(|secret| name.ends_with(secret));
+    let secrets: Vec<_> = fields.filter(|(name, _)| is_secret(name)).collect();
+    let is_plain = |kind: &str| !kind.contains("Secret") && (kind.contains("String") || kind.contains("u8"));
+    let plain: Vec<_> = secrets.iter().filter(|(_, kind)| is_plain(kind)).collect();
+    assert!(secrets.len() > 15 && plain.is_empty(), "these need the type `Secret`: {plain:?}");
+}

@@ -7,6 +7,7 @@ use crate::entities::{PriceRules, TaxRate};
 use crate::identity::normalised;
 use crate::money::Decimal;
 use crate::outcome::{Field, Refusal};
+use crate::secret::Secret;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CategoryEdit {
@@ -32,7 +33,7 @@ pub struct PriceEdit {
     pub from_follows_start: Option<Option<bool>>,
     pub by_name_only: Option<bool>,
     pub limit: Option<Option<u32>>,
-    pub code: Option<Option<String>>,
+    pub code: Option<Option<Secret>>,
 }
 
 impl CategoryEdit {

@@ -12,6 +12,7 @@ use crate::entities::{
 };
 use crate::event_type::EventType;
 use crate::id::{CategoryId, ShowId, TicketId, UserId, WebhookId};
+use crate::secret::Secret;
 
 /// An edit of one entity.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,15 +127,15 @@ pub struct WebhookEdit {
     pub webhook: WebhookId,
     /// Whether the actor changes it for an organiser, and not as an operator.
     pub is_for_organiser: bool,
-    pub url: Option<String>,
-    pub secret: Option<String>,
+    pub url: Option<Secret>,
+    pub secret: Option<Secret>,
     pub event_types: Option<Vec<EventType>>,
 }
 
 impl WebhookEdit {
     pub(crate) fn whole(&self, saved: Webhook) -> Command {
         let (webhook, secret) = (Some(self.webhook), self.secret.clone());
-        let url = self.url.clone().unwrap_or(saved.url);
+        let url = self.url.clone().unwrap_or(Secret(saved.url));
         let event_types = self.event_types.clone().unwrap_or(saved.event_types);
         match self.is_for_organiser {
             true => Command::PutOrganiserWebhook { webhook, url, secret, event_types },

@@ -31,6 +31,7 @@ use crate::entities::{
 use crate::event_type::EventType;
 use crate::id::{ApiKeyId, CategoryId, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId};
 use crate::money::{Currency, Decimal};
+use crate::secret::Secret;
 use crate::storage::tagged::NoFields;
 use crate::version::{FIRST, Feature, Version};
 
@@ -102,7 +103,7 @@ pub enum Command {
     /// Creates an account and its first session. Actor: anybody.
     SignUp {
         email: String,
-        password_hash: String,
+        password_hash: Secret,
         /// A description by which the user recognises the session. Truncated if it is too long.
         agent: String,
     },
@@ -125,7 +126,7 @@ pub enum Command {
     /// Changes the password, and ends the user's other sessions. This one continues under the new epoch. Actor: the
     /// user.
     ChangePassword {
-        password_hash: String,
+        password_hash: Secret,
     },
     /// Requests an email for a user who has lost their password. Actor: anybody.
     RequestReset {
@@ -135,7 +136,7 @@ pub enum Command {
     ResetPassword {
         user: UserId,
         request: RequestId,
-        password_hash: String,
+        password_hash: Secret,
     },
     /// Requests an email that verifies the address. Actor: the user.
     RequestVerification,
@@ -147,7 +148,7 @@ pub enum Command {
     /// Makes the user an operator, once in the lifetime of a cluster. Actor: the user.
     ClaimOperator {
         /// SHA-256 of the token.
-        token_hash: Vec<u8>,
+        token_hash: Secret<Vec<u8>>,
     },
     /// Sets a user's roles. Actor: operator-admin or the system.
     SetRoles {
@@ -233,7 +234,7 @@ pub enum Command {
     /// Begins an attempt to pay, with the provider's token. Actor: the order's user.
     BeginPayment {
         order: OrderId,
-        token: String,
+        token: Secret,
     },
     /// Records the provider's id of the attempt, before it is confirmed. Actor: payments or the system, as for all
     /// commands below that name none.
@@ -244,7 +245,7 @@ pub enum Command {
     /// Records the page that the buyer has to visit before their bank decides (3-D Secure).
     RecordAction {
         payment: PaymentId,
-        url: String,
+        url: Secret,
     },
     /// Records that the provider holds the money. Completes the order, or requests a void.
     RecordAuthorized {
@@ -287,8 +288,8 @@ pub enum Command {
     /// receives all events.
     PutWebhook {
         webhook: Option<WebhookId>,
-        url: String,
-        secret: Option<String>,
+        url: Secret,
+        secret: Option<Secret>,
         event_types: Vec<EventType>,
     },
     /// Removes a webhook. Actor: also the notifications service, if the receiver is gone.
@@ -320,7 +321,7 @@ pub enum Command {
     /// Sets the hash of the one-use token that appoints the first operator.
     SetBootstrapToken {
         /// SHA-256 of the token.
-        token_hash: Vec<u8>,
+        token_hash: Secret<Vec<u8>>,
     },
     /// Continues a restored or recovered ledger under a higher lineage.
     RaiseLineage {
@@ -409,7 +410,7 @@ pub enum Command {
         name: String,
         scopes: Scopes,
         /// SHA-256 of the token.
-        token_hash: [u8; 32],
+        token_hash: Secret<[u8; 32]>,
     },
     /// Revokes an API key. Actor: the user.
     RevokeApiKey {
@@ -541,7 +542,7 @@ pub enum Command {
     /// to the verified account of the same address, erases the guest, and replies `Done`. Actor: the guest, in the
     /// session that `ResumeGuest` opened.
     ClaimGuest {
-        password_hash: Option<String>,
+        password_hash: Option<Secret>,
     },
     /// Sets the rules for organisers. Actor: operator-admin or the system.
     SetShowPolicy(ShowPolicy),
@@ -771,8 +772,8 @@ pub enum Command {
     /// command.
     PutOrganiserWebhook {
         webhook: Option<WebhookId>,
-        url: String,
-        secret: Option<String>,
+        url: Secret,
+        secret: Option<Secret>,
         event_types: Vec<EventType>,
     },
     RemoveOrganiserWebhook {
@@ -852,12 +853,12 @@ pub enum Command {
     /// Like `PlaceBestOrder`, for several categories of one show, and with the buyer's code.
     PlaceParties {
         parties: Vec<Party>,
-        code: Option<String>,
+        code: Option<Secret>,
     },
     /// Like `PlaceSeatOrder`, with the buyer's code.
     PlaceCodedSeats {
         seats: Vec<WantedSeat>,
-        code: String,
+        code: Secret,
     },
     /// Locks and completes an order without the provider. Replies `Order`. Actor: the show's staff.
     IssueTickets(Box<Issue>),
@@ -1135,7 +1136,7 @@ pub enum Command {
     /// Like `BeginPayment`, with tagged fields.
     BeginTaggedPayment {
         order: OrderId,
-        token: String,
+        token: Secret,
         tagged: PaymentFields,
     },
     /// Lets the refunds go on that wait for a seller's balances. Replies `Done` or `Unchanged`. Actor: operator-admin.
@@ -1206,7 +1207,7 @@ pub enum Command {
     /// Actor: a user.
     ReplaceOrder {
         choice: OrderChoice,
-        code: Option<String>,
+        code: Option<Secret>,
         tagged: NoFields,
     },
     /// Names the nodes that should lead, or none. Replies `Done` or `Unchanged`. Actor: the system.

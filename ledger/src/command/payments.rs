@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Command;
 use crate::id::{OrderId, TicketId};
+use crate::secret::Secret;
 use crate::storage::tagged::{TaggedFields, tagged_fields};
 use crate::version::Feature;
 
@@ -14,15 +15,15 @@ pub struct NewAnswer {
     pub question: String,
     /// `None` for a question of the order, or if the question concerns only one ticket.
     pub ticket: Option<TicketId>,
-    /// [`TICKED`](crate::entities::TICKED) for a tick. An empty value removes the answer.
-    pub value: String,
+    /// [`TICKED`](crate::entities::TICKED) for a tick. An empty value removes the answer. It may be about health.
+    pub value: Secret,
 }
 
 tagged_fields! {
     /// The tagged fields of an attempt to pay.
     pub struct PaymentFields {
         /// The page to which the buyer returns after a 3-D Secure challenge. `None`: the order's page in the shop.
-        1 => return_url: String, since Feature::ReturnUrls.since();
+        1 => return_url: Secret, since Feature::ReturnUrls.since();
         /// They are set first, unless the order has a payment in progress.
         2 => answers: Vec<NewAnswer>, since Feature::Questions.since();
     }
@@ -30,7 +31,7 @@ tagged_fields! {
 
 impl Command {
     /// Returns the oldest command that begins this payment, so that its hash under an idempotency key stays the same.
-    pub fn begin_payment(order: OrderId, token: String, tagged: PaymentFields) -> Command {
+    pub fn begin_payment(order: OrderId, token: Secret, tagged: PaymentFields) -> Command {
         match tagged.needs() {
             None => Command::BeginPayment { order, token },
             Some(_) => Command::BeginTaggedPayment { order, token, tagged },

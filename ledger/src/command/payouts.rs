@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::entities::{ConnectedAccount, FeeRate, ProviderTransfer};
 use crate::id::{PayoutId, RequestId, UserId};
 use crate::money::Currency;
+use crate::secret::Secret;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
 
@@ -75,5 +76,5 @@ pub struct AccountReport {
     /// `None` if it could not be created or read.
     pub account: Option<ConnectedAccount>,
     /// The link if the task wants one, or the provider's reason.
-    pub link: Option<Result<String, String>>,
+    pub link: Option<Result<Secret, String>>,
 }

@@ -179,7 +179,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::RetryCapture { payment } => payments::retry_capture::run(entry, caller, *payment),
         Command::CorrectEmail { user, email } => accounts::correct_email::run(entry, caller, *user, email),
         Command::CreateApiKey { name, scopes, token_hash } => {
-            accounts::create_api_key::run(entry, caller, name, *scopes, token_hash)
+            accounts::create_api_key::run(entry, caller, name, *scopes, &token_hash.0)
         }
         Command::RevokeApiKey { key } => accounts::revoke_api_key::run(entry, caller, *key),
         Command::SetQuotas(quotas) => cluster::set_quotas::run(entry, caller, quotas),

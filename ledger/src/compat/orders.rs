@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use crate::command::{Command, OrderChoice, Party, WantedSeat};
+use crate::secret::Secret;
 
 /// A buyer's request to lock tickets, all or none.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,7 +32,7 @@ impl<'a> OrderRequest<'a> {
                 (OrderItems::Seats(seats.collect()), None)
             }
             Command::PlaceSeatOrder { seats } => (OrderItems::Seats(seats.into()), None),
-            Command::PlaceCodedSeats { seats, code } => (OrderItems::Seats(seats.into()), Some(code.as_str())),
+            Command::PlaceCodedSeats { seats, code } => (OrderItems::Seats(seats.into()), Some(&**code)),
             Command::PlaceBestOrder(party) => (OrderItems::Parties(std::slice::from_ref(party).into()), None),
             Command::PlaceParties { parties, code } => (OrderItems::Parties(parties.into()), code.as_deref()),
             Command::ReplaceOrder { choice: OrderChoice::Seats(seats), code, .. } => {
@@ -47,7 +48,7 @@ impl<'a> OrderRequest<'a> {
 
     /// Returns the command to store. Seats without a named price need no code, so it is left out for them.
     pub fn into_command(self) -> Command {
-        match (self.items, self.code.map(str::to_string)) {
+        match (self.items, self.code.map(Secret::from)) {
             (items, code) if self.replaces => {
                 let choice = match items {
                     OrderItems::Seats(seats) => OrderChoice::Seats(seats.into_owned()),

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::balance::{FeeRate, SaleTerms};
 use crate::id::{PayoutId, RequestId, UserId};
 use crate::money::Currency;
+use crate::secret::Secret;
 use crate::storage::tagged::{NoFields, tagged_fields};
 use crate::version::Feature;
 
@@ -80,7 +81,7 @@ pub struct PayoutAccount {
     pub connected: Option<ConnectedAccount>,
     pub task: Option<AccountTask>,
     /// The provider's page on which the seller enters their details, or its reason for having none.
-    pub link: Option<Result<String, String>>,
+    pub link: Option<Result<Secret, String>>,
     /// The number of accounts that were created for the seller.
     pub created: u32,
     pub tagged: NoFields,

@@ -6,6 +6,7 @@ use super::category::Category;
 use crate::folding::folded;
 use crate::limits::TIME_MS_MAX;
 use crate::outcome::Unavailable;
+use crate::secret::Secret;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
 
@@ -26,7 +27,7 @@ pub struct PriceRules {
     /// The maximum number of tickets that are locked or sold at it.
     pub limit: Option<u32>,
     /// The code that a buyer must give, as the organiser typed it. Only the organiser's staff may see it.
-    pub code: Option<String>,
+    pub code: Option<Secret>,
     /// Rows and commands carry these beside the rules.
     #[serde(skip)]
     pub tagged: PriceFields,

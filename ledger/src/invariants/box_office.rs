@@ -106,7 +106,7 @@ impl<S: Read> Scan<'_, S> {
             format!("order {id} was not imported with ticket {ticket}")
         });
         let digest = *key.last_chunk().ok_or_else(|| corrupt(Table::ImportedTickets, key, "short key"))?;
-        if ImportKey::Barcode(digest).bytes(ShowId(self.id(Table::ImportedTickets, key, 0)?)) == key {
+        if ImportKey::Barcode(digest.into()).bytes(ShowId(self.id(Table::ImportedTickets, key, 0)?)) == key {
             self.index(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
         }
         Ok(())

@@ -58,8 +58,7 @@ fn has_clique(machines: &[u32], size: usize, cut: &BTreeSet<(u32, u32)>) -> bool
 
 /// Returns a command of about this size, which the ledger rejects. It is in the log all the same.
 pub(super) fn ballast(bytes: u64) -> Submitted {
-    let command =
-        Command::SignUp { email: String::new(), password_hash: String::new(), agent: "x".repeat(bytes as usize) };
+    let command = Command::SignUp { email: String::new(), password_hash: "".into(), agent: "x".repeat(bytes as usize) };
     Submitted { actor: Actor::Anonymous, idempotency: None, command }
 }
 

@@ -16,6 +16,7 @@ use holdfast_ledger::event::EventType;
 use holdfast_ledger::id::{UserId, WebhookId};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::codec;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
@@ -122,7 +123,7 @@ impl WebhookBody<'_> {
 
     fn edit(&self, webhook: WebhookId, is_for_organiser: bool) -> Result<WebhookEdit, ApiError> {
         let mut errors = FieldErrors::default();
-        let url = self.url.and_then(|_| self.url(&mut errors));
+        let url = self.url.and_then(|_| self.url(&mut errors)).map(Secret);
         let event_types = self.event_types(is_for_organiser, &mut errors);
         let secret = self.new_secret.then(new_secret);
         errors.settle(Some(WebhookEdit { webhook, is_for_organiser, url, secret, event_types }))
@@ -130,10 +131,10 @@ impl WebhookBody<'_> {
 }
 
 /// Returns a new secret in the format of Standard Webhooks.
-fn new_secret() -> String {
+fn new_secret() -> Secret {
     use base64::Engine;
     let bytes: [u8; SECRET_BYTES] = rand::random();
-    format!("whsec_{}", base64::engine::general_purpose::STANDARD.encode(bytes))
+    Secret(format!("whsec_{}", base64::engine::general_purpose::STANDARD.encode(bytes)))
 }
 
 /// `GET /api/operator/webhooks`: returns all webhooks, without their secrets, with the receivers' last responses.
@@ -185,7 +186,8 @@ async fn add(
     let secret = new_secret();
     let request = codec::encode(&("webhook", organiser, &url, &event_types));
     let command = {
-        let (webhook, url, secret, event_types) = (None, url.clone(), Some(secret.clone()), event_types.clone());
+        let (webhook, url, secret, event_types) =
+            (None, Secret(url.clone()), Some(secret.clone()), event_types.clone());
         match organiser {
             Some(_) => Command::PutOrganiserWebhook { webhook, url, secret, event_types },
             None => Command::PutWebhook { webhook, url, secret, event_types },
@@ -197,7 +199,7 @@ async fn add(
     let webhook = match done.replayed {
         true => row(app.read_own(done.index, query::webhooks).await?.value, id)?,
         // It is not read back: if that failed, the secret would be lost.
-        false => Webhook { url, secret, event_types, created_ms, updated_ms, disabled, previous, organiser },
+        false => Webhook { url, secret: secret.0, event_types, created_ms, updated_ms, disabled, previous, organiser },
     };
     let view = WebhookView { secret: Some(Cow::from(&webhook.secret)), ..WebhookView::new(id, &webhook, done.now_ms) };
     Ok(marked(json(StatusCode::CREATED, &view, done.index), done.replayed))
@@ -235,7 +237,7 @@ async fn apply(
     saved: &Webhook,
 ) -> Result<Response, ApiError> {
     // A client may send back the masked URL that it has read. The stored password never goes to another URL.
-    if edit.url.take_if(|url| masking::is_masked(url)).is_some_and(|url| url != masking::masked(&saved.url)) {
+    if edit.url.take_if(|url| masking::is_masked(url)).is_some_and(|url| url.0 != masking::masked(&saved.url)) {
         return Err(masked_password());
     }
     let command = change::command(app, caller, Edit::Webhook(edit.clone())).await?;
@@ -243,14 +245,14 @@ async fn apply(
     let webhook = match app.read_own(done.index, query::webhooks).await {
         // This node is behind, and no other response has the new secret.
         Err(_) if edit.secret.is_some() => {
-            let url = edit.url.unwrap_or_else(|| saved.url.clone());
+            let url = edit.url.map_or_else(|| saved.url.clone(), |url| url.0);
             let event_types = edit.event_types.unwrap_or_else(|| saved.event_types.clone());
             Webhook { url, event_types, updated_ms: done.now_ms, ..saved.clone() }
         }
         seen => row(seen?.value, edit.webhook)?,
     };
     let view = WebhookView::new(edit.webhook, &webhook, done.now_ms);
-    Ok(json(StatusCode::OK, &WebhookView { secret: edit.secret.map(Cow::from), ..view }, done.index))
+    Ok(json(StatusCode::OK, &WebhookView { secret: edit.secret.as_deref().map(Cow::from), ..view }, done.index))
 }
 
 fn masked_password() -> ApiError {

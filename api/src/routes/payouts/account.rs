@@ -7,6 +7,7 @@ use axum::response::Response;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{PayoutAccount, Permission};
 use holdfast_ledger::id::UserId;
+use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
@@ -115,7 +116,9 @@ pub async fn connect_payout_account(
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let seen = after_task(&app, caller.signed_in.user, done.index).await?;
     let (code, message) = match seen.value.link {
-        Some(Ok(url)) => return Ok(marked(json(StatusCode::OK, &PayoutLinkView { url }, seen.index), done.replayed)),
+        Some(Ok(Secret(url))) => {
+            return Ok(marked(json(StatusCode::OK, &PayoutLinkView { url }, seen.index), done.replayed));
+        }
         Some(Err(reason)) if reason.starts_with("cross_border") => (
             "payout_account_refused",
             "This shop cannot transfer to that country. Ask its operator to pay you by hand".into(),

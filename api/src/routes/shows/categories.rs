@@ -10,6 +10,7 @@ use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::{CAPACITY_MAX, CATEGORY_NAME_CHARS_MAX, NAMED_PRICES_MAX, PRICE_NAME_CHARS_MAX};
 use holdfast_ledger::outcome::Reply;
 use holdfast_ledger::query;
+use holdfast_ledger::secret::Secret;
 use holdfast_ledger::storage::codec;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode, header};
@@ -175,11 +176,11 @@ fn require_name_and_price(name: Raw<'_>, price: Raw<'_>, errors: &mut FieldError
 }
 
 /// Reads the code of a price. One that nobody can see or type is rejected, because the price must not become public.
-fn new_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
+fn new_code(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<Secret> {
     if fields::text(raw).is_some_and(|code| !code.is_empty() && tidy(&code).is_empty()) {
         errors.add("code", "invalid", "A code needs visible characters; leave it empty for a public price");
     }
-    read_code(raw, errors)
+    read_code(raw, errors).map(Secret)
 }
 
 impl CategoryBody<'_> {

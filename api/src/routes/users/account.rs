@@ -185,7 +185,7 @@ pub async fn change_password(
             return Err(if is_superseded { ApiError::not_signed_in() } else { wrong_password() });
         }
     }
-    let command = Command::ChangePassword { password_hash: app.passwords.hash(chosen.clone()).await? };
+    let command = Command::ChangePassword { password_hash: app.passwords.hash(chosen.clone()).await?.into() };
     precondition::check(&app, &caller, &headers, key.as_ref(), &command).await?;
     let done = app.propose(caller.actor(), key, command).await??;
     if done.replayed {

@@ -68,7 +68,7 @@ pub async fn claim_operator(
         errors.settle(token)?
     };
     AttemptOwner::Session(caller.signed_in.user).count(&app, "operator token")?;
-    let command = Command::ClaimOperator { token_hash: hash_of(&token) };
+    let command = Command::ClaimOperator { token_hash: hash_of(&token).into() };
     match precondition::propose(&app, &caller, &headers, command).await? {
         Ok(done) => {
             let id = caller.signed_in.user;

@@ -192,7 +192,7 @@ pub async fn claim(
     let mut password_hash = None;
     if let Some(password) = password {
         check_older_forms(&app, &personal.email).await?;
-        password_hash = Some(app.passwords.hash(password).await?);
+        password_hash = Some(app.passwords.hash(password).await?.into());
     }
     let done = precondition::propose(&app, &caller, &headers, Command::ClaimGuest { password_hash }).await??;
     Ok(match done.reply {

@@ -125,7 +125,7 @@ pub async fn create(
     }
     let user = caller.signed_in.user;
     let (token, token_hash) = api_key::new_token(user, app.cluster_version());
-    let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash };
+    let command = Command::CreateApiKey { name: name.clone(), scopes, token_hash: token_hash.into() };
     let done = precondition::propose(&app, &caller, &headers, command).await??;
     let Reply::ApiKey { key: id } = done.reply else { unreachable!("creating a key replies with its id") };
     // The token must not be lost if this read fails.

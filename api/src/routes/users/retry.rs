@@ -34,7 +34,7 @@ async fn retry(app: &App, actor: &Actor, command: Command) -> Proposed {
     };
     // The hash has a random salt, so an account with the same one was created by the first attempt.
     match app.read(Consistency::Linearizable, |state| query::user_by_email(state, &email)).await?.value {
-        Some((user, record, personal)) if personal.password_hash == password_hash => {
+        Some((user, record, personal)) if personal.password_hash == password_hash.0 => {
             app.propose(actor.clone(), None, Command::SignIn { user, epoch: record.epoch, agent }).await
         }
         _ => Ok(retried),

@@ -94,7 +94,7 @@ pub async fn sign_up(State(app): State<App>, headers: HeaderMap, body: JsonBody)
         (email, password, credentials.with_token)
     };
     check_older_forms(&app, &email).await?;
-    let password_hash = app.passwords.hash(password).await?;
+    let password_hash = app.passwords.hash(password).await?.into();
     let command = Command::SignUp { email: email.clone(), password_hash, agent: agent::label(&headers) };
     match start_session(&app, &headers, command).await? {
         Ok(done) => Ok(signed_in(&app, &headers, StatusCode::CREATED, &email, &done, with_token)),

@@ -52,7 +52,7 @@ mod tests {
         let mut market = Market::newest();
         let (user, seller) = (market.alice, market.seller.clone());
         let scopes = Scopes { read: true, ..Scopes::default() };
-        market.ask(&seller, Command::CreateApiKey { name: "feed".into(), scopes, token_hash: [1; 32] });
+        market.ask(&seller, Command::CreateApiKey { name: "feed".into(), scopes, token_hash: [1; 32].into() });
         let Reply::Request { request, .. } = market.ask(&Actor::Anonymous, Command::RequestReset { user }) else {
             panic!()
         };

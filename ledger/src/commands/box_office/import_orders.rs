@@ -22,6 +22,7 @@ use crate::limits::{BULK_TICKETS_MAX, ORDER_TICKETS_MAX};
 use crate::money::PRICE_MINOR_MAX;
 use crate::outcome::{Field, Refusal, Reply};
 use crate::query;
+use crate::secret::Secret;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -231,7 +232,7 @@ fn issue<S: Write>(entry: &mut Entry<S>, show: ShowId, order: &ImportedOrder, st
     entry.set_buyer_name(buyer, id, &order.name)?;
     for (ticket, imported) in &places {
         entry.state.insert(Table::ImportedTickets, &imported.key.bytes(show), &(*ticket, id))?;
-        if let ImportKey::Barcode(digest) = imported.key {
+        if let ImportKey::Barcode(Secret(digest)) = imported.key {
             entry.state.insert(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
         }
     }

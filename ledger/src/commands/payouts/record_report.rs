@@ -15,6 +15,7 @@ use crate::id::PayoutId;
 use crate::limits::{PAYOUT_MINOR_MAX, REPORTED_REVERSALS_MAX, REPORTED_TRANSFERS_MAX};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::query;
+use crate::secret::Secret;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -59,7 +60,7 @@ fn record_account<S: Write>(entry: &mut Entry<S>, provider: Provider, report: &A
     for text in report.account.iter().flat_map(|account| [&account.id, &account.country]) {
         check_provider_text(text, Field::IntentId)?;
     }
-    if report.link.as_ref().is_some_and(|(Ok(text) | Err(text))| text.len() > LINK_BYTES_MAX) {
+    if report.link.as_ref().is_some_and(|(Ok(Secret(text)) | Err(text))| text.len() > LINK_BYTES_MAX) {
         return Err(Refusal::Invalid { field: Field::Url }.into());
     }
     let mut account = entry.state.payout_account(provider, report.seller)?;

@@ -40,7 +40,7 @@ pub(super) fn with_rules(
         }
         if let Some(terms) = terms.get(at) {
             price.rules = terms.rules.clone();
-            price.rules.code = terms.rules.code.as_deref().map(|code| code.trim().to_string());
+            price.rules.code = terms.rules.code.as_deref().map(|code| code.trim().into());
             price.rules.tagged.follows_start = terms.rules.until_ms.and(terms.rules.tagged.follows_start);
             price.rules.tagged.from_follows_start = terms.rules.from_ms.and(terms.rules.tagged.from_follows_start);
             check_rules(at as u32, price).map_err(Refusal::Price)?;

@@ -50,9 +50,9 @@ mod tests {
     #[test]
     fn the_role_can_be_claimed_again_only_without_an_administrator() {
         let mut market = Market::newest();
-        let token = || Command::SetBootstrapToken { token_hash: vec![7; 32] };
+        let token = || Command::SetBootstrapToken { token_hash: vec![7; 32].into() };
         market.ask(&Actor::System, token());
-        market.ask(&market.seller.clone(), Command::ClaimOperator { token_hash: vec![7; 32] });
+        market.ask(&market.seller.clone(), Command::ClaimOperator { token_hash: vec![7; 32].into() });
         let admin = Roles { operator_admin: true, ..Roles::default() };
         market.ask(&Actor::System, Command::SetRoles { user: market.bob, roles: admin });
         assert_eq!(market.attempt(&Actor::System, token()), Err(Refusal::BootstrapClaimed));

@@ -108,7 +108,7 @@ impl<S: Write> Entry<'_, S> {
                 false => answers.get(&slot.question.id, slot.line).map(|answer| answer.value.clone()),
             };
             let old = old.unwrap_or_default();
-            let value = if new.value == old { Some(old.clone()) } else { checked_value(slot, &new.value) };
+            let value = if *new.value == old { Some(old.clone()) } else { checked_value(slot, &new.value) };
             let value = value.ok_or_else(|| refuse(AnswerRefusal::InvalidValue { at }))?;
             if value == old {
                 continue;

@@ -7,7 +7,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::{SHOW_INDEX, maybe, name, order, payment, seen, small, text, ticket};
+use super::{SHOW_INDEX, maybe, name, order, payment, secret, seen, small, text, ticket};
 
 pub fn questions() -> BoxedStrategy<Vec<Question>> {
     let kind = select(vec![QuestionKind::Name, QuestionKind::Text, QuestionKind::Choice, QuestionKind::Tick]);
@@ -20,7 +20,7 @@ pub fn questions() -> BoxedStrategy<Vec<Question>> {
 }
 
 fn answers() -> BoxedStrategy<Vec<NewAnswer>> {
-    let value = prop_oneof![Just(TICKED.to_string()), name()];
+    let value = secret(prop_oneof![Just(TICKED.to_string()), name()]);
     let answer =
         (name(), maybe(ticket()), value).prop_map(|(question, ticket, value)| NewAnswer { question, ticket, value });
     vec(answer, 0..3).boxed()
@@ -58,7 +58,7 @@ pub fn commands() -> BoxedStrategy<Command> {
             answers,
             tagged: Default::default()
         }),
-        (choice(), maybe(name())).prop_map(move |(choice, code)| Command::ReplaceOrder {
+        (choice(), maybe(secret(name()))).prop_map(move |(choice, code)| Command::ReplaceOrder {
             choice,
             code,
             tagged: tagged()

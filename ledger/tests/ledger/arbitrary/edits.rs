@@ -9,7 +9,7 @@ use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
-use super::{SHOW_INDEX, decimal, details, id, maybe, name, number, small, text, ticket, url, user, webhook};
+use super::{SHOW_INDEX, decimal, details, id, maybe, name, number, secret, small, text, ticket, url, user, webhook};
 
 fn command(edit: Edit) -> Command {
     Command::Edit { edit: Box::new(edit), tagged: Default::default() }
@@ -28,7 +28,7 @@ fn price() -> BoxedStrategy<PriceEdit> {
     let any_name = || prop_oneof![Just("Free".to_string()), name()];
     let names = (maybe(any_name()), field(any_name()), maybe(decimal()));
     let period = (field(maybe(number())), field(maybe(number())), field(any::<Option<bool>>()));
-    let rules = (field(any::<bool>()), field(maybe(small())), field(maybe(name())));
+    let rules = (field(any::<bool>()), field(maybe(small())), field(maybe(secret(name()))));
     (names, period, rules)
         .prop_map(|((name, previous_name, price), (from_ms, until_ms, follows_start), (by_name_only, limit, code))| {
             let from_follows_start = follows_start;
@@ -104,9 +104,11 @@ fn of_settings() -> BoxedStrategy<Edit> {
                 languages,
                 legal_notice_url
             })),
-        (webhook(), any::<bool>(), field(url()), field(text())).prop_map(|(webhook, is_for_organiser, url, secret)| {
-            Edit::Webhook(WebhookEdit { webhook, is_for_organiser, url, secret, event_types: None })
-        }),
+        (webhook(), any::<bool>(), field(secret(url())), field(secret(text()))).prop_map(
+            |(webhook, is_for_organiser, url, secret)| {
+                Edit::Webhook(WebhookEdit { webhook, is_for_organiser, url, secret, event_types: None })
+            }
+        ),
         (show(), mode, any::<bool>()).prop_map(move |(show, mode, keeps_cut_off)| Edit::Room(RoomEdit {
             show,
             mode,

@@ -49,7 +49,8 @@ pub fn commands() -> BoxedStrategy<Command> {
 
 fn import() -> BoxedStrategy<Box<Import>> {
     let key = || {
-        (0..4_u8).prop_map(|byte| if byte < 2 { ImportKey::Barcode([byte; 16]) } else { ImportKey::Line([byte; 16]) })
+        (0..4_u8)
+            .prop_map(|byte| if byte < 2 { ImportKey::Barcode([byte; 16].into()) } else { ImportKey::Line([byte; 16]) })
     };
     let stock =
         prop_oneof![ticket().prop_map(ImportStock::Seat), id().prop_map(|id| ImportStock::Category(CategoryId(id)))];

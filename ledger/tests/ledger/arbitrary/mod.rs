@@ -18,6 +18,7 @@ use holdfast_ledger::id::{
     ApiKeyId, CategoryId, ID_BYTES, Id, OrderId, PaymentId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
 use holdfast_ledger::money::{Currency, Decimal};
+use holdfast_ledger::secret::Secret;
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -88,8 +89,12 @@ fn url() -> impl Strategy<Value = String> {
     prop_oneof![Just("https://receiver.example/hook".into()), Just("https://".into()), text()]
 }
 
-fn token_hash() -> impl Strategy<Value = Vec<u8>> {
-    prop_oneof![3 => Just(vec![7; 32]), 1 => vec(any::<u8>(), 0..40)]
+fn secret(text: impl Strategy<Value = String> + 'static) -> BoxedStrategy<Secret> {
+    text.prop_map(Secret).boxed()
+}
+
+fn token_hash() -> impl Strategy<Value = Secret<Vec<u8>>> {
+    prop_oneof![3 => Just(vec![7; 32]), 1 => vec(any::<u8>(), 0..40)].prop_map(Secret)
 }
 
 fn maybe<T: std::fmt::Debug + Clone + 'static>(
@@ -215,7 +220,7 @@ fn since_version_2() -> BoxedStrategy<Command> {
         (text(), any::<bool>()).prop_map(|(name, sell)| Command::CreateApiKey {
             name,
             scopes: Scopes { sell, ..Scopes::default() },
-            token_hash: [7; 32]
+            token_hash: Secret([7; 32])
         }),
         id().prop_map(|key| Command::RevokeApiKey { key: ApiKeyId(key) }),
         (id(), maybe(Just(ApiVersion::V0_3))).prop_map(|(key, version)| Command::PinApiKey {
@@ -354,7 +359,7 @@ fn accounts() -> BoxedStrategy<Command> {
         operator_admin,
     });
     let users = prop_oneof![
-        (text(), text(), text()).prop_map(|(email, password_hash, agent)| Command::SignUp {
+        (text(), secret(text()), text()).prop_map(|(email, password_hash, agent)| Command::SignUp {
             email,
             password_hash,
             agent
@@ -370,9 +375,9 @@ fn accounts() -> BoxedStrategy<Command> {
     let own = prop_oneof![
         Just(Command::RefreshSession),
         text().prop_map(|email| Command::ChangeEmail { email }),
-        text().prop_map(|password_hash| Command::ChangePassword { password_hash }),
+        secret(text()).prop_map(|password_hash| Command::ChangePassword { password_hash }),
         user().prop_map(|user| Command::RequestReset { user }),
-        (user(), request(), text()).prop_map(|(user, request, password_hash)| Command::ResetPassword {
+        (user(), request(), secret(text())).prop_map(|(user, request, password_hash)| Command::ResetPassword {
             user,
             request,
             password_hash
@@ -407,8 +412,8 @@ fn orders() -> BoxedStrategy<Command> {
         1 => (wanted(), 0usize..300).prop_map(|(wanted, many)| Command::PlaceOrder { tickets: vec![wanted; many] }),
         1 => (order(), maybe(number())).prop_map(|(order, version)| Command::CancelOrder { order, version }),
         1 => order().prop_map(|order| Command::ExtendLock { order }),
-        2 => (order(), text()).prop_map(|(order, token)| Command::BeginPayment { order, token }),
-        1 => (order(), text(), maybe(prop_oneof![text(), Just("https://shop.example/thanks".to_string())].boxed()))
+        2 => (order(), secret(text())).prop_map(|(order, token)| Command::BeginPayment { order, token }),
+        1 => (order(), secret(text()), maybe(secret(prop_oneof![text(), Just("https://shop.example/thanks".to_string())])))
             .prop_map(|(order, token, return_url)| {
                 let tagged = holdfast_ledger::command::PaymentFields { return_url, answers: None };
                 Command::BeginTaggedPayment { order, token, tagged }
@@ -429,7 +434,7 @@ fn bank() -> BoxedStrategy<Command> {
     prop_oneof![
         (payment(), text()).prop_map(|(payment, intent_id)| Command::RecordIntent { payment, intent_id }),
         (payment(), text())
-            .prop_map(|(payment, text)| Command::RecordAction { payment, url: format!("https://{text}") }),
+            .prop_map(|(payment, text)| Command::RecordAction { payment, url: format!("https://{text}").into() }),
         (payment(), fence).prop_map(|(payment, fence)| Command::RecordAuthorized { payment, fence }),
         (payment(), text()).prop_map(|(payment, failure)| Command::RecordDeclined { payment, failure }),
         payment().prop_map(|payment| Command::RecordCaptured { payment }),
@@ -468,10 +473,10 @@ fn services() -> BoxedStrategy<Command> {
             Command::RegisterServiceKey { service, key_id, public_key }
         }),
         text().prop_map(|key_id| Command::RevokeServiceKey { key_id }),
-        (maybe(webhook()), url(), maybe(text()), event_types)
+        (maybe(webhook()), secret(url()), maybe(secret(text())), event_types)
             .prop_map(|(webhook, url, secret, event_types)| Command::PutWebhook { webhook, url, secret, event_types }),
         webhook().prop_map(|webhook| Command::RemoveWebhook { webhook }),
-        (maybe(webhook()), url(), maybe(text())).prop_map(|(webhook, url, secret)| {
+        (maybe(webhook()), secret(url()), maybe(secret(text()))).prop_map(|(webhook, url, secret)| {
             Command::PutOrganiserWebhook { webhook, url, secret, event_types: Vec::new() }
         }),
         webhook().prop_map(|webhook| Command::RemoveOrganiserWebhook { webhook }),
@@ -521,7 +526,7 @@ fn new_category() -> BoxedStrategy<NewCategory> {
 }
 
 fn priced_category() -> BoxedStrategy<Box<PricedCategory>> {
-    let rules = (maybe(number()), maybe(number()), maybe(small()), maybe(name())).prop_map(
+    let rules = (maybe(number()), maybe(number()), maybe(small()), maybe(secret(name()))).prop_map(
         |(from_ms, until_ms, limit, code)| PriceRules { from_ms, until_ms, limit, code, ..Default::default() },
     );
     let terms = (rules, maybe(name())).prop_map(|(rules, previous_name)| PriceTerms { rules, previous_name });
@@ -563,8 +568,9 @@ pub fn about_shows() -> BoxedStrategy<Command> {
     prop_oneof![
         (show(), maybe(category()), priced_category())
             .prop_map(|(show, category, priced)| Command::PutPricedCategory { show, category, priced }),
-        (vec(party.clone(), 0..3), maybe(name())).prop_map(|(parties, code)| Command::PlaceParties { parties, code }),
-        (vec(seat.clone(), 0..3), name()).prop_map(|(seats, code)| Command::PlaceCodedSeats { seats, code }),
+        (vec(party.clone(), 0..3), maybe(secret(name())))
+            .prop_map(|(parties, code)| Command::PlaceParties { parties, code }),
+        (vec(seat.clone(), 0..3), secret(name())).prop_map(|(seats, code)| Command::PlaceCodedSeats { seats, code }),
         (show_details(), currency()).prop_map(|(details, currency)| Command::CreateShow { details, currency }),
         (show(), show_details(), maybe(number())).prop_map(|(show, details, version)| Command::ReviseShow {
             show,
@@ -747,7 +753,7 @@ fn about_guests() -> BoxedStrategy<Command> {
         text().prop_map(|agent| Command::BeginGuest { agent }),
         text().prop_map(|email| Command::SetGuestEmail { email }),
         (user(), text(), text()).prop_map(|(user, email, agent)| Command::ResumeGuest { user, email, agent }),
-        maybe(text()).prop_map(|password_hash| Command::ClaimGuest { password_hash }),
+        maybe(secret(text())).prop_map(|password_hash| Command::ClaimGuest { password_hash }),
         user().prop_map(|user| Command::RequestTickets { user }),
         user().prop_map(|user| Command::ResendTickets { user }),
         user().prop_map(|user| Command::EraseGuest { user }),

@@ -182,12 +182,12 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
         "refresh" => Command::RefreshSession,
         "revoke" => Command::SignOut { session: story.names.signed_in(arguments.next_pos().ok_or("whose?")?)?.session },
         "email" => Command::ChangeEmail { email: arguments.next_pos().ok_or("which?")?.into() },
-        "password" => Command::ChangePassword { password_hash: hash(arguments) },
+        "password" => Command::ChangePassword { password_hash: hash(arguments).into() },
         "verify" => Command::RequestVerification,
         "forgot" => Command::RequestReset { user: named(arguments)? },
         "reset" => {
             let (user, request) = (named(arguments)?, request(arguments)?);
-            Command::ResetPassword { user, request, password_hash: hash(arguments) }
+            Command::ResetPassword { user, request, password_hash: hash(arguments).into() }
         }
         "verified" => Command::VerifyEmail { user: named(arguments)?, request: request(arguments)? },
         "correct_email" => {
@@ -204,7 +204,7 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
                     _ => return Err(format!("no scope {scope}").into()),
                 }
             }
-            Command::CreateApiKey { name, scopes, token_hash: [7; 32] }
+            Command::CreateApiKey { name, scopes, token_hash: [7; 32].into() }
         }
         "revoke_api_key" => Command::RevokeApiKey { key: ApiKeyId(subject(arguments, story)?) },
         "pin_api_key" => {
@@ -212,8 +212,8 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
             let version = arguments.next_pos().map(|it| if it == "0.3" { ApiVersion::V0_3 } else { ApiVersion::V0_4 });
             Command::PinApiKey { key, version, tagged: Default::default() }
         }
-        "bootstrap" => Command::SetBootstrapToken { token_hash: byte(arguments)? },
-        _ => Command::ClaimOperator { token_hash: byte(arguments)? },
+        "bootstrap" => Command::SetBootstrapToken { token_hash: byte(arguments)?.into() },
+        _ => Command::ClaimOperator { token_hash: byte(arguments)?.into() },
     })
 }
 
@@ -248,7 +248,7 @@ fn service<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
             Command::PutWebhook {
                 webhook: id.map(WebhookId),
                 url: arguments.next_pos().ok_or("where?")?.into(),
-                secret: arguments.take_key("secret").map(String::from),
+                secret: arguments.take_key("secret").map(Into::into),
                 event_types: types
                     .into_iter()
                     .map(EventType::from_name)
@@ -362,8 +362,8 @@ fn order<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, stor
         "refuse_refund" => Command::RefuseRefund { order: named(arguments)?, reason: reason(arguments) },
         "release" => Command::ReleaseLock { order: named(arguments)? },
         _ => {
-            let token = arguments.take_key("token").unwrap_or("tok_visa").to_string();
-            let return_url = arguments.take_key("return_url").map(String::from);
+            let token = arguments.take_key("token").unwrap_or("tok_visa").into();
+            let return_url = arguments.take_key("return_url").map(Into::into);
             Command::begin_payment(
                 named(arguments)?,
                 token,
@@ -399,7 +399,7 @@ fn payment<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
     let payment = PaymentId(subject(arguments, story)?);
     Ok(match line.name.as_str() {
         "intent" => Command::RecordIntent { payment, intent_id: text(arguments, "id", "pi_1") },
-        "action" => Command::RecordAction { payment, url: text(arguments, "url", "https://bank.example/1") },
+        "action" => Command::RecordAction { payment, url: text(arguments, "url", "https://bank.example/1").into() },
         "authorized" => {
             let of = fence.unwrap_or(payment.0);
             let row = story.state().store().get(Table::Payments, of.as_bytes())?;

@@ -76,7 +76,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         "edit_webhook" => Edit::Webhook(WebhookEdit {
             webhook: WebhookId(subject(arguments, story)?),
             is_for_organiser: flag(arguments, "own"),
-            url: value(arguments, "url")?,
+            url: arguments.take_key("url").map(Into::into),
             secret: None,
             event_types: arguments
                 .take_key("type")
@@ -131,7 +131,7 @@ fn price(words: &str) -> Fallible<PriceEdit> {
         match word.split_once('=') {
             Some(("price", price)) => edit.price = Some(parsed(price)?),
             Some(("limit", limit)) => edit.limit = Some(parsed_or_none(limit)?),
-            Some(("code", code)) => edit.code = Some(parsed_or_none(code)?),
+            Some(("code", code)) => edit.code = Some(parsed_or_none::<String>(code)?.map(Into::into)),
             Some(("concession", is_set)) => edit.by_name_only = Some(parsed(is_set)?),
             Some(("was", name)) => edit.previous_name = Some(name.into()),
             _ => return Err(format!("no field of a price: {word}").into()),

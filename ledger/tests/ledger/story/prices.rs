@@ -35,7 +35,7 @@ pub fn command<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>
             while let Some(words) = arguments.next_pos() {
                 parties.push(party(show, words, story)?);
             }
-            Command::PlaceParties { parties, code: arguments.take_key("code").map(String::from) }
+            Command::PlaceParties { parties, code: arguments.take_key("code").map(Into::into) }
         }
         "coded_seat" => {
             let wanted = Wanted { ticket: TicketId(subject(arguments, story)?), seen: Seen::Nothing };

@@ -32,7 +32,7 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
         "own_webhook" => Command::PutOrganiserWebhook {
             webhook: id.map(WebhookId),
             url: arguments.next_pos().ok_or("where?")?.into(),
-            secret: arguments.take_key("secret").map(String::from),
+            secret: arguments.take_key("secret").map(Into::into),
             event_types: arguments.take_key("type").and_then(EventType::from_name).into_iter().collect(),
         },
         _ => Command::RemoveOrganiserWebhook { webhook: WebhookId(subject(arguments, story)?) },

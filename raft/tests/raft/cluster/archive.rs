@@ -248,8 +248,7 @@ async fn a_long_backlog_is_cut_into_segments() {
     let backup = archiving.back_up().await;
     store.content().is_unavailable = true;
     for _ in 0..10 {
-        let command =
-            Command::SignUp { email: "x".repeat(1 << 20), password_hash: String::new(), agent: String::new() };
+        let command = Command::SignUp { email: "x".repeat(1 << 20), password_hash: "".into(), agent: String::new() };
         cluster.node(0).propose(Submitted { actor: Actor::Anonymous, idempotency: None, command }).await.unwrap();
     }
     store.content().is_unavailable = false;

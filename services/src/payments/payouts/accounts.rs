@@ -4,6 +4,7 @@ use futures_util::future::join_all;
 use holdfast_events::wire::payments::payouts::{AccountTask, Work};
 use holdfast_ledger::command::{AccountReport, PayoutReport};
 use holdfast_ledger::entities::ConnectedAccount;
+use holdfast_ledger::secret::Secret;
 
 use super::work::{Round, reason};
 use crate::client::RequestError;
@@ -31,7 +32,7 @@ async fn complete(round: &Round<'_>, work: &Work, task: &AccountTask) -> Result<
         (Ok(account), _) => Some(round.provider.onboarding_link(&account.id, &work.return_url).await),
         (Err(error), _) => Some(Err(error.clone())),
     };
-    let (account, link) = (account.ok(), link.map(|link| link.map_err(|error| reason(&error))));
+    let (account, link) = (account.ok(), link.map(|link| link.map(Secret).map_err(|error| reason(&error))));
     round
         .report(work, PayoutReport::Account(AccountReport { seller: task.seller, task: task.task, account, link }))
         .await
