@@ -113,6 +113,11 @@ pub fn rejects_guest_webhooks(version: Version) -> bool {
     Feature::NoGuestWebhooks.enabled(version)
 }
 
+/// Without it, the ledger lets staff name the order of an erased buyer.
+pub fn rejects_erased_names(version: Version) -> bool {
+    Feature::ErasedNames.enabled(version)
+}
+
 /// Without them, a node merges a change with the entity that it has read.
 pub fn has_edits(version: Version) -> bool {
     Feature::Edits.enabled(version)

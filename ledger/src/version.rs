@@ -234,6 +234,12 @@ features! {
     PreferredLeaders = 9,
     /// The index of addresses has every second suffix of a new address.
     SparseEmailIndex = 9,
+    /// Staff cannot name the order of an erased buyer.
+    ErasedNames = 10,
+    /// Staff cannot give out a refunded seat of a deleted category.
+    DeletedSeats = 10,
+    /// A cancellation also refunds an order that has a recovered refund for an earlier one.
+    RecoveredCancellations = 10,
 }
 
 impl Feature {

@@ -142,6 +142,7 @@ async fn staff_and_gates_find_a_buyer_by_name_until_the_account_is_erased() {
     rejected(&codes, 409, "order_not_issued", None);
 
     assert!(buyer.send("DELETE", "/api/users/me", Some(json!({ "password": PASSWORD }))).await.status < 300);
+    rejected(&show.organiser.put(&name, json!({"name": "Zoë O'Brien"})).await, 404, "user_not_found", None);
     assert_eq!(each(&read(&mut show, "/orders?q=zoe").await, "name"), ["Zoe Adams"]);
     assert!(!gate.get("door-list").await.is(200).text.contains("O'Brien"));
 }

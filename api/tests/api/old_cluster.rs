@@ -9,6 +9,7 @@ use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::Start;
 use holdfast_testkit::client::{Client, PASSWORD};
 use holdfast_testkit::old_cluster::{at_version, start};
+use holdfast_testkit::shows::Show;
 use serde_json::json;
 
 #[tokio::test(start_paused = true)]
@@ -100,5 +101,21 @@ async fn at_version_8_a_guest_adds_no_webhook_and_a_payment_takes_no_return_url(
     let order = seller.order(&Client::signed_up(&url).await.ticket("20").await).await;
     let body = json!({"orderId": order, "token": "tok_visa", "returnUrl": holdfast_testkit::world::settings().own_url});
     assert_eq!(seller.post("/api/payments", body).await.code(), "version_too_low");
+    node.shutdown().await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn at_version_9_staff_cannot_name_the_order_of_an_erased_buyer() {
+    let (node, url) = at_version(9).await;
+    let mut show = Show::standing(&url, 0, 5).await;
+    let mut buyer = Client::signed_up(&url).await;
+    // A free order is complete at once.
+    let order = show.order(&buyer, json!({"quantity": 1})).await.is(201).id();
+    let path = format!("/api/orders/{order}/name");
+    show.organiser.put(&path, json!({"name": "Ann Lee"})).await.is(204);
+
+    assert!(buyer.send("DELETE", "/api/users/me", Some(json!({ "password": PASSWORD }))).await.status < 300);
+    assert_eq!(show.organiser.put(&path, json!({"name": "Ann Lee"})).await.is(404).code(), "user_not_found");
+    Client::signed_up(&url).await.put(&path, json!({"name": "Ann Lee"})).await.is(403);
     node.shutdown().await;
 }

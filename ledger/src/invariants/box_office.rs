@@ -93,10 +93,8 @@ impl<S: Read> Scan<'_, S> {
         let buyer = UserId(self.id(Table::BuyerNames, key, 0)?);
         let id = OrderId(self.id(Table::BuyerNames, key, ID_BYTES)?);
         let order: Order = self.state.row_required(Table::Orders, id.as_bytes())?;
-        let user: User = self.state.row_required(Table::Users, buyer.as_bytes())?;
-        self.holds(order.user == buyer && !user.erased, || {
-            format!("user {buyer} has a name in order {id}, and is erased or not its buyer")
-        });
+        // An erased buyer can have a name that staff have set below version 10. No query returns it.
+        self.holds(order.user == buyer, || format!("user {buyer} has a name in order {id}, and is not its buyer"));
         name_keys(id, &order, name).iter().try_for_each(|key| self.index(Table::OrdersByName, key, &()))
     }
 

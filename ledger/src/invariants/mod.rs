@@ -477,8 +477,9 @@ impl<S: Read> Scan<'_, S> {
     fn check_joined_guest(&mut self, key: &[u8], successor: &UserId) -> Result<(), StoreError> {
         let id = UserId(self.id(Table::GuestsJoined, key, 0)?);
         self.state.row_required::<User>(Table::Users, successor.as_bytes())?;
-        let user: User = self.state.row_required(Table::Users, key)?;
-        let is_empty = user.erased && !self.state.has_purchases(id)?;
+        // The sweep deletes a guest who has never ordered, also after they have joined.
+        let user: Option<User> = self.state.row(Table::Users, key)?;
+        let is_empty = user.as_ref().is_none_or(|user| user.erased) && !self.state.has_purchases(id)?;
         self.holds(is_empty, || format!("guest {id} has joined user {successor}, and is {user:?}"));
         Ok(())
     }

@@ -4,6 +4,7 @@ use super::Scan;
 use crate::entities::{Category, JobKind, JobStage, Show, ShowJob, StockClass, Ticket};
 use crate::entry::shows::show_jobs::due_key;
 use crate::id::{ID_BYTES, JobId, ShowId, TicketId};
+use crate::query::Stake;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
@@ -30,7 +31,7 @@ impl<S: Read> Scan<'_, S> {
     }
 
     /// Checks that a cancelled show has one job for that and no reminder. Once the job is done, nobody locks, waits for
-    /// or is offered a ticket, and no payer's money is left.
+    /// or is offered a ticket, and no payer's money is left, unless their claim was withdrawn.
     pub(super) fn check_cancelled(&mut self, id: ShowId, show: &Show) -> Result<(), StoreError> {
         let mut jobs = self.state.jobs_of(id)?;
         jobs.retain(|(_, job)| job.kind == JobKind::Cancellation);
@@ -52,10 +53,23 @@ impl<S: Read> Scan<'_, S> {
         {
             let row: Ticket = self.state.row_required(Table::Tickets, ticket.as_bytes())?;
             let stake = self.state.stake(TicketId(ticket), &row)?;
-            self.holds(stake.is_none_or(|stake| stake.refundable_minor == 0) && row.custody.offer.is_none(), || {
+            let is_settled = stake.as_ref().map_or(Ok(true), |stake| self.is_refunded_or_waived(stake))?;
+            self.holds(is_settled && row.custody.offer.is_none(), || {
                 format!("show {id} is cancelled, and its ticket {ticket} has {stake:?} and {:?}", row.custody)
             });
         }
         Ok(())
+    }
+
+    /// Returns whether no more is left of a ticket's price than the amount of its withdrawn claims.
+    fn is_refunded_or_waived(&self, stake: &Stake) -> Result<bool, StoreError> {
+        if stake.refundable_minor == 0 {
+            return Ok(true);
+        }
+        let order = self.state.row_required(Table::Orders, stake.order.as_bytes())?;
+        let claims = self.state.refunds_of(stake.order, &order)?.into_iter().map(|(_, claim)| claim);
+        let withdrawals =
+            claims.filter(|it| it.amount_of(stake.ticket).is_some()).filter_map(|it| it.tagged.withdrawal);
+        Ok(stake.refundable_minor <= withdrawals.map(|it| it.amount_minor).sum())
     }
 }

@@ -105,7 +105,11 @@ impl<S: Read> Scan<'_, S> {
             ResaleStatus::Ended(_) => is_listing && new.withdrawn,
         };
         let order: Order = self.state.row_required(Table::Orders, resale.order.as_bytes())?;
-        let is_capped = order.lines.iter().any(|it| it.ticket == resale.ticket && resale.price_minor <= it.price_minor);
+        // The ticket of an ended resale may have been exchanged since. Its line has kept the price.
+        let exchanged = order.exchanged().iter().filter(|_| matches!(resale.status, ResaleStatus::Ended(_)));
+        let present = order.lines.iter().map(|it| (it.ticket, it.price_minor));
+        let mut paid = present.chain(exchanged.map(|it| (it.ticket, it.sale.price_minor)));
+        let is_capped = paid.any(|(ticket, price_minor)| ticket == resale.ticket && resale.price_minor <= price_minor);
         self.holds(fits && is_capped, || format!("{resale:?} has the ticket {old:?} and the listing {new:?}"));
         let codes = [query::valid_code(self.state, resale.ticket)?, query::valid_code(self.state, resale.listing)?];
         self.holds(codes.iter().any(Option::is_none), || format!("one seat has two valid codes: {codes:?}"));

@@ -48,7 +48,7 @@ pub fn answered_slots<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> 
         };
         let answer = answers.get(&slot.question.id, slot.line);
         let value = match slot.is_buyer_name {
-            true => state.buyer_name(slot.user, id)?,
+            true => state.shown_name(slot.user, id)?,
             false => answer.map(|answer| answer.value.clone()),
         };
         let wording = answer.and_then(|answer| answers.wording_of(answer)).map(String::from);

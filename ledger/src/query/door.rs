@@ -88,7 +88,7 @@ pub fn guest_at_door<S: Read>(state: &State<S>, door: Door, id: TicketId) -> Res
         Ok(holder) => (holder, None),
         Err(void) => (ticket.holder(&state.row_required(Table::Orders, order.as_bytes())?), Some(void)),
     };
-    let name = state.buyer_name(holder, order)?;
+    let name = state.shown_name(holder, order)?;
     let (ticket_name, answers) = ticket_answers(state, holder, code)?;
     Ok(Some(DoorGuest {
         code,
@@ -127,7 +127,7 @@ pub fn guests<S: Read>(
                 accounts::personal(state, holder)?.map(|personal| comparable(&personal.email)).unwrap_or_default();
             let mut names = String::new();
             for order in if has_names { state.named_orders(holder)? } else { Vec::new() } {
-                names.extend(state.buyer_name(holder, order)?.as_deref().map(comparable));
+                names.extend(state.shown_name(holder, order)?.as_deref().map(comparable));
             }
             for order in if has_names { state.answered_orders(holder)? } else { Vec::new() } {
                 names.extend(state.answers(holder, order)?.names().map(|answer| comparable(&answer.value)));

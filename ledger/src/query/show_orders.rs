@@ -106,7 +106,7 @@ fn searched_words(name: &str) -> BTreeSet<Vec<u8>> {
 
 /// Returns the name that the buyer of an order has given.
 pub fn buyer_name<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> Result<Option<String>, StoreError> {
-    if order.shows.is_empty() { Ok(None) } else { state.buyer_name(order.user, id) }
+    if order.shows.is_empty() { Ok(None) } else { state.shown_name(order.user, id) }
 }
 
 /// Returns a sold order or a hold, if it has tickets of an organised show.
@@ -189,7 +189,7 @@ fn found<S: Read>(
     if terms.is_empty() {
         return Ok(Some((id, order)));
     }
-    let mut name = searched_words(&state.buyer_name(order.user, id)?.unwrap_or_default());
+    let mut name = searched_words(&state.shown_name(order.user, id)?.unwrap_or_default());
     if has_questions {
         name.extend(ticket_names(state, id, &order)?.iter().flat_map(|name| searched_words(name)));
     }

@@ -57,5 +57,5 @@ pub fn routes() -> ApiRoutes {
         .errors(&["email_required user_not_found"])
         .route(routes!(buyer_name::set_buyer_name), Need::Buy, Load::Exempt)
         .takes_if_match()
-        .errors(&["order_cancelled order_expired show_not_found"])
+        .errors(&["order_cancelled order_expired show_not_found user_not_found"])
 }

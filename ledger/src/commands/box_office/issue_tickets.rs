@@ -186,6 +186,10 @@ pub(super) fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: Ticke
     let ticket = entry.ticket_seen(id)?.filter(|ticket| ticket.show == Some(show));
     let ticket = ticket.ok_or(Refusal::TicketNotFound { ticket: id })?;
     let category = ticket.allocation.ok_or(Refusal::TicketNotFound { ticket: id })?.category;
+    // A refunded seat outlives its category, and the plan may have a new ticket for it.
+    if entry.has(Feature::DeletedSeats) && !entry.show_required(show)?.has_category(category) {
+        return Err(Refusal::TicketNotFound { ticket: id }.into());
+    }
     check_in_stock(id, &ticket)?;
     if ticket.is_standing() {
         check_loose(id, &ticket)?;

@@ -4,7 +4,9 @@
 //! An empty name removes it. The name is personal data: it raises no version, and an erasure removes it. A show that
 //! asks for names sells without one too, because a name admits nobody.
 //!
-//! Story: "orders are found by name".
+//! Since version 10, the order of an erased buyer gets no name. One from before is never shown, and can be removed.
+//!
+//! Stories: "orders are found by name", "an erased buyer gets no name".
 
 use crate::entry::box_office::buyer_names::checked_name;
 use crate::entry::{Caller, Decided, Entry, unchanged};
@@ -24,6 +26,9 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     }
     if !order.status.holds_tickets() && !order.is_sold() {
         return Err(order.status.refusal(id).into());
+    }
+    if !name.is_empty() && !entry.may_have_name(order.user)? {
+        return Err(Refusal::UserNotFound.into());
     }
     if entry.state.buyer_name(order.user, id)?.unwrap_or_default() == name {
         return unchanged();

@@ -6,7 +6,8 @@
 //! - An open show is cancelled by operators only, and not before the migration has found all its tickets and sales.
 //! - A repeated command changes nothing.
 //!
-//! Stories: "a cancelled show refunds its payers", "operators cancel an open show".
+//! Stories: "a cancelled show refunds its payers", "operators cancel an open show", "a cancellation refunds what a
+//! recovered refund has left".
 
 use crate::entities::{JobKind, ShowStatus};
 use crate::entry::{Caller, Decided, Entry, unchanged};

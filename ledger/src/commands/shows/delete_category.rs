@@ -4,7 +4,7 @@
 //! - Rejected while a ticket of it is locked or sold, or a party waits for it.
 //! - Its rows stay, because ended orders refer to them. Its name and its seats can be used again.
 //!
-//! Story: "a draft and a category are deleted".
+//! Stories: "a draft and a category are deleted", "a seat of a deleted category is not given out".
 
 use super::create_show::own_show;
 use crate::entities::{Category, Show};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::entities::Order;
+use crate::entities::{Order, User};
 use crate::entry::Entry;
 use crate::folding::folded;
 use crate::id::{OrderId, ShowId, UserId};
@@ -16,6 +16,7 @@ use crate::storage::keys;
 use crate::storage::store::{Read, StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validate::in_one_line;
+use crate::version::Feature;
 
 /// Returns a typed name in one line. It may be empty.
 pub(crate) fn checked_name(name: &str) -> Result<String, Refusal> {
@@ -52,9 +53,16 @@ pub(crate) fn name_keys(id: OrderId, order: &Order, name: &str) -> Vec<Vec<u8>> 
 }
 
 impl<S: Read> State<S> {
-    /// Returns the name that a user has in an order.
+    /// Returns the stored name that a user has in an order. Queries use [`State::shown_name`].
     pub(crate) fn buyer_name(&self, user: UserId, order: OrderId) -> Result<Option<String>, StoreError> {
         self.row(Table::BuyerNames, &keys::pair(user.0, order.0))
+    }
+
+    /// Returns the name that queries show. Below version 10, staff could name the order of an erased buyer.
+    pub(crate) fn shown_name(&self, user: UserId, order: OrderId) -> Result<Option<String>, StoreError> {
+        let Some(name) = self.buyer_name(user, order)? else { return Ok(None) };
+        let user: User = self.row_required(Table::Users, user.as_bytes())?;
+        Ok((!user.erased).then_some(name))
     }
 
     /// Returns the orders in which a user has a name, the oldest first.
@@ -64,11 +72,16 @@ impl<S: Read> State<S> {
 }
 
 impl<S: Write> Entry<'_, S> {
+    /// Returns whether a name can be stored for a user. Since version 10, none is for an erased one.
+    pub fn may_have_name(&mut self, user: UserId) -> Result<bool, StoreError> {
+        Ok(!self.has(Feature::ErasedNames) || !self.user_required(user)?.erased)
+    }
+
     /// Sets the name that a user has in an order, or removes it if `name` is empty. A user with as many names as
     /// allowed loses that of their oldest order.
     pub fn set_buyer_name(&mut self, user: UserId, id: OrderId, name: &str) -> Result<(), StoreError> {
         self.remove_buyer_name(user, id)?;
-        if name.is_empty() {
+        if name.is_empty() || !self.may_have_name(user)? {
             return Ok(());
         }
         let named = self.state.named_orders(user)?;

@@ -8,7 +8,7 @@ use crate::entities::{
 };
 use crate::entry::Entry;
 use crate::entry::shows::show_jobs::RunningJob;
-use crate::id::{OrderId, ShowId, UserId};
+use crate::id::{Id, OrderId, RefundId, ShowId, UserId};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
@@ -85,11 +85,13 @@ impl<S: Write> Entry<'_, S> {
     /// Owes one refund for all of an order's lines in the show, when the cursor reaches the first of them.
     fn refund_order(&mut self, job: &mut RunningJob, id: OrderId) -> Result<(), StoreError> {
         let order = self.order_required(id)?;
-        let is_of_job = |refund: &OrderRefund| {
-            refund.reason == RefundReason::Cancellation && refund.lines.iter().any(|line| line.show == Some(job.show))
+        // A restore can recover a refund that is older than the job, and that leaves out some of the order's tickets.
+        let first = if self.has(Feature::RecoveredCancellations) { job.id.0 } else { Id::default() };
+        let is_of_job = |(id, refund): &(RefundId, OrderRefund)| {
+            id.0 >= first && refund.reason == RefundReason::Cancellation && refund.concerns(job.show)
         };
         // A refund that has failed meanwhile is left to an operator.
-        if self.state.refunds_of(id, &order)?.iter().any(|(_, refund)| is_of_job(refund)) {
+        if self.state.refunds_of(id, &order)?.iter().any(is_of_job) {
             return Ok(());
         }
         let mut lines = Vec::new();

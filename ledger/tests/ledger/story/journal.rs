@@ -36,7 +36,10 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let mut report = report(arguments)?;
             if let (Some(show), Some(refund)) = (cancelled, report.refunds.first_mut()) {
                 let claim = RefundId(Id::mint(0, 1_000, 0));
-                let request = ProviderRequest { claim, attempt: 0, amounts: vec![Some(refund.amount_minor)] };
+                let order = query::payment(story.state(), payment)?.ok_or("no such payment")?.order;
+                let mut amounts = vec![None; query::order(story.state(), order)?.ok_or("no such order")?.lines.len()];
+                amounts[0] = Some(refund.amount_minor);
+                let request = ProviderRequest { claim, attempt: 0, amounts };
                 refund.request = Some((request, RefundReason::Cancellation));
                 report.tagged.cancelled = Some(vec![(claim, ShowId(show))]);
             }
