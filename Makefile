@@ -64,7 +64,7 @@ unexport MAKEFLAGS
 # A shell with the variables of `make env` must get the same builds as any other.
 unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCREMENTAL RUST_TEST_THREADS
 
-.PHONY: run build env check test-crate test test-long test-build sim sim-build models fmt clippy scripts fuzz soak drill upgrade-test
+.PHONY: run build env check test-crate test test-long test-build sim sim-build walk models fmt clippy scripts fuzz soak drill upgrade-test
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
@@ -123,8 +123,13 @@ suite-seeds: tools-check test-build
 	$(STAGE) random $(QUICK_ENV) $(RUN_TESTS) random $(WORKSPACE_TESTS) $(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
 	$(STAGE) seeds $(SIM_ENV) $(RUN_TESTS) seeds --cargo-profile sim $(SIM_TARGET) -p holdfast-sim --test sim \
 		$(if $(TESTS),--no-tests pass $(TESTS)) || code=1; \
-	$(if $(TESTS),,$(STAGE) models $(THIS) models || code=1;) \
+	$(if $(TESTS),,$(STAGE) walk $(THIS) walk || code=1; $(STAGE) models $(THIS) models || code=1;) \
 	exit $$code
+
+# Walks over the whole ledger in an optimised build, which needs no RocksDB. FIRST=N and SEEDS=N choose other seeds.
+walk:
+	WALK_FIRST=$(FIRST) WALK_SEEDS=$(SEEDS) CARGO_PROFILE_DEV_OPT_LEVEL=2 cargo test --locked \
+		--target-dir "$(CARGO_TARGET_DIR)/walk" -p holdfast-ledger --test whole_walk -- --ignored --nocapture
 
 # Checks the models of replication with Spin. It needs neither Rust nor RocksDB, so it does without setup.sh.
 models:

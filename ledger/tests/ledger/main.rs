@@ -11,7 +11,7 @@ mod journal;
 mod model;
 mod newest;
 mod raising;
-mod refund_walks;
+mod refunds;
 mod replicas;
 mod rights;
 mod shows;
@@ -20,6 +20,7 @@ mod ticking;
 mod totality;
 mod transcripts;
 mod walk;
+mod whole_walk;
 
 /// Asserts that a file next to this one has the text that `update` makes of it. `UPDATE_GOLDENFILES=1` writes that.
 fn assert_golden(name: &str, update: impl FnOnce(&str) -> String) {

@@ -19,7 +19,7 @@ use holdfast_ledger::state::State;
 use holdfast_ledger::storage::store::MemoryStore;
 use holdfast_ledger::version::{Feature, Version, Versions};
 
-use crate::refund_walks::{Ledger, Purchase};
+use crate::refunds::{Ledger, Purchase};
 
 #[derive(Debug, Clone, Copy)]
 pub enum Step {

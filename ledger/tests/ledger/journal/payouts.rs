@@ -13,7 +13,7 @@ use holdfast_ledger::version::Version;
 use proptest::prelude::*;
 
 use super::charge::{Charge, Step};
-use crate::refund_walks::Ledger;
+use crate::refunds::Ledger;
 
 const CURRENCY: Currency = Currency::USD;
 const SELLERS: usize = 2;

@@ -1,17 +1,16 @@
 //! Shows at sizes and in orders that golden scripts cannot cover.
 
-mod after_sale;
 mod best_available;
 mod cancellation;
 mod door;
 mod email_search;
+mod hostile;
 mod order_search;
 mod rooms;
 mod seat_maps;
 mod sections;
 mod sizes;
 mod trade_agreement;
-mod walks;
 
 use holdfast_ledger::command::{Actor, Batch, Command, NewCategory, NewSegment, Party, Preference, Submitted};
 use holdfast_ledger::entities::{Order, Policy, ShowDetails, SignedIn};

@@ -1,0 +1,202 @@
+//! The checks after every entry: the full scan, and promises that only the history of a ledger can show.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+
+use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::entities::{CancelReason, Category, Order, OrderStatus, Payment, Show, Ticket, User};
+use holdfast_ledger::id::{OrderId, PaymentId, ShowId, TicketId, UserId};
+use holdfast_ledger::invariants::check_invariants;
+use holdfast_ledger::query;
+use holdfast_ledger::state::State;
+use holdfast_ledger::storage::store::MemoryStore;
+use holdfast_ledger::storage::tables::Table;
+use holdfast_ledger::validity::Code;
+use holdfast_ledger::version::{Feature, Version};
+
+use super::erasure::PersonalData;
+use super::tally::Tally;
+use super::world::{Key, World};
+
+/// The error is a sentence, whose first words name the kind of the failure.
+pub type Checked = Result<(), String>;
+
+macro_rules! ensure {
+    ($holds:expr, $($sentence:tt)+) => {
+        let holds: bool = $holds;
+        if !holds {
+            return Err(format!($($sentence)+));
+        }
+    };
+}
+pub(super) use ensure;
+
+const EXPIRED: OrderStatus = OrderStatus::Cancelled(CancelReason::Expired);
+
+/// The past of a ledger, as far as the checks need it.
+#[derive(Clone, Default)]
+pub struct History {
+    /// Whether tickets were created before a seat could have only one.
+    may_have_duplicates: bool,
+    /// Each order as it was after the last entry, with the user who has placed it.
+    orders: BTreeMap<OrderId, (UserId, Order)>,
+    /// Each show's limit for a buyer, after the last entry.
+    limits: BTreeMap<ShowId, u32>,
+    /// Every code that was ever valid, by the first ticket of its seat.
+    codes: BTreeMap<TicketId, Vec<Code>>,
+    pub personal: PersonalData,
+}
+
+impl History {
+    pub fn new(first_version: Version) -> History {
+        History { may_have_duplicates: !Feature::Shows.enabled(first_version), ..History::default() }
+    }
+
+    pub fn check(&mut self, world: &World, tally: &mut Tally) -> Checked {
+        scan(&world.state)?;
+        let duplicates = query::duplicate_seats(&world.state, None, 1).unwrap().rows;
+        ensure!(self.may_have_duplicates || duplicates.is_empty(), "a seat has two tickets: {duplicates:?}");
+        self.personal.learn(world);
+        self.check_orders(world, tally)?;
+        self.check_codes(world)?;
+        self.check_takings(world)?;
+        check_capacities(world)
+    }
+
+    /// Checks that an order keeps its total, that only an expired one comes back, and that a buyer's new lock is within
+    /// the show's limit.
+    fn check_orders(&mut self, world: &World, tally: &mut Tally) -> Checked {
+        let mut locking = BTreeSet::new();
+        for (key, order) in world.rows::<Order>(Table::Orders) {
+            let id = OrderId(key.last());
+            let (buyer, before) = self.orders.remove(&id).map_or((order.user, None), |(by, it)| (by, Some(it)));
+            if has_tickets(&order) && !before.as_ref().is_some_and(has_tickets) && is_buyers_own(&order) {
+                locking.extend(order.shows.iter().map(|show| (buyer, *show)));
+            }
+            if let Some(before) = before {
+                ensure!(order.total_minor() == before.total_minor(), "an order has lost its locked prices: {order:?}");
+                let has_ended = matches!(before.status, OrderStatus::Cancelled(_)) && before.status != EXPIRED;
+                ensure!(!has_ended || order.status == before.status, "a cancelled order has come back: {order:?}");
+                cases(&before, &order).for_each(|case| tally.meet(case));
+            }
+            self.orders.insert(id, (buyer, order));
+        }
+        let limit = |(key, show): &(Key, Show)| (ShowId(key.last()), show.tickets_per_buyer_max());
+        let earlier = std::mem::replace(&mut self.limits, world.rows(Table::Shows).iter().map(limit).collect());
+        for (buyer, show) in locking {
+            let own = self.orders.values().filter(|(by, it)| *by == buyer && has_tickets(it) && is_buyers_own(it));
+            let tickets = own.flat_map(|(_, order)| order.kept_lines()).map(|line| world.ticket_of(line.ticket));
+            let held = tickets.filter(|ticket| ticket.show == Some(show) && !ticket.is_resold()).count() as u32;
+            let limit = self.limits[&show].max(earlier.get(&show).copied().unwrap_or(0));
+            ensure!(held <= limit, "a buyer exceeds the limit: {buyer} has {held} tickets of {show}, not {limit}");
+        }
+        Ok(())
+    }
+
+    /// Checks that a holder's page lists each valid code, and that a seat has at most one among all that it ever had.
+    fn check_codes(&mut self, world: &World) -> Checked {
+        let mut pages = BTreeMap::new();
+        for (key, mut ticket) in world.rows::<Ticket>(Table::Tickets) {
+            let mut first = TicketId(key.last());
+            let Some((code, holder)) = query::valid_code(&world.state, first).unwrap() else { continue };
+            let page = pages
+                .entry(holder)
+                .or_insert_with(|| query::tickets_held(&world.state, holder, world.now_ms(), None, 100).unwrap().rows);
+            let is_listed = page.iter().flat_map(|order| &order.tickets).any(|it| it.code == code);
+            ensure!(is_listed, "a valid code is not listed for its holder: {code:?}");
+            while let Some(earlier) = ticket.resale_of {
+                first = earlier.ticket;
+                ticket = world.ticket_of(first);
+            }
+            let codes = self.codes.entry(first).or_default();
+            codes.extend(Some(code).filter(|code| !codes.contains(code)));
+        }
+        for codes in self.codes.values().filter(|codes| codes.len() > 1) {
+            let valid = codes.iter().filter(|code| query::validity(&world.state, **code).unwrap().is_ok());
+            ensure!(valid.count() <= 1, "a seat has several valid codes among {codes:?}");
+        }
+        Ok(())
+    }
+
+    /// Checks that the sellers' statements add up to what is left of the paid orders.
+    fn check_takings(&self, world: &World) -> Checked {
+        if !query::sales_are_recorded(&world.state) {
+            return Ok(());
+        }
+        let accounts = world.rows::<User>(Table::Users).into_iter().filter(|(_, user)| user.guest.is_none());
+        let takings = accounts.flat_map(|(key, _)| query::takings_of_seller(&world.state, UserId(key.last())).unwrap());
+        let earned: i128 = takings.map(|row| row.takings.earned_minor()).sum();
+        let paid = self.orders.values().map(|(_, order)| order).filter(|it| it.is_sold() && !it.is_imported());
+        let left: i128 = paid.map(|order| i128::from(order.total_minor()) - i128::from(order.refunded_minor)).sum();
+        ensure!(earned == left, "the sellers' takings differ from their orders: {earned}, not {left}");
+        Ok(())
+    }
+}
+
+fn scan(state: &State<MemoryStore>) -> Checked {
+    check_invariants(state).map_err(|violations| violations.join("\n"))
+}
+
+fn has_tickets(order: &Order) -> bool {
+    order.status.holds_tickets() || order.status == OrderStatus::Complete
+}
+
+/// Returns whether the buyer has chosen the order's tickets. Staff are not bound by the limit for each buyer.
+fn is_buyers_own(order: &Order) -> bool {
+    order.issued.is_none() && !order.is_hold() && order.exchanged().is_empty()
+}
+
+/// Returns the rare cases that this change of an order is.
+fn cases(before: &Order, order: &Order) -> impl Iterator<Item = &'static str> {
+    let is_confirmed = order.issued.is_some() && before.issued.is_none();
+    let cases = [
+        (is_confirmed && !order.is_hold(), "a buyer's order is confirmed"),
+        (is_confirmed && !order.attempts().is_empty(), "a declined order is confirmed"),
+        (is_confirmed && before.status == EXPIRED, "an expired order is confirmed"),
+        (is_confirmed && before.lines[0].ticket != order.lines[0].ticket, "standing tickets are replaced"),
+        (before.status == EXPIRED && !order.is_sold() && order.status != EXPIRED, "an expired hold is released"),
+    ];
+    cases.into_iter().filter(|(is_met, _)| *is_met).map(|(_, case)| case)
+}
+
+fn check_capacities(world: &World) -> Checked {
+    for (_, category) in world.rows::<Category>(Table::Categories) {
+        let taken = category.stock.locked + category.stock.sold;
+        let fits = category.capacity().is_none_or(|capacity| taken <= capacity)
+            && category.prices.iter().all(|price| price.rules.limit.is_none_or(|limit| price.taken <= limit));
+        ensure!(fits, "a category exceeds its capacity or a limit: {category:?}");
+    }
+    Ok(())
+}
+
+/// Checks on a copy of the ledger that raising the version and its migrations change no sum. Below version 5, orders
+/// can lag behind their payments.
+pub fn check_raise(world: &World, to: Version) -> Checked {
+    if !world.has(Feature::InlineIndexes) {
+        return Ok(());
+    }
+    let payments = world.rows::<Payment>(Table::Payments);
+    let mut copy = State::open(world.state.store().clone()).unwrap();
+    let mut sums_after = |command: Command| -> Result<Vec<_>, String> {
+        let commands = vec![Submitted { actor: Actor::System, idempotency: None, command }];
+        let mut batch = Batch { time_ms: world.now_ms(), commands };
+        while !batch.commands.is_empty() || copy.has_due() {
+            copy.apply(copy.meta().index + 1, &batch).unwrap();
+            scan(&copy)?;
+            batch.commands.clear();
+        }
+        Ok(payments.iter().map(|(key, _)| sums(&copy, PaymentId(key.last()))).collect())
+    };
+    let before = sums_after(Command::Tick)?;
+    let after = sums_after(Command::RaiseVersion { to, certificate: None })?;
+    ensure!(before == after, "raising the version changes a sum: to {to}, {before:?} become {after:?}");
+    Ok(())
+}
+
+/// Returns what a payment and its order say about the money.
+fn sums(state: &State<MemoryStore>, id: PaymentId) -> impl PartialEq + Debug + use<> {
+    let payment = query::payment(state, id).unwrap().unwrap();
+    let order = query::order(state, payment.order).unwrap().unwrap();
+    let account = query::charge_account(state, &payment, &order).unwrap();
+    (order.status, order.refunded_minor, payment.status, payment.refunded_minor, payment.troubled, account)
+}

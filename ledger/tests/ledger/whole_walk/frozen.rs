@@ -1,0 +1,39 @@
+//! Faults of released versions, whose rules cannot change. The scan is right to report them, so a walk avoids them until
+//! its cluster has the repair.
+
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{OrderRefund, RefundReason, Ticket};
+use holdfast_ledger::storage::tables::Table;
+use holdfast_ledger::version::Feature;
+
+use super::tally::ids_in;
+use super::world::World;
+
+pub fn is_frozen_fault(world: &World, command: &Command) -> bool {
+    match command {
+        Command::CancelShow { show, .. } if !world.has(Feature::RecoveredCancellations) => {
+            let is_recovered = |it: &OrderRefund| it.reason == RefundReason::Cancellation && it.concerns(*show);
+            world.count(Table::Refunds, is_recovered) > 0
+        }
+        Command::IssueTickets(_)
+        | Command::IssueOrHold { .. }
+        | Command::ImportOrders { .. }
+        | Command::ExchangeTickets { .. }
+            if !world.has(Feature::DeletedSeats) =>
+        {
+            let named: Vec<_> = ids_in(&format!("{command:?}")).collect();
+            let mut tickets = world.rows::<Ticket>(Table::Tickets).into_iter();
+            tickets.any(|(key, ticket)| named.contains(&key.last()) && is_deleted(world, &ticket))
+        }
+        Command::ConfirmHold { confirmation, .. } if !world.has(Feature::DeletedSeats) => {
+            let order = world.order_of(confirmation.order);
+            order.lines.iter().any(|line| is_deleted(world, &world.ticket_of(line.ticket)))
+        }
+        _ => false,
+    }
+}
+
+fn is_deleted(world: &World, ticket: &Ticket) -> bool {
+    let show = ticket.show.and_then(|show| world.show_of(show));
+    show.zip(ticket.allocation).is_some_and(|(show, allocation)| !show.has_category(allocation.category))
+}
