@@ -12,9 +12,7 @@ use crate::payments::provider::{MoneyBack, ProviderRefund, Refund};
 use crate::payments::row::{PaymentRow, RefundRow, lacks_failed_amount};
 
 /// Returns refunds as the ledger takes them, oldest first. The provider lists the newest first.
-pub(in crate::payments) fn reported<'a>(
-    refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>,
-) -> Vec<ReportedBody> {
+pub(crate) fn reported<'a>(refunds: impl DoubleEndedIterator<Item = &'a ProviderRefund>) -> Vec<ReportedBody> {
     let row = |refund: &ProviderRefund| ReportedBody {
         id: refund.id.clone(),
         amount_minor: refund.amount_minor,
@@ -44,11 +42,7 @@ fn is_news(row: &PaymentRow, refund: &ProviderRefund) -> bool {
 
 /// Returns the record of the refunds that were made at the provider, and of the cost of disputes about a part, if the
 /// ledger has anything to learn from them.
-pub(in crate::payments) fn by_id(
-    row: &PaymentRow,
-    listed: &[ProviderRefund],
-    disputed_minor: Option<u64>,
-) -> Option<StepReport> {
+pub(crate) fn by_id(row: &PaymentRow, listed: &[ProviderRefund], disputed_minor: Option<u64>) -> Option<StepReport> {
     let outside: Vec<_> = listed.iter().filter(|it| is_outside(row, it, listed)).collect();
     let disputed_minor = disputed_minor.filter(|minor| *minor != row.disputed_minor());
     let disputed_minor = disputed_minor.filter(|_| row.dispute != Some(DisputeStatus::Lost));
@@ -58,7 +52,7 @@ pub(in crate::payments) fn by_id(
 }
 
 /// Returns the record of their sum, if a ledger at version 6 has another one.
-pub(in crate::payments) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<StepReport> {
+pub(crate) fn as_sum(row: &PaymentRow, back: &MoneyBack) -> Option<StepReport> {
     if row.refunds.is_empty() {
         return None;
     }

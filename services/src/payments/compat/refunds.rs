@@ -18,7 +18,7 @@ use crate::payments::step_error::StepError;
 use crate::versions::Versioned;
 
 /// The refunds of one payment.
-pub(in crate::payments) struct Refunds<'a> {
+pub(crate) struct Refunds<'a> {
     pub api: &'a Signed,
     pub provider: &'a dyn PaymentProvider,
     pub intent_id: &'a str,
@@ -133,7 +133,7 @@ impl Refunds<'_> {
 }
 
 /// Returns the provider's refunds that were made for this one.
-pub(in crate::payments) fn attempts<'a>(
+pub(crate) fn attempts<'a>(
     refund: &RefundRow,
     listed: &'a [ProviderRefund],
 ) -> impl Iterator<Item = (u32, &'a ProviderRefund)> + use<'a> {
@@ -142,7 +142,7 @@ pub(in crate::payments) fn attempts<'a>(
 }
 
 /// Returns the attempt of a refund that has not failed. One that has arrived comes first, and then the oldest.
-pub(in crate::payments) fn live<'a>(
+pub(crate) fn live<'a>(
     row: &PaymentRow,
     refund: &RefundRow,
     listed: &'a [ProviderRefund],
@@ -153,7 +153,7 @@ pub(in crate::payments) fn live<'a>(
 
 /// Returns the tag of a refund that an earlier lineage of the ledger has made, and that this one lacks. From version 7,
 /// one that has failed counts too, because its money is still owed.
-pub(in crate::payments) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
+pub(crate) fn lost<'a>(row: &PaymentRow, refund: &'a ProviderRefund) -> Option<&'a RefundTag> {
     let is_lost = |tag: &&RefundTag| tag.id.0.lineage() < row.lineage && row.all_refunds().all(|it| it.id != tag.id);
     let counts = row.has_refund_records() || (refund.is_live() && row.takes_line_refunds());
     refund.tag.as_ref().filter(is_lost).filter(|_| counts)
