@@ -45,7 +45,7 @@ mod tests {
 
     #[test]
     fn a_secret_is_stored_as_its_content() {
-        assert_eq!(encode(&Some(Secret::from("hunter2"))), encode(&Some("hunter2")));
+        assert_eq!(encode(&Some(Secret("hunter2"))), encode(&Some("hunter2")));
         assert_eq!(encode(&Secret([7_u8; 32])), encode(&[7_u8; 32]));
     }
 }
