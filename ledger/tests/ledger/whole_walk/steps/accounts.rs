@@ -35,7 +35,7 @@ pub const ACCOUNTS: Topic = Topic {
         }),
         step("CreateApiKey", 2, |w| {
             let scopes = Scopes { read: true, sell: true, buy: true };
-            Some((w.account()?, CreateApiKey { name: "Till".into(), scopes, token_hash: [7; 32] }))
+            Some((w.account()?, CreateApiKey { name: "Till".into(), scopes, token_hash: [7; 32].into() }))
         }),
         step("RevokeApiKey PinApiKey", 1, |w| {
             let row = w.key(Table::ApiKeys)?;

@@ -43,9 +43,9 @@ pub const CLUSTER: Topic = Topic {
         }),
         step("SetBootstrapToken ClaimOperator", 2, |w| match query::bootstrap(&w.state).unwrap() {
             Some(token) if token.claimed_by.is_none() => {
-                Some((w.account()?, ClaimOperator { token_hash: vec![7; 32] }))
+                Some((w.account()?, ClaimOperator { token_hash: vec![7; 32].into() }))
             }
-            _ => Some((Actor::System, SetBootstrapToken { token_hash: vec![7; 32] })),
+            _ => Some((Actor::System, SetBootstrapToken { token_hash: vec![7; 32].into() })),
         }),
         step("PutWebhook", 1, |w| {
             let webhook = w.key(Table::Webhooks).map(|key| WebhookId(key.last())).filter(|_| w.one_in(2));
@@ -56,7 +56,7 @@ pub const CLUSTER: Topic = Topic {
         }),
         step("RemoveWebhook DisableWebhook EnableWebhook Edit", 2, |w| {
             let webhook = WebhookId(w.key(Table::Webhooks)?.last());
-            let url = Some(format!("{URL}/2"));
+            let url = Some(format!("{URL}/2").into());
             let edit = WebhookEdit { webhook, is_for_organiser: false, url, secret: None, event_types: None };
             let commands = [
                 RemoveWebhook { webhook },

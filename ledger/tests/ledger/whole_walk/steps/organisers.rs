@@ -105,7 +105,7 @@ pub const NAMES: Topic = Topic {
             let user = w.any([Some(row.user), Some(ticket.holder(&row)), None]);
             let mut answers = answers(w, order, user);
             answers.retain(|_| !w.one_in(3));
-            answers.iter_mut().filter(|_| w.one_in(5)).for_each(|answer| answer.value.clear());
+            answers.iter_mut().filter(|_| w.one_in(5)).for_each(|answer| answer.value.0.clear());
             let caller = user.map_or_else(|| w.staff(ticket.seller), |user| w.actor(user))?;
             Some((caller, SetAnswers { order, answers, tagged: none() }))
         }),
@@ -194,7 +194,7 @@ pub fn answers(w: &World, order: OrderId, user: Option<UserId>) -> Vec<NewAnswer
     let slots = query::answered_slots(&w.state, order, &w.order_of(order)).unwrap().into_iter().map(|it| it.slot);
     let answer = |slot: query::Slot| {
         let value = if slot.question.kind == QuestionKind::Tick { TICKED.into() } else { w.name() };
-        NewAnswer { question: slot.question.id, ticket: slot.ticket, value }
+        NewAnswer { question: slot.question.id, ticket: slot.ticket, value: value.into() }
     };
     slots.filter(|slot| !slot.question.is_hidden && user.is_none_or(|user| user == slot.user)).map(answer).collect()
 }

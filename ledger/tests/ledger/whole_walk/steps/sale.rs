@@ -232,7 +232,7 @@ fn order_by_quantity(w: &World) -> Sent {
     let (buyer, _) = w.person(|id, _| Some(id) != row.organiser)?;
     let first = party(w, show, &row)?;
     let parties: Vec<_> = [first.clone()].into_iter().chain(party(w, show, &row).filter(|_| w.one_in(3))).collect();
-    let code = w.maybe(CODE.to_string());
+    let code = w.maybe(CODE.into());
     let replace = ReplaceOrder { choice: OrderChoice::Parties(parties.clone()), code: code.clone(), tagged: none() };
     w.one_of(buyer, [PlaceBestOrder(first), PlaceParties { parties, code }, replace])
 }
