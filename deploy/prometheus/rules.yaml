@@ -234,8 +234,8 @@ groups:
           unless sum(increase(holdfast_payments_steps_total{step="capture", outcome="recorded"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: Stripe recognises none of the buyers' card tokens.
-          action: Check that the nodes' publishable key and the service's secret key belong to one account.
+          summary: Stripe accepts none of the buyers' card tokens.
+          action: Check that the nodes' publishable key and the service's secret key belong to one account, and the options of a storefront's form.
       - alert: HoldfastCaptureFailed
         # A new node counts from 0 while it catches up, so only the highest number counts.
         expr: delta(max by (job) (holdfast_payments_by_status{status="capture_failed"})[15m:1m]) > 0

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { context } from "esbuild";
 
 const { HOLDFAST_URL, HOLDFAST_BIN = "holdfast", HOLDFAST_HTTP = "127.0.0.1:3000", PORT = "8080" } = process.env;
-const { STRIPE_SCRIPT = "https://js.stripe.com/basil/stripe.js" } = process.env;
+const { STRIPE_SCRIPT = "https://js.stripe.com/endive/stripe.js" } = process.env;
 
 const bundler = await context({
   absWorkingDir: fileURLToPath(new URL(".", import.meta.url)),

@@ -3,8 +3,12 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::payments::deployment::ProviderKind;
+use holdfast_events::wire::payments::steps::is_token_rejection;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::Deployment;
+use holdfast_ledger::entities::{Payment, PaymentStatus, Provider};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query;
+use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use http::{HeaderMap, StatusCode};
 use serde::{Deserialize, Serialize};
@@ -33,16 +37,34 @@ struct DeploymentView {
     relays_events: bool,
     /// The ledger was restored, and no charge starts until the payments service has reconciled it with the provider.
     awaits_reconciliation: bool,
+    /// How many tokens Stripe has rejected since the last payment that succeeded, among the last 100 payments. Several
+    /// mean that the card form has the publishable key of another account, or the wrong options.
+    rejected_tokens: u32,
 }
 
-fn respond(seen: &Reading<Deployment>) -> Response {
-    let view = DeploymentView {
-        provider: seen.value.provider.into(),
-        payments_elsewhere: seen.value.payments_elsewhere,
-        relays_events: seen.value.relays_events,
-        awaits_reconciliation: seen.value.unreconciled_from.is_some(),
-    };
-    json(StatusCode::OK, &view, seen.index)
+impl DeploymentView {
+    fn read(state: &Ledger) -> Result<DeploymentView, StoreError> {
+        let deployment = state.deployment()?;
+        Ok(DeploymentView {
+            provider: deployment.provider.into(),
+            payments_elsewhere: deployment.payments_elsewhere,
+            relays_events: deployment.relays_events,
+            awaits_reconciliation: deployment.unreconciled_from.is_some(),
+            rejected_tokens: if deployment.provider == Provider::Sandbox { 0 } else { rejected_tokens(state)? },
+        })
+    }
+}
+
+fn rejected_tokens(state: &Ledger) -> Result<u32, StoreError> {
+    let newest = query::last_payments_upto(state, state.meta().lineage, PAGE_ROWS_MAX)?;
+    let has_succeeded = |payment: &Payment| payment.status == PaymentStatus::Authorized || payment.is_captured();
+    let unpaid = newest.iter().map(|(_, payment)| payment).take_while(|payment| !has_succeeded(payment));
+    let declined = unpaid.filter(|payment| payment.status == PaymentStatus::Declined);
+    Ok(declined.filter(|payment| payment.failure.as_deref().is_some_and(is_token_rejection)).count() as u32)
+}
+
+fn respond(seen: &Reading<DeploymentView>) -> Response {
+    json(StatusCode::OK, &seen.value, seen.index)
 }
 
 /// `GET /api/operator/deployment`: returns the cluster's payment provider, and whether it has a broker.
@@ -51,7 +73,7 @@ fn respond(seen: &Reading<Deployment>) -> Response {
     responses((status = 200, description = "The deployment", body = DeploymentView))
 )]
 pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response, ApiError> {
-    Ok(respond(&app.read(Consistency::Linearizable, Ledger::deployment).await?))
+    Ok(respond(&app.read(Consistency::Linearizable, DeploymentView::read).await?))
 }
 
 /// The settings to change. An omitted one is unchanged.
@@ -82,5 +104,5 @@ pub async fn change(
     let ChangeBody { provider, relays_events } = body.parse_known()?;
     let command = Command::SetDeployment { provider: provider.map(Into::into), relays_events };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
-    Ok(marked(respond(&app.read_own(done.index, Ledger::deployment).await?), done.replayed))
+    Ok(marked(respond(&app.read_own(done.index, DeploymentView::read).await?), done.replayed))
 }

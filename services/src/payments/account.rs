@@ -443,6 +443,7 @@ mod tests {
             currency: "USD".into(),
             standing: ChargeStatus::Captured,
             failure: None,
+            needs_script: false,
             action_url: None,
             guest_email: None,
         }

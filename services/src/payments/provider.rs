@@ -16,9 +16,6 @@ pub use holdfast_events::wire::payments::deployment::ProviderKind;
 
 pub use super::refund_tag::RefundTag;
 
-/// The decline code of a token that the provider does not know.
-pub const UNKNOWN_TOKEN: &str = "resource_missing";
-
 /// Returns whether a token comes from a form that has offered the order's methods. Any other token is a card's.
 pub fn is_confirmation_token(token: &str) -> bool {
     token.starts_with("ctoken_")
@@ -190,6 +187,8 @@ pub struct Intent {
     pub currency: String,
     pub standing: ChargeStatus,
     pub failure: Option<String>,
+    /// The charge waits for a challenge that has no URL, and that only the provider's script could show.
+    pub needs_script: bool,
     pub action_url: Option<String>,
 }
 

@@ -460,6 +460,7 @@ mod tests {
             currency: "USD".into(),
             standing,
             failure: None,
+            needs_script: false,
             action_url: None,
             guest_email: None,
         }

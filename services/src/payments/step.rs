@@ -13,7 +13,7 @@
 //! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
 //! repeated there.
 
-use holdfast_events::wire::payments::steps::StepReport;
+use holdfast_events::wire::payments::steps::{StepReport, is_token_rejection};
 use holdfast_events::wire::types::{PaymentStep, RefundStatus};
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::id::PaymentId;
@@ -24,8 +24,7 @@ use super::compat::refunds::Refunds;
 use super::journal::Reporter;
 use super::lost_charges;
 use super::provider::{
-    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, UNKNOWN_TOKEN, cut,
-    is_confirmation_token,
+    Authorization, Charge, ChargeStatus, Intent, PaymentProvider, ProviderError, Refund, cut, is_confirmation_token,
 };
 use super::row::{PaymentRow, report_step};
 use super::step_error::StepError;
@@ -34,6 +33,7 @@ use crate::versions::Versioned;
 
 /// A fence that no lock ever has. The ledger responds by requesting a void.
 const NO_FENCE: &str = "0.0";
+const CHALLENGE_WITHOUT_URL: &str = "use_stripe_sdk: the 3-D Secure challenge has no URL, so the buyer cannot see it";
 
 /// Takes the payment's next step, and returns the payment after it. With `just_seen`, the caller has taken the previous
 /// step a moment ago, so the charge need not be read first. A new charge carries `ledger_name`.
@@ -96,7 +96,7 @@ impl Work<'_> {
     }
 
     async fn record_declined(&self, code: &str) -> Result<PaymentRow, StepError> {
-        if code == UNKNOWN_TOKEN {
+        if is_token_rejection(code) {
             unknown_tokens().increment(1);
         }
         self.record(StepReport::Declined { failure: cut(code).into() }).await
@@ -221,6 +221,7 @@ impl Work<'_> {
                 (Some(url), _) => self.record_challenge(url).await,
                 // The issuer requires a 3-D Secure challenge, which cannot be shown.
                 (None, Some(ProviderError::Fault(why))) => Err(StepError::Fault(why)),
+                (None, _) if intent.needs_script => Err(StepError::Fault(CHALLENGE_WITHOUT_URL.into())),
                 (None, _) => Err(StepError::Waits),
             },
         }
@@ -396,8 +397,8 @@ pub async fn report_fault(api: &Signed, row: &PaymentRow, step: PaymentStep, why
     }
 }
 
-/// Returns the counter of tokens that the provider does not know. Many of them mean that the card form has the
-/// publishable key of another account.
+/// Returns the counter of tokens that the provider does not know or accept. Many of them mean that the card form has
+/// the publishable key of another account, or the wrong options.
 pub fn unknown_tokens() -> metrics::Counter {
     metrics::counter!("holdfast_payments_unknown_tokens_total")
 }

@@ -7,6 +7,7 @@ use axum::response::Response;
 use holdfast_api::model::operator::cluster::ProblemView;
 use holdfast_api::model::payouts::{BalanceView, PayoutAccountStatus};
 use http::Uri;
+use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::cluster::{Cluster, ClusterExt};
@@ -26,6 +27,8 @@ const OWED: &str = "/operator/payments#owed";
 const COUNTED_MAX: usize = 20;
 /// Pages of 100 due balances that are read.
 const DUE_PAGES_MAX: usize = 5;
+/// Rejected tokens from which the shop's setup is the likely cause. A token can also expire.
+const REJECTED_TOKENS_MIN: u32 = 3;
 
 /// Something that waits for an operator.
 struct Task {
@@ -98,6 +101,23 @@ async fn payouts_by_hand(api: &Api) -> Option<String> {
     Some(format!("Money is due to {sellers} without a connected account. Pay them by hand."))
 }
 
+/// Describes the tokens that Stripe has rejected. Anybody can send such tokens, so they are no problem of `/healthz`.
+async fn rejected_tokens(api: &Api) -> Option<String> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Deployment {
+        rejected_tokens: u32,
+    }
+    let Deployment { rejected_tokens } = api.get("/api/operator/deployment").uncounted().json().await.ok()?;
+    (rejected_tokens >= REJECTED_TOKENS_MIN).then(|| {
+        format!(
+            "Stripe has rejected the tokens of {rejected_tokens} payments, and none has succeeded since. Check that the \
+             publishable key belongs to the account of the secret key, and that a storefront's card form has the \
+             options that the API's manual names."
+        )
+    })
+}
+
 async fn tasks(api: &Api) -> Vec<Task> {
     let (asked, has_more) = count(api, "refund-requests?").await;
     let mut has_trouble = false;
@@ -106,6 +126,7 @@ async fn tasks(api: &Api) -> Vec<Task> {
     }
     let is_owed = count(api, "refunds-owed?").await.0 > 0 || count(api, "lost-charges?").await.0 > 0;
     let tasks = [
+        ("/operator/settings", rejected_tokens(api).await),
         ("/operator/refunds", requests(asked, has_more)),
         (PAYMENTS, has_trouble.then(|| "Some payments have failed, are disputed or are stuck.".into())),
         (OWED, is_owed.then(|| "Buyers are still owed money.".into())),

@@ -9,7 +9,7 @@ declare const Stripe: StripeConstructor;
 const TEST_CARDS = { tok_visa: "Pays", tok_chargeDeclined: "Is declined", tok_3ds: "Asks for 3-D Secure" };
 
 /** Puts Stripe's card form into `place`, or else the sandbox's test cards. Returns a function that gets the token. */
-export async function mountCard(place: HTMLElement, { total, currency }: Schemas["Order"]): Promise<() => Promise<string>> {
+export async function mountCard(place: HTMLElement, { id, total, currency }: Schemas["Order"]): Promise<() => Promise<string>> {
   const { stripePublishableKey } = await send(() => api.GET("/api/branding"));
   if (!stripePublishableKey) {
     const cards = h("select", {}, ...Object.entries(TEST_CARDS).map(([value, name]) => h("option", { value }, name)));
@@ -22,19 +22,19 @@ export async function mountCard(place: HTMLElement, { total, currency }: Schemas
   });
   const stripe = Stripe(stripePublishableKey);
   const { maximumFractionDigits = 2 } = new Intl.NumberFormat("en", { style: "currency", currency }).resolvedOptions();
+  const { paymentMethods } = await send(() => api.GET("/api/orders/{id}/whole", { params: { path: { id } } }));
+  // Stripe rejects a token whose form has other methods than the payment, or a `captureMethod`.
   const elements = stripe.elements({
     mode: "payment",
     amount: Math.round(total * 10 ** maximumFractionDigits),
     currency: currency.toLowerCase(),
-    captureMethod: "manual",
-    paymentMethodCreation: "manual",
-    paymentMethodTypes: ["card"],
+    allowedPaymentMethodTypes: paymentMethods,
   });
   elements.create("payment").mount(place);
   return async () => {
     const submitted = await elements.submit();
-    const created = submitted.error ? { error: submitted.error } : await stripe.createPaymentMethod({ elements });
+    const created = submitted.error ? { error: submitted.error } : await stripe.createConfirmationToken({ elements });
     if (created.error) throw new Error(created.error.message);
-    return created.paymentMethod.id;
+    return created.confirmationToken.id;
   };
 }

@@ -13,7 +13,7 @@ use super::provider::{ProviderName, secret};
 use crate::commands::service::ApiArgs;
 use crate::failure::{Exit, Failure};
 
-/// Where Stripe would send a buyer back to. The test cards need no such page.
+/// Where Stripe would send a buyer back to. Nobody follows the check's challenge, so the page need not exist.
 const EXAMPLE_URL: &str = "https://tickets.example";
 
 #[derive(Debug, Args)]

@@ -218,7 +218,7 @@ pub const CATALOGUE: &[Metric] = &[
         .by(&["step", "outcome"])
         .of_services(),
     counter("holdfast_payments_webhooks_total", "Webhooks from the payment provider").by(&["status"]).of_services(),
-    counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider does not know").of_services(),
+    counter("holdfast_payments_unknown_tokens_total", "Card tokens that the provider rejects").of_services(),
     gauge("holdfast_payments_wrong_provider", "1 while the cluster has another provider than this process")
         .of_services(),
     gauge("holdfast_payments_instances", "The instances that divide the payments and the provider's rate limit")

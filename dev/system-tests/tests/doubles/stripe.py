@@ -206,7 +206,9 @@ class Api:
                 )
             if failure and fault and fault.get("effect") != "1":
                 raise failure
-            if endpoint in ("create", "confirm", "capture", "cancel", "refund"):
+            if endpoint == "test_token":
+                done = account.test_token(params, is_live)
+            elif endpoint in ("create", "confirm", "capture", "cancel", "refund"):
                 done = getattr(account, endpoint)(target, params, is_live)
             elif endpoint in ("create_account", "create_link", "transfer"):
                 done = getattr(self.connect, endpoint)(params, is_live)
@@ -367,6 +369,8 @@ class Api:
                     self.connect.reverse(params["transfer"], int(params["amount"]))
                 case "transfers":
                     return self.connect.transfers
+                case "hide-challenges":
+                    account.hides_challenges = True
                 case "thin":
                     account.sends_thin_events = True
                 case "webhook":
@@ -397,6 +401,8 @@ def route(method: str, words: list[str]) -> tuple[str, str | None]:
             ["payment_intents", target, ("confirm" | "capture" | "cancel") as step],
         ):
             return step, target
+        case ("POST", ["test_helpers", "confirmation_tokens"]):
+            return "test_token", None
         case ("POST", ["refunds"]):
             return "refund", None
         case ("GET", ["refunds"]):

@@ -110,6 +110,8 @@ class Account:
         self.balance: int | None = None
         self.transactions: dict[str, Thing] = {}
         self.sends_thin_events = False
+        # No challenge has a URL, whatever the request says.
+        self.hides_challenges = False
         # https://docs.stripe.com/api/accounts/object#account_object-charges_enabled
         self.about: Thing = {"id": "acct_1", "charges_enabled": True}
         self.ahead = 0.0
@@ -187,6 +189,12 @@ class Account:
         self.tokens[token_id] = {"id": token_id, "created": self.now(), **params}
         return self.tokens[token_id]
 
+    def test_token(self, params: Params, is_live: bool) -> Thing:
+        """Makes a token without a form: https://docs.stripe.com/api/confirmation_tokens/test_create"""
+        if is_live:
+            raise invalid(None, "Test helpers take only a test key.")
+        return self.new_token({"type": "card", "card": params["payment_method"]})
+
     def use_token(self, intent: Thing, token_id: str, back: str | None) -> None:
         """https://docs.stripe.com/payments/finalize-payments-on-the-server"""
         token, asked = self.tokens.get(token_id), self.asked[intent["id"]]
@@ -195,7 +203,8 @@ class Account:
             raise invalid(None, message, "confirmation_token")
         allowed = stripe_methods.listed(asked, "allowed_payment_method_types")
         if (
-            sorted(token["allowed"].split(",")) != sorted(allowed)
+            sorted(token.get("allowed", ",".join(allowed)).split(","))
+            != sorted(allowed)
             or token["type"] not in intent["payment_method_types"]
             or token.get("capture") != asked.get("capture_method")
         ):
@@ -259,9 +268,14 @@ class Account:
             raise declined
         # https://docs.stripe.com/api/payment_intents/object#payment_intent_object-next_action
         page: Thing = {"type": "use_stripe_sdk", "use_stripe_sdk": {}}
+        # A token implies `use_stripe_sdk`: https://docs.stripe.com/api/confirmation_tokens/object
+        # A parameter overrides it: https://docs.stripe.com/payments/payment-element/migration-ct
+        # With it, a card has no URL: https://github.com/stripe/stripe-dotnet/issues/2321
+        implied = "true" if "confirmation_token" in params else "false"
+        uses_sdk = method == "card" and params.get("use_stripe_sdk", implied) == "true"
         if METHODS[method].is_in_app:
             page = {"type": "await_authorization"}
-        elif back:
+        elif back and not (uses_sdk or self.hides_challenges):
             page = {
                 "type": "redirect_to_url",
                 "redirect_to_url": {

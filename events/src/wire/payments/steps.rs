@@ -9,6 +9,16 @@ use crate::wire::journal::ChargeReport;
 use crate::wire::refunds::{RefundReason, RepaymentState};
 use crate::wire::types::DisputeStatus;
 
+/// The failure of a declined payment whose token the provider does not know.
+pub const UNKNOWN_TOKEN: &str = "resource_missing";
+/// The failure of a declined payment whose token has expired, or is from a form with other options than the charge.
+pub const UNUSABLE_TOKEN: &str = "invalid_request_error";
+
+/// Returns whether a payment with this failure has never reached the issuer, because the provider rejected its token.
+pub fn is_token_rejection(failure: &str) -> bool {
+    [UNKNOWN_TOKEN, UNUSABLE_TOKEN].contains(&failure)
+}
+
 /// The name of a [`StepReport`] in the path.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -99,6 +99,7 @@ impl ChargeLine {
             currency: self.currency.clone(),
             standing: self.standing,
             failure: self.failure.clone(),
+            needs_script: false,
             action_url: action_url.filter(|_| self.standing == ChargeStatus::Waits),
         }
     }

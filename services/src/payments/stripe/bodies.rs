@@ -4,13 +4,14 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_events::wire::payments::steps::{UNKNOWN_TOKEN, UNUSABLE_TOKEN};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
 use crate::payments::provider::{
-    ChargeStatus, Dispute, Intent, MoneyBackEvent, ProviderError, ProviderRefund, Refund, RefundTag, UNKNOWN_TOKEN,
+    ChargeStatus, Dispute, Intent, MoneyBackEvent, ProviderError, ProviderRefund, Refund, RefundTag,
 };
 
 /// The code of a card's token that was used before.
@@ -52,6 +53,8 @@ pub struct Metadata {
 
 #[derive(Deserialize)]
 struct NextAction {
+    #[serde(rename = "type")]
+    kind: Option<String>,
     redirect_to_url: Option<RedirectToUrl>,
 }
 
@@ -190,8 +193,10 @@ impl ErrorBody {
     /// Returns whether Stripe does not know the card's token, which the buyer has supplied
     /// (<https://docs.stripe.com/error-codes#resource-missing>).
     fn is_about_an_unknown_token(&self) -> bool {
-        let is_token =
-            matches!(self.param.as_deref(), Some("payment_method" | "payment_method_data[card][token]" | "token"));
+        let is_token = matches!(
+            self.param.as_deref(),
+            Some("confirmation_token" | "payment_method" | "payment_method_data[card][token]" | "token")
+        );
         is_token && self.code.as_deref() == Some(UNKNOWN_TOKEN)
     }
 
@@ -219,7 +224,7 @@ impl ErrorBody {
                 "{code}: of the publishable key and the secret key, one is for test mode and one for live mode"
             )),
             _ if self.is_about_an_unknown_token() => ProviderError::Declined(code),
-            _ if self.param.as_deref() == Some("confirmation_token") => ProviderError::Declined(code),
+            _ if self.param.as_deref() == Some("confirmation_token") => ProviderError::Declined(UNUSABLE_TOKEN.into()),
             _ => {
                 let param = self.param.as_ref().map(|param| format!(" ({param})"));
                 let message = self.message().filter(|_| self.code.is_none()).map(|message| format!(": {message}"));
@@ -327,6 +332,7 @@ impl IntentBody {
             disputed: matches!(&self.latest_charge, Some(ChargeField::Charge(charge)) if charge.disputed == Some(true)),
             standing,
             failure: self.last_payment_error.map(|error| error.code()),
+            needs_script: self.next_action.as_ref().is_some_and(|it| it.kind.as_deref() == Some("use_stripe_sdk")),
             action_url: self.next_action.and_then(|action| action.redirect_to_url).and_then(|to| to.url),
             currency,
             id: self.id,
@@ -445,6 +451,10 @@ mod tests {
         assert_eq!(meaning(address), ProviderError::Fault("url_invalid (return_url)".into()));
         let token = r#"{"type":"invalid_request_error","param":"confirmation_token","message":"It has expired."}"#;
         assert_eq!(meaning(token), ProviderError::Declined("invalid_request_error".into()));
+        for (code, declined) in [(UNKNOWN_TOKEN, UNKNOWN_TOKEN), ("something_new", UNUSABLE_TOKEN)] {
+            let token = format!(r#"{{"type":"invalid_request_error","code":"{code}","param":"confirmation_token"}}"#);
+            assert_eq!(meaning(&token), ProviderError::Declined(declined.into()));
+        }
         let without_code = r#"{"type":"invalid_request_error","param":"currency","message":"Not\nsupported."}"#;
         assert_eq!(
             meaning(without_code),

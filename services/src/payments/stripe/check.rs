@@ -4,7 +4,9 @@ use holdfast_events::wire::refunds::RefundReason;
 use holdfast_ledger::card_amounts;
 use holdfast_ledger::entities::PaymentMethod;
 use holdfast_ledger::money::Currency;
+use serde::Deserialize;
 
+use super::pace::Endpoint;
 use super::{Stripe, StripeError};
 use crate::payments::provider::{
     Authorization, Charge, NewRefund, PaymentProvider, ProviderError, Refund, RefundTag, Submission,
@@ -21,6 +23,11 @@ pub struct CheckedStep {
     pub result: Result<String, String>,
 }
 
+#[derive(Deserialize)]
+struct TokenBody {
+    id: String,
+}
+
 struct Check<'a> {
     stripe: &'a Stripe,
     /// Makes the idempotency keys of one check differ from those of others.
@@ -29,8 +36,8 @@ struct Check<'a> {
 }
 
 impl Stripe {
-    /// Makes one payment that is captured and refunded in part, and one that is cancelled. Their intents allow
-    /// `methods`, and Stripe's test cards pay them.
+    /// Makes one payment that is captured and refunded in part, one that needs 3-D Secure, and one with each older kind
+    /// of token. All but the first are cancelled. Their intents allow `methods`, and Stripe's test cards pay them.
     ///
     /// # Errors
     /// The key is a live one.
@@ -57,8 +64,10 @@ impl Stripe {
         };
         let mut check = Check { stripe: self, run: rand::random(), steps: Vec::new() };
         check.sale(&charge("pm_card_visa")).await;
-        // Clients of the original application send tokens of this older kind.
-        check.cancellation(&charge("tok_visa")).await;
+        check.challenge(&charge("pm_card_threeDSecure2Required")).await;
+        // API clients may send tokens of these older kinds.
+        check.cancellation("payment with a pm_ token", &charge("pm_card_visa")).await;
+        check.cancellation("payment with a tok_ token", &charge("tok_visa")).await;
         Ok(check.steps)
     }
 }
@@ -79,6 +88,15 @@ impl Check<'_> {
         value
     }
 
+    /// Returns the charge with a confirmation token for its test card, as the checkout's form makes one
+    /// (<https://docs.stripe.com/api/confirmation_tokens/test_create>).
+    async fn as_from_form(&self, name: &str, charge: &Charge) -> Result<Charge, ProviderError> {
+        let key = self.key(&format!("{name}-token"));
+        let form = [("payment_method", charge.token.as_str())];
+        let made = self.stripe.post(Endpoint::Create, "/v1/test_helpers/confirmation_tokens", &key, &form).await?;
+        Ok(Charge { token: made.read::<TokenBody>()?.id, ..charge.clone() })
+    }
+
     /// Returns the id of an intent whose money is held, and the methods that Stripe offers for it.
     async fn hold(&self, name: &str, charge: &Charge) -> Result<(String, Vec<String>), ProviderError> {
         let intent = self.stripe.create(&self.key(&format!("{name}-intent")), charge).await?;
@@ -90,7 +108,8 @@ impl Check<'_> {
     }
 
     async fn sale(&mut self, charge: &Charge) -> Option<()> {
-        let held = self.hold("sale", charge).await.map(|held| (held.clone(), format!("{} is authorised", held.0)));
+        let held = async { self.hold("sale", &self.as_from_form("sale", charge).await?).await }.await;
+        let held = held.map(|held| (held.clone(), format!("{} is authorised", held.0)));
         let (id, offered) = self.record("payment", held)?;
         let names = charge.methods.iter().map(|method| method.name());
         let missing: Vec<_> = names.filter(|name| !offered.iter().any(|it| it == name)).collect();
@@ -123,10 +142,36 @@ impl Check<'_> {
         })
     }
 
-    async fn cancellation(&mut self, charge: &Charge) -> Option<()> {
-        let held = self.hold("cancelled", charge).await.map(|(id, _)| (id.clone(), format!("{id} is authorised")));
-        let id = self.record("payment with a tok_ token", held)?;
-        let cancelled = self.stripe.void(&self.key("void"), &id).await;
-        self.record("cancellation", cancelled.map(|()| ((), "the money is released".into())))
+    /// Confirms an intent whose card needs 3-D Secure, and returns its id with the result.
+    async fn confirm_challenged(&self, charge: &Charge) -> Result<(String, Authorization), ProviderError> {
+        let charge = self.as_from_form("challenge", charge).await?;
+        let id = self.stripe.create(&self.key("challenge-intent"), &charge).await?.id;
+        let confirmed = self.stripe.authorize(&self.key("challenge-authorize"), &id, &charge.token, None).await?;
+        Ok((id, confirmed))
+    }
+
+    async fn challenge(&mut self, charge: &Charge) -> Option<()> {
+        const NAME: &str = "3-D Secure";
+        let (id, confirmed) = match self.confirm_challenged(charge).await {
+            Ok(confirmed) => confirmed,
+            Err(error) => return self.record(NAME, Err(error)),
+        };
+        let result = match confirmed {
+            Authorization::Waits { action_url: Some(_) } => Ok(format!("{id} has the URL of a challenge")),
+            _ => Err(format!("{id} has no URL of a challenge, so cards that need one cannot pay")),
+        };
+        self.steps.push(CheckedStep { name: NAME, result });
+        self.cancel(&id).await
+    }
+
+    async fn cancellation(&mut self, name: &'static str, charge: &Charge) -> Option<()> {
+        let held = self.hold(&charge.token, charge).await.map(|(id, _)| (id.clone(), format!("{id} is authorised")));
+        let id = self.record(name, held)?;
+        self.cancel(&id).await
+    }
+
+    async fn cancel(&mut self, intent_id: &str) -> Option<()> {
+        let cancelled = self.stripe.void(&self.key(&format!("void-{intent_id}")), intent_id).await;
+        self.record("cancellation", cancelled.map(|()| ((), format!("{intent_id} is cancelled"))))
     }
 }

@@ -4,13 +4,14 @@
 //! Every post carries its idempotency key, so that a repeat has the first response and no further effect. Stripe also
 //! stores failures under a key for a day, and rejects a key with other parameters. Callers read a charge before they
 //! repeat a step, so such a response contains nothing new. The step is then requested once more, under a key with the
-//! current time.
+//! current time. [`confirm`] and partial refunds have stricter rules.
 //!
 //! The client does not retry, because the saga does so, and knows when no order waits any more. It follows no
 //! redirects, and logs only what Stripe says about a rejection.
 
 mod bodies;
 mod check;
+mod confirm;
 mod connect;
 mod pace;
 mod refunds;
@@ -210,54 +211,27 @@ impl Stripe {
         key: &str,
         form: &[(&str, &str)],
     ) -> Result<Response, ProviderError> {
-        let request = |key: &str| self.request(Method::POST, path).header("idempotency-key", key).form(form);
-        let response = self.send(endpoint, request(key)).await?;
+        let response = self.post_once(endpoint, path, key, form).await?;
         if !response.is_key_conflict() {
             return Ok(response);
         }
-        let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
-        self.send(endpoint, request(&format!("{key}:{}", now_s / KEY_S))).await
+        self.post_once(endpoint, path, &with_time(key), form).await
     }
 
-    /// Posts a step of an intent.
-    async fn step(
+    async fn post_once(
         &self,
         endpoint: Endpoint,
-        (intent_id, step): (&str, &str),
+        path: &str,
         key: &str,
         form: &[(&str, &str)],
-    ) -> Result<IntentBody, ProviderError> {
-        let path = format!("/v1/payment_intents/{}/{step}", path_part(intent_id)?);
-        self.post(endpoint, &path, key, form).await?.read()
+    ) -> Result<Response, ProviderError> {
+        self.send(endpoint, self.request(Method::POST, path).header("idempotency-key", key).form(form)).await
     }
 
-    /// Confirms an intent. A buyer chooses `return_url`, so its rejection must not become a fault of the shop.
-    async fn confirm(
-        &self,
-        key: &str,
-        intent_id: &str,
-        token: &str,
-        return_url: Option<&str>,
-    ) -> Result<IntentBody, ProviderError> {
-        let step = (intent_id, "confirm");
-        let confirmation = is_confirmation_token(token).then_some(("confirmation_token", token));
-        if let Some(url) = return_url {
-            let form: Vec<_> = [("return_url", url)].into_iter().chain(confirmation).collect();
-            // Stripe rejects a key that comes again with other parameters.
-            match self.step(Endpoint::Confirm, step, &format!("{key}:return"), &form).await {
-                Err(ProviderError::Fault(why)) if why.contains("(return_url)") => {
-                    warn!(intent_id, why, "Stripe rejects the payment's returnUrl, so its buyer returns to the shop");
-                }
-                confirmed => return confirmed,
-            }
-        }
-        // Keys begin with the order.
-        let order = key.split(':').next().unwrap_or_default();
-        let back = self.return_url.as_ref().map(|url| format!("{url}/orders/{order}"));
-        // A buyer who cannot be shown a challenge learns at once that they need another card.
-        let back = back.as_ref().map_or(("error_on_requires_action", "true"), |back| ("return_url", back.as_str()));
-        let form: Vec<_> = [back].into_iter().chain(confirmation).collect();
-        self.step(Endpoint::Confirm, step, key, &form).await
+    /// Posts a step of an intent that has no parameters.
+    async fn step(&self, endpoint: Endpoint, intent_id: &str, step: &str, key: &str) -> Result<Intent, ProviderError> {
+        let path = format!("/v1/payment_intents/{}/{step}", path_part(intent_id)?);
+        Ok(self.post(endpoint, &path, key, &[]).await?.read::<IntentBody>()?.intent())
     }
 
     /// Creates an intent. It gets a card's token at once, and a confirmation token only when it is confirmed.
@@ -383,7 +357,7 @@ impl PaymentProvider for Stripe {
         return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
         async move {
-            let intent = self.confirm(key, intent_id, token, return_url).await?.intent();
+            let intent = self.confirm(key, intent_id, token, return_url).await?;
             match intent.standing {
                 ChargeStatus::Held => Ok(Authorization::Held),
                 ChargeStatus::Captured => Ok(Authorization::Taken),
@@ -401,7 +375,7 @@ impl PaymentProvider for Stripe {
 
     fn capture<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         async move {
-            match self.step(Endpoint::Capture, (intent_id, "capture"), key, &[]).await?.intent().standing {
+            match self.step(Endpoint::Capture, intent_id, "capture", key).await?.standing {
                 ChargeStatus::Captured | ChargeStatus::Refunded => Ok(()),
                 other => Err(ProviderError::Unreachable(format!("a captured charge is {other:?}"))),
             }
@@ -411,7 +385,7 @@ impl PaymentProvider for Stripe {
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
         async move {
-            match self.step(Endpoint::Cancel, (intent_id, "cancel"), key, &[]).await?.intent().standing {
+            match self.step(Endpoint::Cancel, intent_id, "cancel", key).await?.standing {
                 ChargeStatus::Voided => Ok(()),
                 other => Err(ProviderError::Unreachable(format!("a cancelled charge is {other:?}"))),
             }
@@ -503,6 +477,12 @@ impl PaymentProvider for Stripe {
         }
         .boxed()
     }
+}
+
+/// Returns the key under which a step is repeated after its own key has caused an error.
+fn with_time(key: &str) -> String {
+    let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    format!("{key}:{}", now_s / KEY_S)
 }
 
 /// Returns a provider's id if it can be part of a path.

@@ -1,5 +1,6 @@
 //! Payments: the saga, its providers and its webhooks against a real node and its routes.
 
+mod confirmations;
 mod credentials;
 mod daily_run;
 mod deployment;

@@ -186,6 +186,7 @@ impl Line {
             currency: self.currency.clone(),
             standing,
             failure: None,
+            needs_script: false,
             action_url: None,
         }
     }

@@ -3,8 +3,10 @@
 use std::io::Cursor;
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::Roles;
-use holdfast_testkit::client::{Client, PASSWORD, new_email};
+use holdfast_ledger::entities::{Provider, Roles};
+use holdfast_ledger::id::PaymentId;
+use holdfast_ledger::query;
+use holdfast_testkit::client::{Client, PASSWORD, a_ticket_and_a_buyer, new_email};
 use holdfast_testkit::shows::{Show, each, rejected};
 use holdfast_testkit::world::World;
 use serde_json::json;
@@ -178,4 +180,27 @@ async fn the_ways_to_pay_reach_the_order() {
     assert_eq!(whole["paymentMethods"], json!(["card", "paypal", "ideal"]));
     let without_cards = client.put("/api/operator/payment-methods", json!({"methods": ["ideal"]})).await;
     rejected(&without_cards, 400, "invalid", Some("methods"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_overview_names_rejected_tokens_until_a_payment_succeeds() {
+    let world = World::fresh().await;
+    let (_, operator) = operator_of(&world).await;
+    // The sandbox takes no step from now on, so the test records Stripe's results.
+    world.as_system(Command::SetDeployment { provider: Some(Provider::StripeTest), relays_events: None }).await;
+    let begin = async || {
+        let (ticket, mut buyer) = a_ticket_and_a_buyer(&world.url).await;
+        let order = buyer.order(&ticket).await;
+        buyer.pay(&order, "ctoken_1").await.is(202).id().parse::<PaymentId>().unwrap()
+    };
+    for failure in ["resource_missing", "lost_card", "invalid_request_error", "resource_missing"] {
+        operator.get("/operator").await.is(200).has("All is well");
+        world.as_system(Command::RecordDeclined { payment: begin().await, failure: failure.into() }).await;
+    }
+    operator.get("/operator").await.is(200).has_not("All is well").has("has rejected the tokens of 3 payments");
+
+    let payment = begin().await;
+    let fence = world.node.read_now(|state| query::payment(state, payment)).unwrap().unwrap().fence;
+    world.as_system(Command::RecordAuthorized { payment, fence }).await;
+    operator.get("/operator").await.is(200).has("All is well");
 }

@@ -1,8 +1,10 @@
 //! The provider's own card form on the order's page, with a fake of its script.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use axum::Router;
+use axum::extract::Query;
 use axum::http::header;
 use axum::response::Html;
 use axum::routing::get;
@@ -11,8 +13,10 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
 use super::{Storefront, buy};
-use crate::support::WAIT;
-use crate::support::browser::{Browser, DARK, DESK};
+use crate::support::browser::{Browser, DARK, DESK, Driver};
+use crate::support::shop::Shop;
+use crate::support::stand_in::{StandIn, control};
+use crate::support::{TestDir, WAIT};
 
 /// The part of Stripe.js that the page uses: <https://docs.stripe.com/js/elements_object/create_without_intent>. `told` collects the messages of the page and the frame.
 const SCRIPT: &str = r#"
@@ -25,7 +29,8 @@ window.Stripe = (key) => {
   window.told = { key, frames: 0 };
   return {
     elements(options) {
-      if (options.paymentMethodTypes && options.allowedPaymentMethodTypes) throw new Error("give one list of methods");
+      // https://docs.stripe.com/changelog/endive/2026-09-30/remove-elements-deferred-intent-payment-method-types
+      if (options.paymentMethodTypes) throw new Error("this release has no paymentMethodTypes");
       window.told.options = options;
       return {
         create: (kind) => ({
@@ -39,7 +44,12 @@ window.Stripe = (key) => {
       };
     },
     createPaymentMethod: async ({ elements }) => ({ paymentMethod: { id: elements ? (window.nextCard ?? "tok_visa") : "" } }),
-    createConfirmationToken: async ({ elements }) => ({ confirmationToken: { id: elements ? (window.nextCard ?? "tok_visa") : "" } }),
+    async createConfirmationToken({ elements }) {
+      if (!elements) throw new Error("give the form");
+      const { allowedPaymentMethodTypes: allowed, captureMethod: capture } = window.told.options;
+      const form = new URLSearchParams({ type: "card", card: window.nextCard ?? "tok_visa", allowed, ...(capture && { capture }) });
+      return { confirmationToken: await (await fetch(new URL(`/token?${form}`, home))).json() };
+    },
   };
 };
 "#;
@@ -54,12 +64,23 @@ addEventListener("message", ({ data }) => {
 parent.postMessage("the frame is there", "*");
 </script>"#;
 
-/// Starts the provider's site. Returns its origin.
-pub(super) async fn provider() -> String {
+/// Starts the provider's site. Returns its origin. The double at `stripe_url` makes its confirmation tokens. Without
+/// one, the token is the test card itself, which the sandbox takes.
+pub(super) async fn provider(stripe_url: Option<&str>) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let origin = format!("http://{}", listener.local_addr().expect("its address"));
     let script = get(|| async { ([(header::CONTENT_TYPE, "text/javascript")], SCRIPT) });
-    let routes = Router::new().route("/v3/", script).route("/frame", get(|| async { Html(FRAME) }));
+    let stripe_url = stripe_url.map(String::from);
+    let token = get(move |Query(form): Query<BTreeMap<String, String>>| async move {
+        let fields: Vec<_> = form.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
+        let token = match &stripe_url {
+            Some(url) => control(url, "token", &fields).await,
+            None => json!({ "id": form["card"] }),
+        };
+        ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")], token.to_string())
+    });
+    let routes =
+        Router::new().route("/v3/", script).route("/token", token).route("/frame", get(|| async { Html(FRAME) }));
     tokio::spawn(server::serve(listener, routes, std::future::pending()));
     origin
 }
@@ -80,7 +101,7 @@ async fn type_card(browser: &Browser, text: &str) -> String {
 
 /// Opens a shop whose payments go through the provider's card form.
 async fn shop_with_provider() -> (Storefront, String) {
-    let origin = provider().await;
+    let origin = provider(None).await;
     let script = format!("{origin}/v3/");
     let shop =
         Storefront::open_with(1, &["--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &script]).await;
@@ -98,6 +119,12 @@ pub(super) async fn frame_is_there(browser: &Browser, origin: &str) -> Value {
         assert!(started.elapsed() < WAIT, "the frame is there: {told}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
+}
+
+/// Passes the challenge of the double, once the page has led there.
+pub(super) async fn pass_challenge(browser: &Browser) {
+    let bank = browser.wait_for_path(|path| path.starts_with("/bank/"), "the bank").await;
+    browser.run(&format!("location.assign('{bank}/yes')")).await;
 }
 
 /// Returns the Content-Security-Policy of the page at this path.
@@ -166,6 +193,30 @@ async fn a_typed_card_outlives_tabs_more_time_and_a_decline() {
     // The next card is asked for another token.
     browser.run("window.nextCard = 'tok_visa'").await;
     browser.css("#pay").await.click().await.expect("a click");
+    browser.wait_for("The ticket is yours").await;
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_card_that_needs_3d_secure_pays_with_a_confirmation_token() {
+    let dir = TestDir::new();
+    let stripe = StandIn::start(dir.path(), "stripe", &[]).await;
+    let origin = provider(Some(&stripe.url)).await;
+    let flags = ["--stripe-publishable-key", "pk_test_stand_in", "--stripe-script", &format!("{origin}/v3/")];
+    let mut shop = Shop::with_nodes(dir, stripe, 1, &flags).await;
+    let site = shop.deployment.cluster.urls()[0].clone();
+    shop.add_payments(&["--public-url", &site]).await;
+    let webhook = format!("{}/webhooks/stripe", shop.deployment.payments[0].url);
+    shop.stripe.control("webhook", &[("url", &webhook)]).await;
+
+    let driver = Driver::start(shop.dir.path()).await;
+    let browser = driver.open(&site, DESK).await;
+    buy(&browser, &shop.people.ticket("Row E, seat 11").await).await;
+    frame_is_there(&browser, &origin).await;
+    browser.fill("Email", "ada@example.com").await;
+    browser.run("window.nextCard = 'pm_card_threeDSecure2Required'").await;
+    browser.css("#pay").await.click().await.expect("a click");
+    pass_challenge(&browser).await;
     browser.wait_for("The ticket is yours").await;
     browser.close().await;
 }

@@ -9,7 +9,7 @@ use holdfast_cli::testbed::tools;
 use holdfast_measure::process::Guarded;
 use serde_json::json;
 
-use super::card::{frame_is_there, provider};
+use super::card::{frame_is_there, pass_challenge, provider};
 use crate::room::set_sale_start;
 use crate::support::browser::{Browser, Device, Driver, PHONE};
 use crate::support::shop::Shop;
@@ -55,7 +55,7 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     shop.add_payments(&["--public-url", &api]).await;
     let webhook = format!("{}/webhooks/stripe", shop.deployment.payments[0].url);
     shop.stripe.control("webhook", &[("url", &webhook)]).await;
-    let card_form = provider().await;
+    let card_form = provider(Some(&shop.stripe.url)).await;
     let (_example, origin) = serve_example(shop.dir.path(), &api, &format!("{card_form}/v3/")).await;
     let allow = ApiRequest::put("/api/operator/settings", json!({ "corsOrigins": [origin] }));
     shop.people.as_operator(allow).await.expect(200, "the origin").expect("it is allowed");
@@ -92,8 +92,7 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     pay_with(&browser, "pm_card_chargeDeclined").await;
     browser.wait_for("declined").await;
     pay_with(&browser, "pm_card_authenticationRequired").await;
-    let bank = browser.wait_for_path(|path| path.starts_with("/bank/"), "the bank").await;
-    browser.run(&format!("location.assign('{bank}/yes')")).await;
+    pass_challenge(&browser).await;
     browser.wait_for("Your tickets").await;
     assert_eq!(browser.run("return location.origin").await, origin);
     assert!(browser.path().await.starts_with(&order) && browser.says(NAME).await);

@@ -157,11 +157,14 @@ async fn the_check_makes_a_sale_and_prints_stripes_words() {
     let (passes, said) = check("sk_test_1").await;
     assert!(passes, "{said}");
     let books = stripe.control("books", &[]).await;
-    let states = [&books["intents"][0]["status"], &books["intents"][1]["status"], &books["refunds"][0]["amount"]];
-    assert_eq!(states, [&json!("succeeded"), &json!("canceled"), &json!(5_000)]);
+    let states: Vec<_> = books["intents"].as_array().unwrap().iter().map(|it| it["status"].as_str().unwrap()).collect();
+    assert_eq!(states, ["succeeded", "canceled", "canceled", "canceled"]);
+    assert_eq!(books["refunds"][0]["amount"], 5_000);
+    stripe.control("hide-challenges", &[]).await;
     stripe.control("inactive", &[("methods", "paypal")]).await;
     stripe.control("fault", &[("endpoint", "capture"), ("status", "400")]).await;
     let (passes, said) = check("sk_test_1").await;
     assert!(!passes && said.contains("does not offer paypal"), "{said}");
+    assert!(said.contains("FAILED  3-D Secure"), "{said}");
     assert!(said.contains("FAILED  capture: An error that a test asked for. (req_"), "{said}");
 }
