@@ -240,6 +240,10 @@ features! {
     DeletedSeats = 10,
     /// A cancellation also refunds an order that has a recovered refund for an earlier one.
     RecoveredCancellations = 10,
+    /// The provider's idempotency keys do not depend on the key with which the payments service signs in.
+    KeyScopes = 10,
+    /// A refund that the provider has paid twice is listed for an operator.
+    RepeatedRefunds = 10,
 }
 
 impl Feature {

@@ -121,6 +121,11 @@ pub struct OpenPaymentView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Amount>)]
     pub held_amount: Option<Price>,
+    /// The sum of the refunds that the provider has paid a second time, until an operator settles it like an
+    /// overpayment. Requires cluster version 10.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub repeated_amount: Option<Price>,
     /// `movements`, each with `kind`, `id` and `amountMinor`; the states of the provider's `refunds`; and `disputedMinor`.
     /// Present from the first refund or dispute on. Requires cluster version 8.
     #[serde(skip_serializing_if = "Option::is_none")]

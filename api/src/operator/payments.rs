@@ -67,6 +67,7 @@ impl<'a> OpenPaymentView<'a> {
             overpaid_amount: payment.journal().and_then(|journal| amount(journal.overpaid_open_minor())),
             disputed_amount: payment.journal().and_then(|journal| amount(journal.disputed_minor)),
             held_amount: payment.journal().and_then(|journal| amount(journal.awaiting_balance_minor())),
+            repeated_amount: payment.journal().and_then(|journal| amount(journal.repeated_minor())),
             journal: payment.journal().map(Into::into),
             dispute: payment.dispute.map(Into::into),
             fault: payment.fault.as_deref().map(Cow::from),

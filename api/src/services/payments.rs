@@ -142,6 +142,7 @@ impl PaymentAndOrder {
             dispute: payment.dispute.map(Into::into),
             fault: payment.fault.clone(),
             tries: payment.tries,
+            key_scope: payment.tagged.key_scope.clone(),
             version: payment.version,
             cluster_version: *cluster_version,
             lineage: *lineage,

@@ -32,6 +32,8 @@ tagged_fields! {
         3 => abandoned: (), since Feature::PaymentMethods.since();
         /// Present if the provider has taken the money of a voided payment.
         4 => late_money: LateMoney, since Feature::PaymentMethods.since();
+        /// Part of the provider's idempotency keys: see `entry/key_scope.rs`. Erased when no step of the charge is left.
+        5 => key_scope: String, since Feature::KeyScopes.since();
     }
 }
 
@@ -48,6 +50,8 @@ tagged_fields! {
     pub struct JournalFields {
         /// The claim that the provider has rejected for lack of balance, with its amount, until the provider accepts it.
         1 => unfunded: (RefundId, u64), since Feature::PaymentMethods.since();
+        /// The provider's ids of the refunds that have paid a claim a second time, until an operator has dealt with them.
+        2 => repeated: Vec<String>, since Feature::RepeatedRefunds.since();
     }
 }
 
@@ -150,6 +154,19 @@ impl Journal {
     /// Returns the overpayment that waits for an operator.
     pub fn overpaid_open_minor(&self) -> u64 {
         self.overpaid_minor().saturating_sub(self.overpaid_settled_minor)
+    }
+
+    /// Returns the amount of the refunds that have paid a claim a second time, and wait for an operator.
+    pub fn repeated_minor(&self) -> u64 {
+        let is_repeated =
+            |it: &&Repayment| self.tagged.repeated.iter().flatten().any(|id| it.reference.as_ref() == Some(id));
+        let repeated = self.repayments.iter().filter(is_repeated);
+        repeated.filter(|it| it.state != RepaymentState::Failed).map(|it| it.amount_minor).sum()
+    }
+
+    /// Returns whether the payer has got too much, and no operator has dealt with that.
+    pub(crate) fn has_open_overpayment(&self) -> bool {
+        self.overpaid_open_minor() > 0 || self.repeated_minor() > 0
     }
 
     /// Returns the amount of the refunds that wait for the shop's balance.

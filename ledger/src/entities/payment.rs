@@ -167,6 +167,6 @@ impl Payment {
         self.fault.is_some()
             || self.status == PaymentStatus::CaptureFailed
             || matches!(self.refund, Some(Refund::Failed { .. }))
-            || self.journal().is_some_and(|it| it.overpaid_open_minor() > 0)
+            || self.journal().is_some_and(Journal::has_open_overpayment)
     }
 }

@@ -127,6 +127,8 @@ tagged_fields! {
         2 => withdrawal: Withdrawal, since Feature::Journal.since();
         /// Present if the refund cancels an invoice that was never paid, so that no money has moved.
         3 => unpaid: (), since Feature::Journal.since();
+        /// Part of the provider's idempotency keys: see `entry/key_scope.rs`.
+        4 => key_scope: String, since Feature::KeyScopes.since();
     }
 }
 

@@ -391,6 +391,7 @@ impl<S: Write> Entry<'_, S> {
     /// Writes a new payment, whose first step waits for the payments service.
     pub fn create_payment(&mut self, id: PaymentId, mut payment: Payment) -> Result<(), StoreError> {
         assert!(payment.next.is_some(), "a payment begins with something to do");
+        payment.tagged.key_scope = self.key_scope()?;
         self.state.mark(Table::PaymentsOpen, id.as_bytes())?;
         self.meta().payments_open += 1;
         self.meta().payments[payment.status as usize] += 1;
@@ -418,6 +419,9 @@ impl<S: Write> Entry<'_, S> {
             payment.token = None;
             payment.action_url = None;
             payment.tagged.return_url = None;
+        }
+        if payment.next.is_none() && payment.status != PaymentStatus::CaptureFailed {
+            payment.tagged.key_scope = None;
         }
         self.meta().payments[was as usize] -= 1;
         self.meta().payments[payment.status as usize] += 1;

@@ -12,6 +12,7 @@ pub(crate) mod door;
 pub(crate) mod emit;
 pub(crate) mod history;
 pub(crate) mod idempotency;
+mod key_scope;
 pub(crate) mod orders;
 pub(crate) mod organisers;
 pub(crate) mod payments;

@@ -44,6 +44,8 @@ pub(crate) struct Bookkeeper<'a> {
     pub requested: Vec<RequestedTicket>,
     /// Whether a refund that is rejected for lack of balance waits. Below version 9 of the cluster it fails.
     pub waits_for_balance: bool,
+    /// Whether a refund that pays a claim a second time is listed. Since version 10 of the cluster.
+    pub lists_repeats: bool,
     pub moved: Vec<DividedMovement>,
 }
 
@@ -83,6 +85,7 @@ impl<'a> Bookkeeper<'a> {
             is_charged_back: false,
             requested: Vec::new(),
             waits_for_balance: false,
+            lists_repeats: false,
             moved: Vec::new(),
         }
     }

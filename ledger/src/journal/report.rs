@@ -136,6 +136,9 @@ impl Bookkeeper<'_> {
             }
             Some(_) if has_failed => return self.add(Repayment { state: RepaymentState::Failed, ..new }),
             // The claim was paid twice, so this counts like a refund in the dashboard.
+            Some(_) if self.lists_repeats => {
+                self.journal.tagged.repeated.get_or_insert_default().push(refund.id.clone())
+            }
             Some(_) => {}
             None if has_failed => {
                 // The claims that it was to settle simply stay.

@@ -53,7 +53,7 @@ pub async fn advance(
         PaymentStep::Void => work.void(intent_id).await,
         PaymentStep::Refund => match row.current_refund() {
             Some(refund) => {
-                let key = work.key(&format!("refund-{}-{}", refund.id, refund.attempt));
+                let key = work.key_in(refund.key_scope.as_deref(), &format!("refund-{}-{}", refund.id, refund.attempt));
                 match row.takes_movements() {
                     true => Reporter { api, provider, intent_id }.advance(row, refund, &key).await,
                     false => Refunds { api, provider, intent_id }.advance(row, refund, &key).await,
@@ -72,14 +72,20 @@ struct Work<'a> {
 }
 
 impl Work<'_> {
-    /// Names the step of this attempt, of this ledger, for the provider. The time of the attempt distinguishes two
-    /// ledgers with the same service key and the same ids, of which one was set up again.
+    /// Names the step of this attempt, of this ledger, for the provider.
     fn key(&self, step: &str) -> String {
+        self.key_in(self.row.key_scope.as_deref(), step)
+    }
+
+    /// Names a step within the scope that the ledger has stored for it. One that has begun before cluster version 10 has
+    /// none, and gets the id of this instance's key, as in older releases. The time of the attempt distinguishes two
+    /// ledgers with the same service key and the same ids, of which one was set up again.
+    fn key_in(&self, scope: Option<&str>, step: &str) -> String {
         let PaymentRow { order_id, attempt, .. } = self.row;
         if at_work(Bug::FreshProviderKeys) {
             return format!("{order_id}:{attempt}:{}:{step}", rand::random::<u32>());
         }
-        format!("{order_id}:{attempt}:{step}:{}-{}", self.api.key_id(), self.row.created_digits())
+        format!("{order_id}:{attempt}:{step}:{}-{}", scope.unwrap_or(self.api.key_id()), self.row.created_digits())
     }
 
     /// Names a step that may have failed before. The provider repeats its first response to a key, so each attempt has

@@ -161,14 +161,27 @@ impl OpenPaymentExt for Payment {
                 remedy: None,
             });
         }
-        if let Some(amount) = self.overpaid_amount {
+        for (amount, what, advice) in [
+            (
+                self.overpaid_amount,
+                "The buyer was paid twice",
+                "They have got this much more than the price. Ask them for it, contest the dispute at the payment provider, or write it off.",
+            ),
+            (
+                self.repeated_amount,
+                "A refund was paid twice",
+                "The buyer has got this much more than you refunded. If that makes the whole price, their tickets are void. Ask them for it, or write it off.",
+            ),
+        ] {
+            let Some(amount) = amount else { continue };
             let action = format!("/operator/orders/{}/settle-overpayment", self.order_id);
+            let remedy = Some(RemedyForm { action, words: "Mark as settled", moves_money: false });
             troubles.push(PaymentProblem {
-                what: "The buyer was paid twice",
+                what,
                 amount: amount.shown(self.currency.code()),
                 reason: "",
-                advice: "They have got this much more than the price. Ask them for it, contest the dispute at the payment provider, or write it off.",
-                remedy: Some(RemedyForm { action, words: "Mark as settled", moves_money: false }),
+                advice,
+                remedy,
             });
         }
         if self.is_disputed() {
@@ -351,6 +364,7 @@ mod tests {
                 Some(format!("/operator/orders/{}/retry-refunds", sample::id("o"))),
             ),
             (json!({ "dispute": "opened" }), None),
+            (json!({ "repeatedAmount": 5 }), Some(format!("/operator/orders/{}/settle-overpayment", sample::id("o")))),
         ] {
             let payment = payment(more.clone());
             let troubles = payment.troubles();

@@ -99,6 +99,10 @@ pub struct PaymentRow {
     #[serde(default)]
     #[schema(required = true)]
     pub tries: u32,
+    /// Ends the provider's idempotency keys of the payment's steps, in place of the id of the service's own key. Absent
+    /// for a payment that has begun before cluster version 10.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key_scope: Option<String>,
     #[serde(default)]
     #[schema(required = true)]
     pub version: u64,
@@ -217,6 +221,9 @@ pub struct RefundRow {
     pub reason: RefundReason,
     /// Part of the provider's idempotency key.
     pub attempt: u32,
+    /// Like the payment's `keyScope`, for the attempts of this refund.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key_scope: Option<String>,
     pub amount_minor: u64,
     /// One for each line of the order; `null` for a line that the refund does not concern.
     pub amounts: Vec<Option<u64>>,
@@ -250,6 +257,7 @@ impl RefundRow {
             status: refund.status.into(),
             reason: refund.reason.into(),
             attempt: refund.attempt,
+            key_scope: refund.tagged.key_scope.clone(),
             amount_minor: amounts.iter().flatten().sum(),
             amounts,
             untagged: refund.untagged,

@@ -47,6 +47,7 @@ pub(crate) fn run<S: Write>(
     let requested = request.filter(|_| entry.has(Feature::Complaints)).map(|it| it.tickets).unwrap_or_default();
 
     let waits_for_balance = entry.has(Feature::PaymentMethods);
+    let lists_repeats = entry.has(Feature::RepeatedRefunds);
     let mut payment = stored.clone();
     // A key that may not read disputes reports them as open, whatever was decided.
     let reopens = |status: &Dispute| (stored.dispute, *status) == (Some(Dispute::Lost), Dispute::Opened);
@@ -56,6 +57,7 @@ pub(crate) fn run<S: Write>(
     keeper.is_charged_back = payment.dispute == Some(Dispute::Lost);
     keeper.requested = requested;
     keeper.waits_for_balance = waits_for_balance;
+    keeper.lists_repeats = lists_repeats;
     keeper.open(stored.intent_id.as_deref(), &report);
     keeper.enter(&report, has_tickets);
     refunding.moved = keeper.moved;

@@ -65,6 +65,7 @@ impl<S: Write> Entry<'_, S> {
         mut refund: OrderRefund,
     ) -> Result<(), StoreError> {
         self.stamp_refund(id, stored, &mut refund);
+        self.scope_refund(stored, &mut refund)?;
         if refund.status == RefundStatus::Done && stored.is_none_or(|stored| stored.status != RefundStatus::Done) {
             refund.order_version = Some(order.version);
         }

@@ -1,11 +1,17 @@
-//! Access to the routes for services.
+//! Access to the routes for services, and the replacement of their keys.
+
+use std::sync::Arc;
 
 use bytes::Bytes;
-use holdfast_ledger::command::{Command, Service};
+use holdfast_ledger::command::{Command, RefundPart, Service};
+use holdfast_ledger::version::Feature;
 use holdfast_services::client::{Api, RequestError, Signed};
+use holdfast_services::key::ServiceKey;
+use holdfast_services::payments::provider::ProviderError;
 use holdfast_testkit::clock;
 use serde_json::Value;
 
+use super::provider::Scripted;
 use super::world::{World, key, usual};
 
 async fn open(api: &Signed) -> Result<Vec<Value>, RequestError> {
@@ -25,18 +31,18 @@ async fn only_a_registered_key_of_the_right_service_opens_the_routes() {
     let world = World::new(usual()).await;
     assert_eq!(status(&open(&world.signed(Service::Payments)).await), (200, ""));
     // A key that nobody has registered, and the registered key under another name.
-    let other = holdfast_services::key::ServiceKey::from_seed(Service::Payments, &[9; 32]);
+    let other = ServiceKey::from_seed(Service::Payments, &[9; 32]);
     let clock = clock::wall();
-    let unknown = Signed::new(std::sync::Arc::new(world.api()), other, "holdfast", clock.clone());
+    let unknown = Signed::new(Arc::new(world.api()), other, "holdfast", clock.clone());
     assert_eq!(status(&open(&unknown).await), (401, "not_signed_in"));
     assert_eq!(status(&open(&world.signed(Service::Notifications)).await), (401, "not_signed_in"));
-    let elsewhere = Signed::new(std::sync::Arc::new(world.api()), key(Service::Payments), "elsewhere", clock);
+    let elsewhere = Signed::new(Arc::new(world.api()), key(Service::Payments), "elsewhere", clock);
     assert_eq!(status(&open(&elsewhere).await), (401, "not_signed_in"));
 
-    let notifications = holdfast_services::key::ServiceKey::from_seed(Service::Notifications, &[8; 32]);
+    let notifications = ServiceKey::from_seed(Service::Notifications, &[8; 32]);
     world.as_system(notifications.register()).await;
     let clock = clock::wall();
-    let notifications = Signed::new(std::sync::Arc::new(world.api()), notifications, "holdfast", clock);
+    let notifications = Signed::new(Arc::new(world.api()), notifications, "holdfast", clock);
     assert_eq!(status(&open(&notifications).await), (403, "wrong_service"));
 
     world.as_system(Command::RevokeServiceKey { key_id: key(Service::Payments).key_id().into() }).await;
@@ -52,4 +58,37 @@ async fn a_signed_in_person_is_no_service_and_a_service_no_person() {
     let request = http::Request::get("/api/orders").header("authorization", format!("Bearer {token}"));
     let response = world.api().call(request.body(Bytes::new()).unwrap()).await.unwrap();
     assert_eq!(response.status(), 401);
+}
+
+/// Below the version, each instance has the keys of older releases.
+#[tokio::test(start_paused = true)]
+async fn instances_with_different_keys_send_an_attempt_under_one_idempotency_key() {
+    for (version, agree) in [(Feature::KeyScopes.since(), true), (Feature::KeyScopes.since() - 1, false)] {
+        let (world, provider) = (World::at_version(usual(), version).await, Arc::new(Scripted::default()));
+        let (_, order, payment) = world.paid_with("tok_visa").await;
+        let new_key = ServiceKey::from_seed(Service::Payments, &[9; 32]);
+        world.as_system(new_key.register()).await;
+        let new_api = Signed::new(Arc::new(world.api()), new_key, "holdfast", clock::wall());
+        let instances = [world.saga(provider.clone()), world.saga_by(new_api, provider.clone())];
+        let both_try = async || {
+            for instance in &instances {
+                instance.drive(payment.parse().unwrap()).await;
+            }
+        };
+        let no_response = ProviderError::Unreachable("timeout".into());
+        provider.refuses(Some(no_response.clone()));
+        both_try().await;
+        let confirmations = provider.confirmation_keys();
+
+        provider.refuses(None);
+        both_try().await;
+        let part = RefundPart::Amount("5".parse().unwrap());
+        world.as_system(Command::RefundLines { order: order.parse().unwrap(), part }).await;
+        provider.refunds(Err(no_response));
+        both_try().await;
+        for keys in [confirmations, provider.refund_keys()] {
+            assert_eq!((keys.len(), keys[0] == keys[1]), (2, agree), "{keys:?}");
+            assert!(agree || keys[0].contains(key(Service::Payments).key_id()), "{keys:?}");
+        }
+    }
 }

@@ -238,6 +238,37 @@ async fn reconcile_knows_partial_refunds_and_finds_one_that_was_paid_twice() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_refund_that_was_paid_twice_is_listed_until_an_operator_settles_it() {
+    let since = Feature::RepeatedRefunds.since();
+    for (version, amounts) in [(since, json!([5])), (since - 1, json!([]))] {
+        let paid = Paid::at(version).await;
+        let mut operator = paid.world.operator().await;
+        let mut listed = async || {
+            let rows = operator.get("/api/operator/payments?state=troubled").await;
+            let amounts: Vec<_> = rows.as_array().unwrap().iter().map(|row| row["repeatedAmount"].clone()).collect();
+            let problems = operator.get("/api/operator/problems").await;
+            assert_eq!(problems[0]["kind"] == "payments_failed", !amounts.is_empty(), "{problems}");
+            json!(amounts)
+        };
+        paid.refund("5").await;
+        paid.work(paid.bank.clone()).await;
+        paid.bank.give_back(&paid.intent, Some(500)).unwrap();
+        paid.watch_until(1_000).await;
+        assert_eq!(listed().await, json!([]), "a refund in the dashboard repeats nothing");
+
+        paid.pay_back(paid.bank.refunds_of(&paid.intent)[1].tag.as_ref().unwrap().id, 0, 500).await;
+        paid.watch_until(1_500).await;
+        assert_eq!(listed().await, amounts);
+
+        let order = paid.order.parse().unwrap();
+        paid.world.as_system(Command::SettleOverpayment { order, tagged: Default::default() }).await;
+        paid.bank.give_back(&paid.intent, Some(100)).unwrap();
+        paid.watch_until(1_600).await;
+        assert_eq!(listed().await, json!([]));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn reconcile_finds_what_an_old_service_has_missed_and_records_it() {
     use holdfast_services::payments::reconcile::record;
     let paid = Paid::new().await;

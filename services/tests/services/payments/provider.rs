@@ -1,7 +1,6 @@
 //! Providers that violate their guarantees.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -118,7 +117,7 @@ pub struct Scripted {
 #[derive(Default)]
 pub struct Script {
     refusal: Mutex<Option<ProviderError>>,
-    confirmations: AtomicUsize,
+    confirmation_keys: Mutex<Vec<String>>,
     refund: Mutex<Option<Result<Refund, ProviderError>>>,
     refund_keys: Mutex<Vec<String>>,
 }
@@ -131,7 +130,12 @@ impl Scripted {
 
     /// Returns how often an authorisation was requested.
     pub fn confirmations(&self) -> usize {
-        self.script.confirmations.load(Ordering::Relaxed)
+        self.confirmation_keys().len()
+    }
+
+    /// Returns the idempotency keys of the requested authorisations, in order.
+    pub fn confirmation_keys(&self) -> Vec<String> {
+        self.script.confirmation_keys.lock().unwrap().clone()
     }
 
     /// Sets the response to all later refunds.
@@ -165,7 +169,7 @@ impl PaymentProvider for Scripted {
         token: &'a str,
         return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
-        self.script.confirmations.fetch_add(1, Ordering::Relaxed);
+        self.script.confirmation_keys.lock().unwrap().push(key.to_string());
         match self.script.refusal.lock().unwrap().clone() {
             Some(refusal) => std::future::ready(Err(refusal)).boxed(),
             None => self.bank.authorize(key, intent_id, token, return_url),
