@@ -8,7 +8,7 @@ use holdfast_api::{App, Settings};
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::Provider;
 use holdfast_ledger::entities::ShopSetting::{PublishableKey, TermsUrl};
-use holdfast_ledger::version::Feature;
+use holdfast_ledger::version::{Feature, Versions};
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::node::{Node, Options, ProblemKind, Start};
 use holdfast_testkit::client::Client;
@@ -75,10 +75,11 @@ async fn a_live_shop_without_a_live_card_form_is_a_problem() {
     assert_eq!(flagged.shop().card_form.as_ref().map(|form| form.key()), Some("pk_live_2"));
 }
 
-/// Returns a shop with a show, and a server with these settings.
+/// Returns a shop with a show, a server with these settings, and no payments service.
 async fn with_show(settings: Settings) -> (World, Show) {
-    let world = World::fresh().await;
-    start(&world.node, settings);
+    let node = node::start(node::options(Versions::SHIPPED.max)).await;
+    let url = network::serve(start(&node, settings));
+    let world = World { node, sandbox: Default::default(), url };
     let show = Show::standing(&world.url, 20, 9).await;
     (world, show)
 }
