@@ -9,6 +9,7 @@ use holdfast_ledger::version::Versions;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::identity::Identity;
 use holdfast_raft::node::{Consistency, JoinRequest, Node, Options, Start};
+use holdfast_raft::settings::Settings;
 use holdfast_raft::transport::memory::MemoryNetwork;
 use holdfast_raft::transport::{Connection, Listener, Transport};
 use holdfast_raft::types::Intent;
@@ -104,6 +105,15 @@ impl Shop {
         organiser.answer(page, &format!("{path}/save"), &[(&standard, "32")]).await
     }
 
+    /// Keeps new entries from the follower for this long.
+    async fn lag_for(&self, duration: Duration) {
+        let closed = self.uplink.gate.clone().write_owned().await;
+        tokio::spawn(async move {
+            tokio::time::sleep(duration).await;
+            drop(closed);
+        });
+    }
+
     async fn category(&self) -> Value {
         let show = self.show.organiser.at(&self.leader_url).get(&self.show.path("")).await.is(200);
         show.body["categories"][0].clone()
@@ -113,11 +123,7 @@ impl Shop {
 #[tokio::test(start_paused = true)]
 async fn a_form_waits_for_the_latest_state_and_keeps_a_deletion() {
     let mut shop = Shop::start().await;
-    let closed = shop.uplink.gate.clone().write_owned().await;
-    tokio::spawn(async move {
-        tokio::time::sleep(Duration::from_millis(700)).await;
-        drop(closed);
-    });
+    shop.lag_for(Duration::from_millis(700)).await;
     shop.delete_and_save().await.is(303);
     let category = shop.category().await;
     assert_eq!(category["price"], 32);
@@ -127,7 +133,8 @@ async fn a_form_waits_for_the_latest_state_and_keeps_a_deletion() {
 #[tokio::test(start_paused = true)]
 async fn a_form_that_can_only_read_a_stale_state_writes_nothing() {
     let mut shop = Shop::start().await;
-    let _closed = shop.uplink.gate.clone().write_owned().await;
+    // The link returns after the form's read has timed out, in time for its write.
+    shop.lag_for(Duration::from_millis(Settings::default().read_timeout_ms + 700)).await;
     let saved = shop.delete_and_save().await;
     let category = shop.category().await;
     assert!(!category.to_string().contains("Crew"), "{category}");
@@ -138,7 +145,7 @@ async fn a_form_that_can_only_read_a_stale_state_writes_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_lock_does_not_wait_for_the_latest_state() {
     let mut shop = Shop::start().await;
-    let _closed = shop.uplink.gate.clone().write_owned().await;
+    shop.lag_for(Duration::from_secs(3_600)).await;
     shop.show.category(json!({"name": "Balcony", "price": 20, "capacity": 9})).await;
     let path = format!("/shows/{}", shop.show.id);
     let page = shop.buyer.get(&path).await.is(200);
