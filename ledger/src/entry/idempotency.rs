@@ -149,6 +149,15 @@ impl<S: Write> Entry<'_, S> {
     }
 }
 
+impl Outcome {
+    /// Returns whether the command's key has recorded this outcome, whichever version the cluster had. No other attempt
+    /// with that key can then have another one, not even an earlier attempt that is still on its way.
+    pub fn is_recorded(&self) -> bool {
+        // A later version only records less.
+        self.replayed || !self.settled.as_ref().is_err_and(|refusal| may_be_tried_again(refusal, Version::MAX))
+    }
+}
+
 /// Returns whether a refusal does not depend on the request itself.
 fn may_be_tried_again(refusal: &Refusal, version: Version) -> bool {
     match refusal {

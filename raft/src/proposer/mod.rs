@@ -22,7 +22,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::{Either, select};
-use holdfast_ledger::outcome::{Applied, Refusal};
+use holdfast_ledger::outcome::Applied;
 use holdfast_ledger::planted::{Bug, at_work};
 use holdfast_ledger::version::{FIRST, Version};
 use openraft::type_config::TypeConfigExt;
@@ -125,11 +125,9 @@ impl Proposal {
 }
 
 /// Returns whether the result of a retry also covers the earlier attempts. An error describes the last attempt only. So
-/// does a rejected session, because the ledger checks it before it looks up the idempotency key.
+/// does a refusal that the idempotency key does not record: an earlier attempt may have succeeded, or may still arrive.
 fn is_conclusive(result: &GroupResult) -> bool {
-    let is_unauthorised =
-        |it: &CommandResponse| matches!(it.outcome.settled, Err(Refusal::NotSignedIn | Refusal::Banned));
-    result.as_ref().is_ok_and(|results| !results.iter().any(is_unauthorised))
+    result.as_ref().is_ok_and(|results| results.iter().all(|it| it.outcome.is_recorded()))
 }
 
 /// The proposals of a batch that an attempt has left without a result.

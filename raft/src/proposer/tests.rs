@@ -2,9 +2,10 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::command::{Actor, Batch, Command, IdempotencyKey, Submitted};
+use holdfast_ledger::entities::SignedIn;
 use holdfast_ledger::id::TicketId;
-use holdfast_ledger::outcome::{Outcome, Reply};
+use holdfast_ledger::outcome::{Outcome, Refusal, Reply};
 use holdfast_ledger::storage::codec;
 use tokio::sync::Semaphore;
 
@@ -203,6 +204,32 @@ async fn a_forwarded_group_that_found_no_leader_is_tried_again() {
     let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
     assert_eq!(proposer.propose(group(&[1]), false).await, Err(Unavailable::Unknown));
     assert_eq!(fake.forwarded.load(Ordering::Relaxed), 3);
+}
+
+/// The first attempt may still arrive, and succeed once the obstacle has ended.
+#[tokio::test(start_paused = true)]
+async fn after_an_unknown_outcome_only_a_recorded_refusal_is_reported() {
+    let fake = Fake::following();
+    let proposer = Proposer::start(fake.clone(), &settings(), Stop::default());
+    let actor = Actor::User(SignedIn { user: Default::default(), session: Default::default(), epoch: 0 });
+    let idempotency = Some(IdempotencyKey { key: "key".into(), request_hash: 1 });
+    let keyed = Group::encode(&[Submitted { actor, idempotency, command: Command::Tick }]);
+    let paying = Refusal::PaymentInProgress { order: Default::default() };
+    for (first, refusal, replayed, is_reported) in [
+        (Attempt::Unknown, Refusal::AllHeld { largest: 0 }, false, false),
+        (Attempt::Unknown, paying.clone(), false, false),
+        (Attempt::Unknown, Refusal::NotSignedIn, false, false),
+        (Attempt::Unknown, Refusal::TicketSold { ticket: TicketId::default() }, false, true),
+        // The first cluster versions have recorded this one.
+        (Attempt::Unknown, paying, true, true),
+        (Attempt::NotProposed, Refusal::AllHeld { largest: 0 }, false, true),
+    ] {
+        let outcome = Outcome { settled: Err(refusal), decided_at: 1, replayed };
+        let refused = Ok(vec![CommandResponse { outcome, index: 1, time_ms: 77, shown: None }]);
+        fake.forwards.lock().unwrap().extend([first, Attempt::Completed(vec![refused.clone()])]);
+        let expected = if is_reported { refused } else { Err(Unavailable::Unknown) };
+        assert_eq!(proposer.propose(keyed.clone(), false).await, expected);
+    }
 }
 
 #[tokio::test(start_paused = true)]
