@@ -10,6 +10,7 @@
  * Each of these flags takes out one condition, as do those of counting.inc:
  *   UNCOUNTED_CONFIRMS   A heartbeat, a conflict or a snapshot confirms the leadership without being counted.
  *   SNAPSHOT_DROPS_LOG   Matching entries are deleted before the snapshot that replaces them is stored.
+ *   COMMITS_OLD_TERM     A leader commits an entry of an earlier term by counting its copies. That fails in term 4.
  *   NO_BARRIER           A leader changes the membership before it has committed an entry of its term.
  */
 
@@ -317,9 +318,13 @@ inline replicate(peer, index) {
     }
 }
 
-/* node/serve.rs::append and node/receive_snapshot.rs::end
+/* node/serve.rs::append and node/receive_snapshot.rs::truncate_conflict
  * The peer deletes an entry that conflicts with an append or a snapshot, but stores nothing in its place: it responds
- * with a conflict, or loses power. An empty append precedes a snapshot, so that the earlier entries stay. */
+ * with a conflict, or loses power. Empty appends precede a snapshot, so that the earlier entries stay.
+ *
+ * Each of them is this step, or deletes nothing. The first names the snapshot's last entry, which the leader has. The
+ * second deletes from an earlier index, at which the peer has a later term than that entry. Terms never fall along the
+ * leader's log, so differs() holds there too. */
 inline conflict(peer, index) {
     d_step {
         is_followed_by(peer) && index <= me.last && index <= node[peer].last && differs(peer, index) ->
@@ -340,9 +345,14 @@ inline conflict(peer, index) {
 
 /* openraft's try_commit_quorum_accepted */
 #define acknowledgers(index) (me.counted[index] | (me.synced >= index -> only(member(self)) : 0))
+#ifdef COMMITS_OLD_TERM
+#define may_commit(index) (index <= me.last)
+#else
+#define may_commit(index) (me.term_at[index] == me.term)
+#endif
 inline commit_up_to(index) {
     d_step {
-        me.role == leader && index > me.commit && me.term_at[index] == me.term && is_quorum(acknowledgers(index)) ->
+        me.role == leader && index > me.commit && may_commit(index) && is_quorum(acknowledgers(index)) ->
         printf("%d commits entry %d in term %d\n", self, index, me.term);
         for (at : 1 .. index) {
             require(commits_stay, committed_term_at[at] == 0 || committed_term_at[at] == me.term_at[at]);

@@ -10,6 +10,7 @@
  *   ANY_CONNECTION       A grant is repeated on another connection.
  *   EARLIER_TERM         A grant is sent after one for a later term.
  *   RESTART_FORGETS      A grant is sent for the term that was stored when the process started.
+ *   STEP_DOWN_GRANTS     The vote that a leader stores to step down counts as a grant for its successor.
  *   UNCHANGED=request    The vote in a rejection of that request reaches openraft as it is.
  *   KEEPS_OWN_NAME       The vote in a rejection becomes uncommitted, but may still name the member that receives it.
  */
@@ -45,6 +46,8 @@ hidden byte received, other;
 /* Goals. */
 #define copy_deposes_original \
     (self == 0 && me.role == follower && me.granted_term == 1 && term_of(me.vote) == 2 && node[COPY].role == leader)
+#define stores_unrequested_vote \
+    (me.role == follower && member_of(me.vote) == 1 && term_of(me.vote) > term_of(node[1].vote))
 
 #define reaches(peer) (has(running, self) && has(running, peer) && member(peer) != member(self))
 
@@ -108,6 +111,22 @@ inline campaign() {
         me.vote = vote_for(term_of(me.vote) + 1, member(self));
         printf("%d campaigns in term %d\n", self, term_of(me.vote));
         become(self, candidate)
+    }
+}
+
+/* node/stalls.rs::step_down. A leader stores a vote that nobody has requested, and sends no grant for it. */
+inline step_down(peer) {
+    d_step {
+        me.role == leader && reaches(peer) && term_of(me.vote) < TERMS ->
+        me.vote = vote_for(term_of(me.vote) + 1, member(peer));
+        printf("%d steps down with a vote for member %d in term %d\n", self, member(peer), term_of(me.vote));
+#ifdef STEP_DOWN_GRANTS
+        if
+        :: node[peer].role == candidate && node[peer].vote == me.vote -> add(node[peer].grants, self)
+        :: else
+        fi;
+#endif
+        become(self, follower)
     }
 }
 
@@ -200,6 +219,7 @@ inline step_with(peer) {
     :: request_vote(peer)
     :: send_grant(peer)
     :: replicate(peer)
+    :: step_down(peer)
     :: reject(peer, append, me.role == leader)      /* network/pipeline.rs::take */
     :: reject(peer, snapshot, me.role == leader)    /* network/snapshot.rs::send */
     :: reject(peer, ballot, me.role == candidate)   /* network/mod.rs::vote */

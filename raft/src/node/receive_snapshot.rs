@@ -136,18 +136,20 @@ impl Incoming {
     }
 }
 
-/// Truncates the log where it certainly conflicts with a snapshot that ends at `last`, by an empty append of its sender.
+/// Truncates the log where it certainly conflicts with a snapshot that ends at `last`, by empty appends of its sender.
 ///
 /// With another entry at that index, openraft would drop all entries that it does not know as committed. A power loss
 /// would then lose acknowledged ones, such as a move. With entries of a later term before that index, it would drop none,
 /// and take the log for newer than the snapshot.
 async fn truncate_conflict(core: &Core, vote: Vote, last: LogId) -> Result<(), RaftError<TypeConfig>> {
+    let empty = |prev| AppendEntriesRequest { vote, prev_log_id: Some(prev), entries: Vec::new(), leader_commit: None };
+    // This also stores the sender's vote, so no earlier leader can replace the entries that are found below.
+    core.raft.append_entries(empty(last)).await.map(drop)?;
     let LogIdRecord { term, index } = last.into();
     let first_later = core.raft.with_raft_state(move |state| {
         let uncommitted = state.local_committed().map_or(0, |committed| committed.index() + 1)..index;
         uncommitted.map_while(|index| state.log_ids.get(index)).find(|own| *own > last)
     });
-    let prev_log_id = Some(first_later.await?.map_or(last, |own| LogId::new_term_index(term, own.index())));
-    let empty = AppendEntriesRequest { vote, prev_log_id, entries: Vec::new(), leader_commit: None };
-    core.raft.append_entries(empty).await.map(drop)
+    let Some(own) = first_later.await? else { return Ok(()) };
+    core.raft.append_entries(empty(LogId::new_term_index(term, own.index()))).await.map(drop)
 }

@@ -134,9 +134,9 @@ impl Core {
 
     /// Ends the leadership `vote`, and asks `to` to campaign.
     ///
-    /// openraft's transfer needs a successor with the whole log, and never ends without one. So this node stores a vote
-    /// for the successor in the next term, which makes it a follower. That grants nothing: the successor's own request
-    /// is checked against this node's log like any other.
+    /// openraft's transfer needs a successor with the whole log. Without one it expires, and this node campaigns
+    /// again. So this node stores a vote for the successor in the next term, which makes it a follower. That grants
+    /// nothing: the successor's own request is checked against this node's log like any other.
     async fn step_down(&self, vote: Vote, to: NodeId, record: &NodeRecord) {
         let (term, timeout) = (vote.leader_id.term, self.settings.election_max());
         self.links.elections.abstain(timeout * ABSTAINS_ELECTIONS);
