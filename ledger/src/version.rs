@@ -244,6 +244,8 @@ features! {
     KeyScopes = 10,
     /// A refund that the provider has paid twice is listed for an operator.
     RepeatedRefunds = 10,
+    /// A node tells its leader whether it could serve, and reads the rejection of a voter that lacks the time.
+    FitLeaders = 10,
 }
 
 impl Feature {

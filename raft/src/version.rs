@@ -66,6 +66,11 @@ pub(crate) fn reads_result_problems(peer: Versions) -> bool {
     Feature::ResultProblems.enabled(peer.max)
 }
 
+/// Returns whether a peer's build reports whether it could lead, and can read the refusal for a voter without the time.
+pub(crate) fn reports_fitness(peer: Versions) -> bool {
+    Feature::FitLeaders.enabled(peer.max)
+}
+
 /// Returns a fault if the version `found` of `what` is not known.
 pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageFault> {
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }

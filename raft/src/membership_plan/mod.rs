@@ -13,7 +13,7 @@ use holdfast_ledger::version::{Version, Versions};
 use serde::{Deserialize, Serialize};
 
 use crate::types::{Intent, NodeId, NodeRecord};
-use crate::version::Build;
+use crate::version::{Build, reads_weak_members, reports_fitness};
 
 /// A change that an operator requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,6 +85,10 @@ pub enum ChangeRefusal {
     Draining { node_id: NodeId },
     #[error("node {node_id} responds, but receives no entries: see its problem with `holdfast cluster status`")]
     Stalled { node_id: NodeId },
+    #[error(
+        "node {node_id} does not know the time, and would take no writes: synchronise the clocks, or start the missing voters"
+    )]
+    NoTime { node_id: NodeId },
 }
 
 impl ChangeRefusal {
@@ -111,6 +115,7 @@ impl ChangeRefusal {
             ChangeRefusal::StartedTwice { .. } => "started_twice",
             ChangeRefusal::Draining { .. } => "draining",
             ChangeRefusal::Stalled { .. } => "stalled",
+            ChangeRefusal::NoTime { .. } => "no_time",
         }
     }
 
@@ -120,12 +125,13 @@ impl ChangeRefusal {
         matches!(self, NotAMember { .. } | NotAVoter { .. } | VotesAlready { .. } | NothingUnfinished)
     }
 
-    /// Returns the nearest refusal that a build before version 7 can read.
-    pub(crate) fn for_older_builds(self) -> ChangeRefusal {
+    /// Returns the nearest refusal that a build with these versions can read.
+    pub(crate) fn readable_by(self, peer: Versions) -> ChangeRefusal {
         match self {
-            ChangeRefusal::Draining { node_id } | ChangeRefusal::Stalled { node_id } => {
+            ChangeRefusal::Draining { node_id } | ChangeRefusal::Stalled { node_id } if !reads_weak_members(peer) => {
                 ChangeRefusal::NotLive { node_id }
             }
+            ChangeRefusal::NoTime { node_id } if !reports_fitness(peer) => ChangeRefusal::NothingKnown { node_id },
             known => known,
         }
     }
@@ -204,6 +210,17 @@ pub enum Weakness {
     Stalled,
 }
 
+/// Why a live member would take no writes as the leader, the mildest reason first. It still counts as a spare.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Unfitness {
+    /// It has not applied entries that were committed a while ago. It lacks this many in all.
+    Applying { entries: u64 },
+    /// It has not responded to the request for its report.
+    Silent,
+    /// Its clock has not agreed with a majority since it started.
+    NoTime,
+}
+
 /// The leader's knowledge of the members.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct View {
@@ -213,6 +230,8 @@ pub struct View {
     /// Members that have responded to the leader within an election timeout, and the leader itself.
     pub live: BTreeSet<NodeId>,
     pub weaknesses: BTreeMap<NodeId, Weakness>,
+    /// The members that could not serve as the leader, once they were asked. One of an older build counts as fit.
+    pub unfit: BTreeMap<NodeId, Unfitness>,
     /// The number of entries that each member is behind the leader.
     pub lag_entries: BTreeMap<NodeId, u64>,
     pub leader: NodeId,
@@ -308,9 +327,22 @@ impl View {
         self.voting(node_id)?;
         self.working(node_id)?;
         match (self.weaknesses.get(&node_id), self.lag_entries.get(&node_id)) {
-            (None, _) => Ok(()),
+            (None, _) if node_id == self.leader => Ok(()),
+            (None, _) => self.can_serve(node_id),
             (Some(_), Some(lag)) => Err(ChangeRefusal::Lags { node_id, lag_entries: *lag, lag_entries_max: 0 }),
             (Some(_), None) => Err(ChangeRefusal::NothingKnown { node_id }),
+        }
+    }
+
+    /// Checks that the member would take writes as the leader.
+    fn can_serve(&self, node_id: NodeId) -> Result<(), ChangeRefusal> {
+        match self.unfit.get(&node_id) {
+            None => Ok(()),
+            Some(Unfitness::Applying { entries }) => {
+                Err(ChangeRefusal::Lags { node_id, lag_entries: *entries, lag_entries_max: 0 })
+            }
+            Some(Unfitness::Silent) => Err(ChangeRefusal::NothingKnown { node_id }),
+            Some(Unfitness::NoTime) => Err(ChangeRefusal::NoTime { node_id }),
         }
     }
 
@@ -402,11 +434,16 @@ impl View {
         }
     }
 
-    /// Returns the voter that gets leadership first: live, staying, the least weak, and nearest to the leader's log.
+    /// Returns the voter that gets leadership first: live, staying, able to serve, the least weak, and nearest to the
+    /// leader's log. A stalled one is the very last, because it cannot take over at all.
     pub(crate) fn successor(&self, voters: &BTreeSet<NodeId>) -> Option<NodeId> {
         let now = self.voters();
         let able = voters.iter().filter(|id| **id != self.leader && now.contains(id) && self.live.contains(id));
-        able.min_by_key(|id| (self.weaknesses.get(id), self.lag_entries.get(id).copied().unwrap_or(u64::MAX))).copied()
+        able.copied().min_by_key(|id| {
+            let weakness = self.weaknesses.get(id).copied();
+            let lag = self.lag_entries.get(id).copied().unwrap_or(u64::MAX);
+            (weakness == Some(Weakness::Stalled), self.unfit.get(id).copied(), weakness, lag)
+        })
     }
 
     /// Describes the effect of `change`, or the current state if there is none.
@@ -421,6 +458,8 @@ impl View {
                 let allowed = match (&allowed, stays, hand_over_to) {
                     // A leader that is to leave hands over to a voter. If none can take over, it stays.
                     (Ok(()), false, None) => Err(ChangeRefusal::LastVoter { node_id: self.leader }),
+                    // It also stays while it serves and its successor would not.
+                    (Ok(()), false, Some(to)) if !self.unfit.contains_key(&self.leader) => self.can_serve(to),
                     _ => allowed,
                 };
                 (self.side(goal.members, &[goal.voters]), allowed, hand_over_to)

@@ -18,6 +18,7 @@ fn view(nodes: u64, voters: u64) -> View {
         live: (1..=nodes).collect(),
         lag_entries: (2..=nodes).map(|id| (id, 0)).collect(),
         weaknesses: BTreeMap::new(),
+        unfit: BTreeMap::new(),
         leader: 1,
         basis: 7,
         version: 1,
@@ -58,6 +59,38 @@ fn weak_members_are_no_spares_and_no_successors() {
     }
     assert_eq!(line(&weak(view(2, 2), 2, Draining), Remove { node_id: 2 }), "1 of 1", "it agrees to its removal");
     assert_eq!(line(&weak(view(4, 3), 4, Stalled), Promote { node_id: 4 }), "stalled");
+}
+
+fn unfit(mut view: View, id: NodeId, unfitness: Unfitness) -> View {
+    view.unfit.insert(id, unfitness);
+    view
+}
+
+#[test]
+fn a_voter_that_cannot_serve_is_a_spare_and_the_last_successor() {
+    use Change::{Remove, Transfer};
+    use Unfitness::{Applying, NoTime, Silent};
+    for (unfitness, refusal) in [(Applying { entries: 3 }, "lags"), (Silent, "nothing_known"), (NoTime, "no_time")] {
+        let three = unfit(view(3, 3), 2, unfitness);
+        assert_eq!(three.plan(None, LAG_MAX).before.faults_tolerated_now, 1);
+        assert_eq!(line(&three, Transfer { to: 2 }), refusal);
+        assert_eq!(line(&three, Remove { node_id: 1 }), "2,3 of 2,3 after 3 leads");
+        assert_eq!(weak(three.clone(), 3, Weakness::Draining).successor(&three.voters()), Some(3));
+        assert_eq!(weak(three.clone(), 3, Weakness::Stalled).successor(&three.voters()), Some(2));
+        let two = unfit(view(2, 2), 2, unfitness);
+        assert_eq!(line(&two, Remove { node_id: 1 }), refusal);
+        let neither = unfit(two, 1, unfitness);
+        assert_eq!(line(&neither, Remove { node_id: 1 }), "2 of 2 after 2 leads", "the leader does not serve either");
+        assert_eq!(line(&neither, Transfer { to: 1 }), "1,2 of 1,2");
+    }
+}
+
+#[test]
+fn a_peer_gets_only_the_refusals_that_it_can_decode() {
+    let codes =
+        |refusal: ChangeRefusal| [6, 9, 10].map(|max| refusal.clone().readable_by(Versions { min: 1, max }).code());
+    assert_eq!(codes(ChangeRefusal::Draining { node_id: 2 }), ["not_live", "draining", "draining"]);
+    assert_eq!(codes(ChangeRefusal::NoTime { node_id: 2 }), ["nothing_known", "nothing_known", "no_time"]);
 }
 
 fn moved_to(mut view: View, id: NodeId, to: NodeId) -> View {

@@ -45,7 +45,8 @@ pub mod method {
     // A build that lacks one of the following responds with `UnknownMethod`, and the caller does without it.
     /// Like [`SNAPSHOT_BEGIN`], but continues an interrupted transfer. The response is the position to send from.
     pub const SNAPSHOT_RESUME: u8 = 17;
-    /// Returns the problems that the node knows of.
+    /// Returns the problems that the node knows of. If the request has a body, they are followed by whether the node
+    /// could lead. Builds before version 10 ignore the body.
     pub const PROBLEMS: u8 = 18;
     /// Makes the node fail its readiness check before its removal. The response is its drain time in milliseconds.
     pub const DRAIN: u8 = 19;

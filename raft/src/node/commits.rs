@@ -14,6 +14,7 @@ use std::time::Duration;
 use openraft::type_config::TypeConfigExt;
 
 use super::core::Core;
+use super::fitness::Reference;
 use crate::types::TypeConfig;
 
 /// Interval between two checks while entries are committed.
@@ -38,6 +39,17 @@ impl Core {
     pub(super) fn completes_reads(&self) -> bool {
         let Ok(applied) = self.state().map(|state| state.applied_index()) else { return false };
         self.recent_read_indexes().iter().any(|(index, _)| *index <= applied)
+    }
+
+    /// Returns the entries that another node is compared with. One that has applied them could complete the same reads.
+    pub(super) fn reference(&self) -> Reference {
+        let applied = self.state().map_or(0, |state| state.applied_index());
+        let indexes = self.recent_read_indexes();
+        let indexes = indexes.iter().map(|(index, _)| *index);
+        Reference {
+            required_index: indexes.clone().min().unwrap_or(applied),
+            committed_index: indexes.fold(applied, u64::max),
+        }
     }
 
     fn recent_read_indexes(&self) -> MutexGuard<'_, VecDeque<(u64, u64)>> {

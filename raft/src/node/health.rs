@@ -8,17 +8,28 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;
 
+use super::fitness::Fitness;
 use super::problem::{Health, MisdirectedCall, Problem, ProblemKind};
 use super::start::{self, FIRST_NODE_ID};
 use super::{Core, Node, Unavailable};
 use crate::format;
-use crate::membership_plan::{View, Weakness};
+use crate::membership_plan::{Unfitness, View, Weakness};
 use crate::network::message::method;
 use crate::session::{Hello, Lane};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 
 /// Another cluster's leader calls several times a second. After this silence it has given up, in milliseconds.
 const MISDIRECTED_FOR_MS: u64 = 10_000;
+/// The body of a request for the problems that also asks for the node's fitness.
+const WITH_FITNESS: &[u8] = &[1];
+
+/// A member's response to the request for its problems.
+struct Report {
+    problems: Vec<Problem>,
+    /// `None` from an older build.
+    fitness: Option<Fitness>,
+    round_trip: Duration,
+}
 
 impl Node {
     /// Returns the problems that this node knows of.
@@ -37,10 +48,10 @@ impl Node {
     pub async fn health(&self) -> Health {
         let core = self.core();
         let (others, timeout) = (core.others(), core.settings.election_max() * 2);
-        let reports = others.iter().map(|(id, record)| core.problems_of(*id, record, timeout));
+        let reports = others.iter().map(|(id, record)| core.report_of(*id, record, timeout));
         let mut health = Health { problems: core.problems(), ..Health::default() };
         for ((id, _), report) in others.iter().zip(join_all(reports).await) {
-            if let Some((problems, round_trip)) = report {
+            if let Some(Report { problems, round_trip, .. }) = report {
                 health.problems.extend(problems);
                 health.round_trip_ms.insert(*id, round_trip.as_millis() as u64);
             }
@@ -154,33 +165,43 @@ impl Core {
         problems
     }
 
-    /// Returns a member's problems and the round trip to it. An older build reports no problems.
-    async fn problems_of(
-        &self,
-        id: NodeId,
-        record: &NodeRecord,
-        timeout: Duration,
-    ) -> Option<(Vec<Problem>, Duration)> {
+    /// Requests a member's report. That of an older build lacks the fitness, or also the problems.
+    async fn report_of(&self, id: NodeId, record: &NodeRecord, timeout: Duration) -> Option<Report> {
         let query = async {
             let session = self.links.session(id, record, Lane::Control).await.ok()?;
             let sent = TypeConfig::now();
-            let problems = match self.links.within(&session, timeout, session.call(method::PROBLEMS, &[])).await {
-                Ok(response) => format::decode(&response).unwrap_or_default(),
-                Err(error) if error.unknown_method() => Vec::new(),
+            let response = self.links.within(&session, timeout, session.call(method::PROBLEMS, WITH_FITNESS)).await;
+            let (problems, fitness) = match response {
+                Ok(response) => match format::decode::<(Vec<Problem>, Fitness)>(&response) {
+                    Ok((problems, fitness)) => (problems, Some(fitness)),
+                    Err(_) => (format::decode(&response).unwrap_or_default(), None),
+                },
+                Err(error) if error.unknown_method() => (Vec::new(), None),
                 Err(_) => return None,
             };
-            Some((problems, TypeConfig::now() - sent))
+            Some(Report { problems, fitness, round_trip: TypeConfig::now() - sent })
         };
         TypeConfig::timeout(timeout, query).await.ok()?
     }
 
-    /// Adds what the members report of themselves. One whose disk hangs is not live: it may respond to heartbeats, but
-    /// stores nothing.
+    /// Adds what the members report of themselves: their problems, and whether they could serve as the leader. One whose
+    /// disk hangs is not live: it may respond to heartbeats, but stores nothing.
     pub(super) async fn with_problems(&self, mut view: View) -> View {
+        let (own, reference) = (self.node_id(), self.reference());
         let timeout = Duration::from_millis(self.settings.election_min_ms);
-        let others = view.nodes.iter().filter(|(id, _)| **id != self.node_id() && view.live.contains(id));
-        let reports = join_all(others.map(|(id, record)| self.problems_of(*id, record, timeout))).await;
-        let problems = reports.into_iter().flatten().flat_map(|(problems, _)| problems).chain(self.problems());
+        let others = view.nodes.iter().filter(|(id, _)| **id != own && view.live.contains(id));
+        let reports = others.map(|(id, record)| async move { (*id, self.report_of(*id, record, timeout).await) });
+        let reports = join_all(reports).await;
+        let mut problems = self.problems();
+        view.unfit.extend(self.fitness().judge(reference).map(|unfitness| (own, unfitness)));
+        for (id, report) in reports {
+            let Some(report) = report else {
+                view.unfit.insert(id, Unfitness::Silent);
+                continue;
+            };
+            problems.extend(report.problems);
+            view.unfit.extend(report.fitness.and_then(|it| it.judge(reference)).map(|unfitness| (id, unfitness)));
+        }
         for Problem { node_id, kind, .. } in problems {
             if kind == ProblemKind::DiskHangs {
                 view.live.remove(&node_id);

@@ -385,6 +385,7 @@ impl Core {
             nodes: membership.nodes().map(|(id, record)| (*id, record.clone())).collect(),
             live: live.chain([self.node_id()]).collect(),
             weaknesses: self.laggards(),
+            unfit: BTreeMap::new(),
             lag_entries: lag.collect(),
             leader: self.node_id(),
             basis: at.map_or(0, |at| at.index()),

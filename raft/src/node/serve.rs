@@ -16,7 +16,7 @@ use super::receive_snapshot::Incoming;
 use super::validate;
 use crate::failure_detector::Contact;
 use crate::format::{self, VoteRecord};
-use crate::membership_plan::{Change, ChangeRefusal};
+use crate::membership_plan::Change;
 use crate::network::message::{
     self, Addresses, AppendReply, ManageMessage, ResponsesWithRows, TransferMessage, TransferRefusal, VoteMessage,
     VoteReply, method,
@@ -35,8 +35,6 @@ pub struct Requests {
     /// The node that sends the requests.
     peer: NodeId,
     connection: ConnectionId,
-    /// Whether its build lacks the problems and refusals of version 7.
-    is_older: bool,
     /// The versions that its build knows.
     versions: Versions,
     /// The long append that this session is sending.
@@ -47,12 +45,11 @@ pub struct Requests {
 
 impl Requests {
     pub fn new(core: Arc<Core>, hello: &Hello) -> Requests {
-        let (peer, is_older) = (hello.node_id, !crate::version::reads_weak_members(hello.build.versions));
+        let peer = hello.node_id;
         Requests {
             connection: core.grants.next_connection(),
             core,
             peer,
-            is_older,
             versions: hello.build.versions,
             pieces: Assembly::default(),
             incoming: Incoming::new(peer),
@@ -111,11 +108,11 @@ impl Handler for Requests {
             method::LOCATE => locate(core, self.peer, body).boxed(),
             method::ATTEND => attend(core, body).boxed(),
             method::ATTEND_STANDBY => attend_standby(core, body).boxed(),
-            method::MANAGE => manage(core, body, self.is_older).boxed(),
+            method::MANAGE => manage(core, body, self.versions).boxed(),
             method::PROGRESS => async move { Ok(format::encode(&core.progress_here().await)) }.boxed(),
-            method::PLAN => plan(core, body, self.is_older).boxed(),
+            method::PLAN => plan(core, body, self.versions).boxed(),
             method::RAISE => raise(core, body).boxed(),
-            method::PROBLEMS => problems(core, self.versions).boxed(),
+            method::PROBLEMS => problems(core, body, self.versions).boxed(),
             method::SILENCES => async move { Ok(format::encode(&core.silences_ms())) }.boxed(),
             method::REACHES => reaches(core, body).boxed(),
             method::HAS_BACKUP_STORE => {
@@ -227,10 +224,10 @@ async fn locate(core: Arc<Core>, peer: NodeId, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.locate(peer, format::decode(&body).map_err(malformed)?).await))
 }
 
-async fn problems(core: Arc<Core>, peer: Versions) -> PeerResponse {
+async fn problems(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
     let mut problems = core.problems();
     problems.retain(|problem| problem.kind.is_known_to(peer));
-    Ok(format::encode(&problems))
+    Ok(if body.is_empty() { format::encode(&problems) } else { format::encode(&(problems, core.fitness())) })
 }
 
 async fn reaches(core: Arc<Core>, body: Bytes) -> PeerResponse {
@@ -238,11 +235,11 @@ async fn reaches(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.reaches(id).await))
 }
 
-async fn plan(core: Arc<Core>, body: Bytes, is_older: bool) -> PeerResponse {
+async fn plan(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
     let change: Option<Change> = format::decode(&body).map_err(malformed)?;
     let mut plan = core.plan_here(change).await;
-    if is_older && let Ok(plan) = &mut plan {
-        plan.refusal = plan.refusal.take().map(ChangeRefusal::for_older_builds);
+    if let Ok(plan) = &mut plan {
+        plan.refusal = plan.refusal.take().map(|refusal| refusal.readable_by(peer));
     }
     Ok(format::encode(&plan))
 }
@@ -252,10 +249,10 @@ async fn raise(core: Arc<Core>, body: Bytes) -> PeerResponse {
     Ok(format::encode(&core.raise_here(message).await))
 }
 
-async fn manage(core: Arc<Core>, body: Bytes, is_older: bool) -> PeerResponse {
+async fn manage(core: Arc<Core>, body: Bytes, peer: Versions) -> PeerResponse {
     let request: ManageMessage = format::decode(&body).map_err(malformed)?;
     let response = match core.manage_here(request).await {
-        Err(ManageError::Refused(refusal)) if is_older => Err(refusal.for_older_builds().into()),
+        Err(ManageError::Refused(refusal)) => Err(refusal.readable_by(peer).into()),
         response => response,
     };
     Ok(format::encode(&response))

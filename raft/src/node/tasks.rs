@@ -15,6 +15,7 @@ use tokio::sync::Semaphore;
 
 use super::accept::PeerAcceptor;
 use super::core::Core;
+use super::fitness::HandOver;
 use super::preference::Preference;
 use super::{addresses, commits, failover, health};
 use crate::fault::StorageFault;
@@ -193,18 +194,20 @@ fn is_due(core: &Core) -> bool {
     has_due || deadline_ms.is_some_and(|deadline_ms| core.guard.stamp() >= Some(deadline_ms))
 }
 
-/// Promotes learners that have caught up and hands over to a preferred voter, while this node leads. On every node,
-/// makes a snapshot after a certain number of logged bytes, however few entries they are. Also closes the links to nodes
-/// that have left.
+/// Promotes learners that have caught up and hands over to a fitter or a preferred voter, while this node leads. On
+/// every node, makes a snapshot after a certain number of logged bytes, however few entries they are. Also closes the
+/// links to nodes that have left.
 async fn housekeeping(core: Arc<Core>) {
     let (mut led_by, mut left) = (None, None);
     let mut preference = Preference::default();
+    let mut hand_over = HandOver::default();
     while core.sleep(Duration::from_millis(core.settings.housekeeping_interval_ms)).await {
         let leader = core.metrics().current_leader;
         if leader.is_some() && leader != led_by {
             metrics::counter!("holdfast_leader_changes_total").increment(1);
             led_by = leader;
         }
+        core.hand_over_if_unfit(&mut hand_over).await;
         match core.leads() {
             true => {
                 core.settle_members().await;

@@ -10,8 +10,8 @@ use crate::failure::Failure;
 use crate::operator_client::Operators;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// How long to wait for a change that the leader makes by itself.
-const IN_PROGRESS_WAIT: Duration = Duration::from_secs(5);
+/// How long to wait for a change that the leader makes by itself, or for a node that has just started.
+const BRIEF_WAIT: Duration = Duration::from_secs(5);
 
 /// The progress of a joining node. It is drawn on a terminal only.
 pub struct Bar {
@@ -42,8 +42,8 @@ impl Bar {
 
 /// Replans the change until nothing blocks it, and returns the last plan.
 ///
-/// It waits a moment for another change to end, and at most `wait_s` seconds for a joining node that is unavailable or
-/// behind.
+/// It waits a moment for another change to end or a node to report, and at most `wait_s` seconds for a node that is
+/// unavailable or behind.
 pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan, Failure> {
     let (started, mut plan, mut bar) = (Instant::now(), plan, Bar::new("catching up"));
     let wait = Duration::from_secs(wait_s);
@@ -53,10 +53,10 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
                 bar.behind(*lag_entries);
                 wait
             }
-            Some(
-                ChangeRefusal::NotLive { .. } | ChangeRefusal::NothingKnown { .. } | ChangeRefusal::Stalled { .. },
-            ) => wait,
-            Some(ChangeRefusal::InProgress) => wait.max(IN_PROGRESS_WAIT),
+            Some(ChangeRefusal::NotLive { .. } | ChangeRefusal::Stalled { .. }) => wait,
+            Some(ChangeRefusal::InProgress | ChangeRefusal::NothingKnown { .. } | ChangeRefusal::NoTime { .. }) => {
+                wait.max(BRIEF_WAIT)
+            }
             _ => break,
         };
         if started.elapsed() > time_limit {

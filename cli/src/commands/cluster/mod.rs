@@ -102,7 +102,7 @@ pub struct ChangeOptions {
     /// Only show the plan
     #[arg(long)]
     dry_run: bool,
-    /// Time to wait until the joining node has caught up, in seconds
+    /// Time to wait until the joining node or the next leader has caught up, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=86_400))]
     wait: u64,
     #[command(flatten)]

@@ -179,6 +179,10 @@ impl Cluster {
 
     pub async fn start(&mut self, at: usize, start: Start) -> Result<(), StartError> {
         let options = self.options(at, start);
+        self.start_with(at, options).await
+    }
+
+    pub async fn start_with(&mut self, at: usize, options: Options) -> Result<(), StartError> {
         self.nodes[at] = Some(Node::start(options).await?);
         Ok(())
     }

@@ -16,4 +16,5 @@ mod reads_and_writes;
 mod refusals;
 mod restarts;
 mod snapshots;
+mod successors;
 mod unfit_leaders;

@@ -1,0 +1,100 @@
+//! Whether a voter could serve as the leader, and the hand-over of a leader that cannot.
+//!
+//! An election needs only the log. But a leader takes no writes until it has applied that log and
+//! [knows the time](crate::clock). Both are judged in the same way for the leader and for its successor, so leadership
+//! never moves between two voters that report a lack.
+
+use std::collections::BTreeSet;
+
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use serde::{Deserialize, Serialize};
+
+use super::Core;
+use crate::membership_plan::{Change, Unfitness};
+use crate::network::message::ManageMessage;
+use crate::proposer::batch::Group;
+use crate::types::NodeId;
+use crate::version::reports_fitness;
+
+/// A leader hands over once it has been unable to serve for this many election timeouts.
+const UNFIT_TIMEOUTS: u64 = 2;
+/// The backoff after an attempt to hand over, in election timeouts.
+const BACKOFF_TIMEOUTS: u64 = 10;
+
+/// A node's report of how far it could serve. It is sent between nodes.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Fitness {
+    applied_index: u64,
+    has_time: bool,
+}
+
+/// The entries that a voter is compared with.
+#[derive(Clone, Copy)]
+pub(super) struct Reference {
+    /// A voter must have applied this entry, which was committed a few seconds ago.
+    pub required_index: u64,
+    /// The last entry that is known to be committed.
+    pub committed_index: u64,
+}
+
+impl Fitness {
+    /// Returns why the node could not serve as the leader, if so.
+    pub fn judge(self, reference: Reference) -> Option<Unfitness> {
+        if !self.has_time {
+            return Some(Unfitness::NoTime);
+        }
+        let entries = reference.committed_index.saturating_sub(self.applied_index);
+        (self.applied_index < reference.required_index).then_some(Unfitness::Applying { entries })
+    }
+}
+
+/// A node's attempts to hand over, since it could last serve.
+#[derive(Default)]
+pub(super) struct HandOver {
+    /// The time of the next attempt by the monotonic clock, in milliseconds; `None` unless this node is an unfit leader.
+    due_ms: Option<u64>,
+    /// Voters of an older build that have got leadership from this node, and took no write either.
+    in_vain: BTreeSet<NodeId>,
+}
+
+impl Core {
+    pub(super) fn fitness(&self) -> Fitness {
+        let applied_index = self.state().map_or(0, |state| state.applied_index());
+        Fitness { applied_index, has_time: self.guard.has_time() }
+    }
+
+    /// Hands leadership to a voter that can serve, if this node leads and cannot. Called regularly.
+    pub(super) async fn hand_over_if_unfit(&self, hand_over: &mut HandOver) {
+        if self.guard.has_time() && self.completes_reads() {
+            *hand_over = HandOver::default();
+            return;
+        }
+        // Without a quorum no read completes either, but another leader would not help.
+        if !self.leads() || !self.commits() {
+            hand_over.due_ms = None;
+            return;
+        }
+        let (now_ms, timeout_ms) = (self.guard.monotonic_ms(), self.settings.election_max_ms);
+        if now_ms < *hand_over.due_ms.get_or_insert(now_ms + UNFIT_TIMEOUTS * timeout_ms) {
+            return;
+        }
+        let Ok(view) = self.view().await else { return };
+        let view = self.with_problems(view).await;
+        let mut fit = view.voters();
+        fit.retain(|id| view.can_lead(*id).is_ok() && !hand_over.in_vain.contains(id));
+        let Some(to) = view.successor(&fit) else { return };
+        hand_over.due_ms = Some(now_ms + BACKOFF_TIMEOUTS * timeout_ms);
+        let transfer = ManageMessage::Change { change: Change::Transfer { to }, basis: None };
+        if let Err(error) = self.manage_here(transfer).await {
+            tracing::warn!(to, %error, "this leader cannot serve, and another voter has not taken over");
+            return;
+        }
+        tracing::info!(to, "this leader could not serve, and has handed over");
+        // An older build counts as fit, and may hand leadership back to a preferred voter. Only a write shows more.
+        let is_older = view.builds.get(&to).is_none_or(|build| !reports_fitness(build.versions));
+        let tick = Submitted { actor: Actor::System, idempotency: None, command: Command::Tick };
+        if is_older && self.proposer().propose(Group::encode(&[tick]), false).await.is_err() {
+            hand_over.in_vain.insert(to);
+        }
+    }
+}
