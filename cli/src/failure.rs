@@ -20,7 +20,7 @@ pub enum Exit {
     Unreachable = 4,
     /// The storage failed while the node was running. Nothing acknowledged is lost. The node must not continue.
     Storage = 5,
-    /// The stored data is corrupt. The node must not vote.
+    /// The stored data is corrupt, or a command has not finished changing it. The node must not vote.
     Damaged = 6,
     /// The cluster or the broker rejects the request. Nothing was done.
     Refused = 7,
@@ -86,6 +86,9 @@ error_codes! {
     OtherCluster = "other_cluster",
     AnotherIsFarther = "another_is_farther",
     NotConfirmed = "not_confirmed",
+    Unfinished = "unfinished",
+    EntryFails = "entry_fails",
+    EntryApplies = "entry_applies",
 }
 
 impl From<Exit> for ErrorCode {

@@ -71,6 +71,17 @@ pub enum StorageFault {
     StartedTwice { node_id: u64, other: String, own: String },
 }
 
+impl StorageFault {
+    /// The step that fails when an entry meets a row that is missing or cannot be read.
+    pub(crate) const APPLYING: &str = "applying an entry";
+
+    /// Returns whether an entry could not be applied. A restart then leads to the same entry again.
+    pub fn is_of_an_entry(&self) -> bool {
+        use StorageFault::{Invariant, Storage, Undecodable};
+        matches!(self, Invariant { .. } | Undecodable { .. } | Storage { doing: StorageFault::APPLYING, .. })
+    }
+}
+
 impl From<StorageFault> for io::Error {
     fn from(fault: StorageFault) -> io::Error {
         io::Error::other(fault)

@@ -25,7 +25,7 @@ use crate::snapshot::{SnapshotFiles, SnapshotStore};
 use crate::state::database::{self, Mark, storage};
 use crate::state::{StateStore, panic_message};
 use crate::types::Payload;
-use crate::version::{check_directory, readable};
+use crate::version::{self, check_directory, readable};
 
 /// Entries and rows kept in memory, in bytes.
 const MEMORY_BYTES_MAX: usize = 64 << 20;
@@ -104,6 +104,20 @@ pub enum ReplayError {
     Fault(#[from] StorageFault),
 }
 
+/// Why the log cannot be applied to its end.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Obstacle {
+    /// The entry that fails; `None` if the fault lies in the directory or in this build's versions.
+    pub entry: Option<LogIdRecord>,
+    pub fault: StorageFault,
+}
+
+impl From<StorageFault> for Obstacle {
+    fn from(fault: StorageFault) -> Obstacle {
+        Obstacle { entry: None, fault }
+    }
+}
+
 impl Inspection {
     /// Opens and checks the data in `disk`, which no running node may be using.
     pub async fn open(disk: SharedDisk) -> Result<Inspection, StorageFault> {
@@ -166,6 +180,11 @@ impl Inspection {
         self.mark.last_applied.map_or(0, |id| id.index())
     }
 
+    /// Returns that entry with its term; `None` for an empty state.
+    pub(crate) fn last_applied(&self) -> Option<LogIdRecord> {
+        self.mark.last_applied.map(LogIdRecord::from)
+    }
+
     /// Returns the last entry that the snapshot has, if there is one.
     pub fn snapshot(&self) -> Option<u64> {
         let meta = self.snapshot.as_ref()?.meta().ok()?;
@@ -183,18 +202,49 @@ impl Inspection {
         if self.applied() + 1 < first {
             return Ok(());
         }
-        let (mut next, end) = (first.max(self.applied() + 1), committed.min(last) + 1);
+        self.apply_before(committed.min(last) + 1).await.map_err(|obstacle| obstacle.fault)
+    }
+
+    /// Applies all entries before the index `end`, committed or not. Like a starting node, it begins at the snapshot if
+    /// that is intact and ahead of the state.
+    pub(crate) async fn rehearse(&mut self, end: u64) -> Result<(), Obstacle> {
+        let applied = self.last_applied();
+        if let Some(files) = self.snapshot.clone().filter(|files| files.manifest().meta.last_log_id > applied) {
+            let read = move || match files.corruption().map_err(storage("verifying the snapshot"))? {
+                Some(_) => Ok(None),
+                None => database::read_database(files.disk(), files.path(), MEMORY_BYTES_MAX, readable()).map(Some),
+            };
+            if let Some(stored) = runtime::blocking(read).await? {
+                (self.state, self.mark) = stored;
+            }
+        }
+        if let Some(purged) = self.log.purged_log_id().filter(|purged| Some(*purged) > self.mark.last_applied) {
+            let behind = Corruption::StateBehindLog { held: self.applied(), purged: purged.index() };
+            return Err(StorageFault::from(behind).into());
+        }
+        match self.log.last_log_id().filter(|last| Some(*last) > self.mark.last_applied) {
+            Some(last) => self.apply_before(end.min(last.index() + 1)).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Applies the entries after the state's and before the index `end`, all of which the log must have.
+    async fn apply_before(&mut self, end: u64) -> Result<(), Obstacle> {
+        let mut next = self.mark.last_applied.map_or(self.bounds.first.unwrap_or(0), |id| id.index() + 1);
         while next < end {
             let read = self.log.limited_get_log_entries(next, end).await;
             let entries = read.map_err(storage("reading the log"))?;
             if entries.is_empty() {
-                return Err(Corruption::EntryMissing { index: next }.into());
+                return Err(StorageFault::from(Corruption::EntryMissing { index: next }).into());
             }
             for entry in entries {
                 let log_id = entry.log_id;
-                if let Effect::Broken { invariant } = apply(&mut self.state, &logged(entry)?)? {
-                    return Err(StorageFault::Invariant { index: log_id.index(), invariant });
+                let failed = |fault| Obstacle { entry: Some(log_id.into()), fault };
+                let effect = logged(entry).and_then(|entry| apply(&mut self.state, &entry)).map_err(failed)?;
+                if let Effect::Broken { invariant } = effect {
+                    return Err(failed(StorageFault::Invariant { index: log_id.index(), invariant }));
                 }
+                version::check("the cluster", self.state.meta().version, readable())?;
                 self.mark.last_applied = Some(log_id);
                 next = log_id.index() + 1;
             }

@@ -42,6 +42,7 @@ pub mod opaque_arc;
 mod proposer;
 pub mod raise;
 mod reads;
+pub mod recovery;
 mod response;
 pub mod roster;
 pub mod runtime;

@@ -8,7 +8,7 @@ use openraft::type_config::TypeConfigExt as _;
 use openraft_rt::WatchReceiver as _;
 
 use crate::caches::CacheBudget;
-use crate::disk::{STALL_MS, SharedDisk, Watchdog};
+use crate::disk::{Disk, STALL_MS, SharedDisk, Watchdog};
 use crate::entry_timing::Stages;
 use crate::fault::{Fatal, StorageFault};
 use crate::log_store::LogStore;
@@ -115,6 +115,26 @@ impl Closing {
         }
         flushed.and(written)
     }
+}
+
+fn is_own_directory(name: &str) -> bool {
+    let is_state = name.strip_prefix("state-").is_some_and(|number| number.parse::<u64>().is_ok());
+    is_state || ["log", "snapshots", "tmp"].contains(&name)
+}
+
+/// Returns whether a name in a data directory belongs to the log, the state or the snapshots.
+pub fn owns(name: &str) -> bool {
+    let files = ["cluster-version", "state-directory", "watermark", "watermark-copy"];
+    is_own_directory(name) || files.contains(&name.trim_end_matches(".new"))
+}
+
+/// Removes the log, the state and the snapshots of a stopped node. Blocks.
+pub(crate) fn remove_all(disk: &dyn Disk) -> std::io::Result<()> {
+    for name in disk.list("")?.iter().filter(|name| owns(name)) {
+        if is_own_directory(name) { disk.remove_dir(name)? } else { disk.remove_file(name)? }
+    }
+    // Removing a file syncs the data directory, and so makes the removal of the directories durable too.
+    disk.remove_file("watermark")
 }
 
 /// Waits until released databases can be opened again, but no longer than `wait`. Returns whether they can.

@@ -9,10 +9,11 @@ use holdfast_raft::backup::StateSummary;
 use holdfast_raft::clock::SystemClock;
 use holdfast_raft::disk::{self, Disk, SharedDisk};
 use holdfast_raft::fault::StorageFault;
-use holdfast_raft::identity::Identity;
+use holdfast_raft::identity::{self, Identity, Unfinished};
 use holdfast_raft::new_cluster::{self, NewCluster, STATE_DIRECTORY};
 use holdfast_raft::node::{Options, Start};
 use holdfast_raft::settings::Settings;
+use holdfast_raft::storage;
 use holdfast_raft::transport::grpc::Grpc;
 
 use super::manifest::Manifest;
@@ -23,9 +24,6 @@ use crate::data_dir::{KEPT, LOST_AND_FOUND};
 use crate::failure::{Exit, Failure};
 use crate::versions;
 
-/// The file with the identity of a node, in its data directory.
-pub const IDENTITY: &str = "identity";
-
 /// What an operator must know about the money of a new cluster.
 pub const RECONCILE: &str = "Before you let visitors in, start the payments service and run `holdfast payments \
                              reconcile`: the provider may have charges that this ledger lacks.";
@@ -34,16 +32,16 @@ pub const RECONCILE: &str = "Before you let visitors in, start the payments serv
 pub const REVOCATIONS: &str = "Later revocations are undone: repeat those of keys and gates, and bans, changes of \
                                passwords and erasures. Holders of codes under a later key must open their tickets again.";
 
-/// Rejects a directory that holds more than a new volume, the machine's keys, and the random id of a node that only
-/// waited.
+/// Rejects a directory that holds more than a new volume, the machine's keys, the random id of a node that only waited,
+/// and the files of a restore that has not finished.
 pub fn check_empty(data: &Path) -> Result<(), Failure> {
     let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
-    let identity = Identity::read(&disk::FsDisk::open(data).map_err(to_failure)?);
-    let has_waited = identity.is_ok_and(|identity| identity.is_none_or(|identity| identity.member_id.is_none()));
-    for entry in std::fs::read_dir(data).map_err(to_failure)? {
-        let name = entry.map_err(to_failure)?.file_name();
-        let found = name.to_string_lossy();
-        let is_new = found == LOST_AND_FOUND || (found == IDENTITY && has_waited);
+    let disk = disk::FsDisk::open(data).map_err(to_failure)?;
+    let is_repeated = Unfinished::read(&disk) == Some(Unfinished::Restore);
+    let is_no_member = is_repeated || Identity::read(&disk).is_ok_and(|it| it.is_none_or(|it| it.member_id.is_none()));
+    for found in disk.list("").map_err(to_failure)? {
+        let is_identity = found.trim_end_matches(".new") == identity::FILE;
+        let is_new = found == LOST_AND_FOUND || is_identity && is_no_member || is_repeated && storage::owns(&found);
         if !is_new && !KEPT.iter().any(|kept| found.starts_with(kept)) {
             return Err(Failure::cannot_start(format!("--data {}: it is not empty: there is {found}", data.display())));
         }
@@ -51,7 +49,7 @@ pub fn check_empty(data: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A directory that was made a node.
+/// A directory that has the state of a backup. It is marked as unfinished until [`raise_lineage`].
 pub struct Unpacked {
     pub founded: NewCluster,
     /// The number of replayed entries, and of their segments.
@@ -62,7 +60,7 @@ pub struct Unpacked {
     pub replay_time: Duration,
 }
 
-/// Puts a backup's files into a directory, replays the archive, and makes a node of it. Fails if the state's hash is not
+/// Puts a backup's files into a directory, and replays the archive. Fails if the state's hash is not
 /// the recorded one.
 pub async fn unpack(store: &Store, plan: &Plan, lineage: u16, data: &Path) -> Result<Unpacked, Failure> {
     let unpacked = download_and_replay(store, plan, lineage, data).await;
@@ -78,6 +76,7 @@ async fn download_and_replay(store: &Store, plan: &Plan, lineage: u16, data: &Pa
     let manifest = &plan.manifest;
     let to_failure = |error: std::io::Error| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let disk = disk::FsDisk::open(data).map_err(to_failure)?;
+    new_cluster::begin_restore(&disk).map_err(to_failure)?;
     for file in &manifest.files {
         let path = format!("{STATE_DIRECTORY}/{}", file.name);
         // An empty file is made too.
@@ -132,7 +131,8 @@ pub fn not_restored(manifest: &Manifest, fault: &StorageFault) -> Failure {
 }
 
 /// Runs the new cluster's only node for a moment, without clients. Its first entry raises the ledger's lineage.
-pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> Result<(), Failure> {
+/// The directory can serve afterwards.
+pub async fn raise_lineage(data: &Path, founded: &NewCluster) -> Result<(), Failure> {
     let to_failure =
         |error: &dyn std::fmt::Display| Failure::cannot_start(format!("--data {}: {error}", data.display()));
     let disk = disk::FsDisk::open(data).map_err(|error| to_failure(&error))?;
@@ -147,5 +147,24 @@ pub async fn raise_lineage(data: &Path, founded: &NewCluster, lineage: u16) -> R
         storage: versions::storage(),
         start: Start::Continue,
     };
-    new_cluster::raise_lineage(options, lineage).await.map_err(|error| to_failure(&error))
+    new_cluster::raise_lineage(options, founded).await.map_err(|error| to_failure(&error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_files_of_an_unfinished_restore_are_replaced() {
+        let dir = tempfile::tempdir().unwrap();
+        let disk = disk::FsDisk::open(dir.path()).unwrap();
+        disk.append("identity.new", b"the first half of a mark").unwrap();
+        assert_eq!(check_empty(dir.path()), Ok(()));
+        disk.append("state-0/CURRENT", b"").unwrap();
+        assert!(check_empty(dir.path()).unwrap_err().message.contains("there is state-0"));
+        Unfinished::Restore.mark(&disk).unwrap();
+        assert_eq!(check_empty(dir.path()), Ok(()));
+        disk.append("notes", b"").unwrap();
+        assert!(check_empty(dir.path()).unwrap_err().message.contains("there is notes"));
+    }
 }

@@ -9,6 +9,10 @@ use std::io::{ErrorKind, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
+use holdfast_raft::disk::FsDisk;
+use holdfast_raft::identity::{self, Unfinished};
+use holdfast_raft::recovery::SAVED_LOG_PREFIX;
+use holdfast_raft::storage;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::failure::{Exit, Failure};
@@ -22,6 +26,8 @@ const KEYS_OLD: &str = "signing-key.old";
 /// Files of a data directory that belong to the machine and not to the cluster, by the beginning of their names. They
 /// outlive a node's id.
 pub const KEPT: [&str; 5] = [KEY, "payments-key", "notifications-key", "mail", LOCK];
+/// The beginning of the name of a directory into which `cluster rejoin` has moved a node's old data.
+pub const ASIDE_PREFIX: &str = "aside-";
 /// A directory that the system creates in the root of a volume.
 pub const LOST_AND_FOUND: &str = "lost+found";
 /// The process that has locked this file holds the directory.
@@ -72,6 +78,11 @@ impl DataDir {
 
     fn hold(path: &Path, to_failure: impl Fn(std::io::Error) -> Failure) -> Result<DataDir, Failure> {
         ownership::note(path);
+        // A command that root has interrupted could not hand its files over.
+        if Unfinished::read(&FsDisk::open(path).map_err(&to_failure)?).is_some() {
+            let prefixes = [identity::FILE, LOCK, ASIDE_PREFIX, SAVED_LOG_PREFIX];
+            ownership::adopt(path, |name| storage::owns(name) || prefixes.iter().any(|it| name.starts_with(it)));
+        }
         let lock = OpenOptions::new()
             .create(true)
             .truncate(false)

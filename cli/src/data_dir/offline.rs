@@ -8,23 +8,54 @@ use holdfast_ledger::storage::codec::CodecError;
 use holdfast_raft::disk::{self, Disk};
 use holdfast_raft::fault::{Corruption, StorageFault};
 use holdfast_raft::format::FormatError;
-use holdfast_raft::identity::Identity;
+use holdfast_raft::identity::{Identity, Unfinished};
 use holdfast_raft::inspect::Inspection;
 use holdfast_raft::log_store::LogStore;
+use holdfast_raft::recovery::Remains;
 
 use crate::data_dir::DataDir;
-use crate::failure::{Exit, Failure};
+use crate::failure::{ErrorCode, Exit, Failure};
+
+/// What an operator can do about an entry that cannot be applied.
+pub const ENTRY_ADVICE: &str = "Delete nothing. If the other nodes apply that entry, run `holdfast cluster rejoin` on \
+                                this one. If all stop there, install a corrected build, or run `holdfast backup \
+                                restore` or `holdfast cluster recover`";
 
 /// Holds the directory as long as the result is held, and opens its data read-only. Rejects a directory that a node is
-/// using, and one without a node's data.
+/// using, one without a node's data, and an unfinished one.
 pub async fn open(data: &Path) -> Result<(DataDir, Inspection), Failure> {
+    let (dir, disk) = take(data)?;
+    if let Some(mark) = Unfinished::read(&disk) {
+        return Err(unfinished(data, &mark));
+    }
+    Ok((dir, inspect(data, disk).await?))
+}
+
+/// Does the same for a recovery, and applies the log in memory. Accepts a directory whose recovery has not finished.
+pub async fn remains(data: &Path) -> Result<(DataDir, Remains), Failure> {
+    let (dir, disk) = take(data)?;
+    let earlier = match Unfinished::read(&disk) {
+        Some(Unfinished::Recovery(earlier)) => Some(earlier),
+        Some(mark) => return Err(unfinished(data, &mark)),
+        None => None,
+    };
+    Ok((dir, Remains::of(inspect(data, disk).await?, earlier).await))
+}
+
+fn take(data: &Path) -> Result<(DataDir, disk::FsDisk), Failure> {
     let dir = DataDir::take_for_reading(data)?;
-    let disk = disk::FsDisk::open(data).map_err(|error| unreadable(data, &error))?;
+    Ok((dir, disk::FsDisk::open(data).map_err(|error| unreadable(data, &error))?))
+}
+
+async fn inspect(data: &Path, disk: disk::FsDisk) -> Result<Inspection, Failure> {
     if !has_data(&disk).map_err(|error| unreadable(data, &error))? {
         return Err(Failure::cannot_start(format!("--data {}: it has no node's data", data.display())));
     }
-    let inspection = Inspection::open(Arc::new(disk)).await.map_err(|fault| failure(data, &fault))?;
-    Ok((dir, inspection))
+    Inspection::open(Arc::new(disk)).await.map_err(|fault| failure(data, &fault))
+}
+
+fn unfinished(data: &Path, mark: &Unfinished) -> Failure {
+    Failure::coded(Exit::Damaged, ErrorCode::Unfinished, format!("--data {}: {mark}", data.display()))
 }
 
 /// Returns whether a log was begun there. Fails if the directory belongs to a cluster and has lost its log.
@@ -48,6 +79,9 @@ pub fn check_identity(data: &Path) -> Result<(), Failure> {
 /// Converts an error in a data directory's own files into a command failure. Corrupt and too new files have their own
 /// exit codes, because a restart does not fix them.
 pub fn unreadable(data: &Path, error: &io::Error) -> Failure {
+    if let Some(mark) = Unfinished::of(error) {
+        return unfinished(data, mark);
+    }
     let inner = error.get_ref();
     if let Some(fault) = inner.and_then(|inner| inner.downcast_ref::<StorageFault>()) {
         return failure(data, fault);
@@ -86,7 +120,25 @@ pub fn failure(data: &Path, fault: &StorageFault) -> Failure {
             ". If the node does not start, run `holdfast cluster rejoin --data {data}` while the other nodes have a \
              quorum, or else `holdfast backup restore`"
         ),
+        fault if fault.is_of_an_entry() => format!(". {ENTRY_ADVICE}"),
         _ => String::new(),
     };
     Failure::new(exit(fault), format!("--data {data}: {fault}{advice}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_unfinished_directory_is_not_read_and_names_its_command() {
+        let dir = tempfile::tempdir().unwrap();
+        let data = dir.path();
+        Unfinished::Restore.mark(&disk::FsDisk::open(data).unwrap()).unwrap();
+        for failure in [open(data).await.err(), remains(data).await.err(), check_identity(data).err()] {
+            let Failure { exit, code, message, .. } = failure.unwrap();
+            assert_eq!((exit, code), (Exit::Damaged, ErrorCode::Unfinished));
+            assert!(message.contains("backup restore"), "{message}");
+        }
+    }
 }

@@ -44,6 +44,14 @@ pub fn note(dir: &Path) {
     }
 }
 
+/// Counts root's files below these names of a noted directory as added by this process.
+pub fn adopt(dir: &Path, is_adopted: impl Fn(&str) -> bool) {
+    let mut all = SHARED.lock().unwrap_or_else(PoisonError::into_inner);
+    for shared in all.iter_mut().filter(|shared| shared.path == dir) {
+        shared.before.retain(|path| !path.iter().next().and_then(OsStr::to_str).is_some_and(&is_adopted));
+    }
+}
+
 /// Gives everything that root has added to the noted directories to their owners.
 pub fn hand_over() {
     let shared = std::mem::take(&mut *SHARED.lock().unwrap_or_else(PoisonError::into_inner));

@@ -158,6 +158,12 @@ impl Disk for FsDisk {
         found(fs::remove_dir_all(self.path(dir))).map(|_| ())
     }
 
+    fn remove_file(&self, path: &str) -> io::Result<()> {
+        let path = self.path(path);
+        found(fs::remove_file(&path))?;
+        found(sync_names(parent(&path)?)).map(|_| ())
+    }
+
     /// Copies a directory. Table files are linked, because RocksDB never changes them. The other files are small.
     fn copy_dir(&self, from: &str, to: &str) -> io::Result<()> {
         fs::create_dir_all(self.path(to))?;

@@ -70,11 +70,14 @@ pub trait Disk: Debug + Send + Sync + 'static {
     /// Makes a directory with all files in it, and their names, durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()>;
 
-    /// Renames a directory. Durable when this returns; after a crash it has one name or the other.
+    /// Renames a directory or a file. Durable when this returns; after a crash it has one name or the other.
     fn rename_dir(&self, from: &str, to: &str) -> io::Result<()>;
 
     /// Removes a directory with all its content, if it exists. A crash may leave a part.
     fn remove_dir(&self, dir: &str) -> io::Result<()>;
+
+    /// Removes a file, if it exists. Durable when this returns.
+    fn remove_file(&self, path: &str) -> io::Result<()>;
 
     /// Copies a directory whose files will not be appended to, and shares what can be shared. Not durable before
     /// [`sync_dir`](Disk::sync_dir).

@@ -185,6 +185,21 @@ impl LogStore {
         Ok(())
     }
 
+    /// Copies a log that is not open into the subdirectory `to`, which can then be inspected like a data directory. A
+    /// complete earlier copy stays. Durable when this returns. Blocks.
+    pub(crate) fn save_copy(disk: &dyn Disk, to: &str) -> io::Result<()> {
+        // The watermark is written last.
+        if disk.read(&format!("{to}/{}", watermark::FILE))?.is_some() {
+            return Ok(());
+        }
+        let copy = format!("{to}/{}", open::DIRECTORY);
+        disk.remove_dir(&copy)?;
+        disk.copy_dir(open::DIRECTORY, &copy)?;
+        disk.sync_dir(&copy)?;
+        disk.sync_dir(to)?;
+        Watermark::begin_in(disk, to)
+    }
+
     /// Returns the last entry that was purged.
     pub fn purged_log_id(&self) -> Option<LogId> {
         self.shared.held().purged_id

@@ -22,7 +22,7 @@ use crate::format::{self, LogIdRecord, VoteRecord};
 use crate::types::{Entry, LogId, Payload, Vote};
 use crate::version;
 
-const DIRECTORY: &str = "log";
+pub const DIRECTORY: &str = "log";
 
 /// Entries read at once while the log is checked.
 const CHECK_ROWS: usize = 512;

@@ -71,6 +71,11 @@ impl Watermark {
     pub fn begin(disk: &dyn Disk) -> io::Result<()> {
         disk.replace(FILE, &Watermark::default().encode())
     }
+
+    /// Does the same in the subdirectory `dir`.
+    pub fn begin_in(disk: &dyn Disk, dir: &str) -> io::Result<()> {
+        disk.replace(&format!("{dir}/{FILE}"), &Watermark::default().encode())
+    }
 }
 
 /// The watermark of an open log.

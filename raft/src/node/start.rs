@@ -78,7 +78,11 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
     let (log, machine) = (ElectingLog::new(log, links.clone()), machine.in_sequence());
     let raft = Raft::new(member_id.node_id, Arc::new(config), Network::new(links.clone()), log, machine)
         .await
-        .map_err(|error| StartError::Replication(error.to_string()))?;
+        .map_err(|error| match fatal.latched() {
+            // The committed entries that the state lacks are applied before replication starts.
+            Some(fault) if fault.is_of_an_entry() => StartError::Fault(fault),
+            _ => StartError::Replication(error.to_string()),
+        })?;
     links.attach(raft.clone());
     let founds = identity.member_id.is_none() && matches!(start, Start::Bootstrap | Start::BootstrapAs(_));
     // A second process of a running node starts with its fault latched, so its owner closes the storage as after any.
@@ -157,7 +161,10 @@ async fn found_at(core: Arc<Core>, version: Version) {
 async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Result<(Identity, MemberId), StartError> {
     let opened = runtime::blocking(move || {
         version::check_directory(&*disk, versions)?;
-        let identity = Identity::open(&*disk)?;
+        let identity = match start {
+            Start::Unfinished { instance, member_id } => Identity { instance, member_id: Some(member_id) },
+            _ => Identity::open(&*disk)?,
+        };
         // The log is created before the node id is written. So a directory that has a node id and no log has lost the
         // log, with its votes.
         match identity.member_id {
@@ -168,7 +175,7 @@ async fn open_identity(disk: SharedDisk, versions: Versions, start: Start) -> Re
     let identity = opened.await.map_err(disk_error)?;
     let member_id = match (identity.member_id, start) {
         (Some(member_id), _) => member_id,
-        (None, Start::Joined(member_id)) => member_id,
+        (None, Start::Joined(member_id) | Start::Unfinished { member_id, .. }) => member_id,
         (None, Start::Bootstrap) => MemberId { cluster_id: rand::random(), node_id: FIRST_NODE_ID },
         (None, Start::BootstrapAs(cluster_id)) => MemberId { cluster_id, node_id: FIRST_NODE_ID },
         (None, Start::Continue) => return Err(StartError::NoCluster),

@@ -174,7 +174,7 @@ fn apply_batch(
             Err(fault) => fault,
         },
         Ok(Err(error)) => {
-            StorageFault::Storage { doing: "applying an entry", reason: format!("entry {index}: {error}") }
+            StorageFault::Storage { doing: StorageFault::APPLYING, reason: format!("entry {index}: {error}") }
         }
         Err(panic) => StorageFault::Invariant { index, invariant: panic_message(&*panic) },
     };

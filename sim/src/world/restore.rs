@@ -26,7 +26,8 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
     let Some(kept) = machine.to_restore() else { return Ok(()) };
     machine.disk().wipe(&[]);
     let disk: SharedDisk = Arc::new(machine.disk());
-    unpack(&*disk, &kept).map_err(|error| format!("restoring: {error}"))?;
+    let unpacked = new_cluster::begin_restore(&*disk).and_then(|()| unpack(&*disk, &kept));
+    unpacked.map_err(|error| format!("restoring: {error}"))?;
     let options = Options { peer_listen: any_port(number), start: Start::Continue, ..options(env, number) };
     let peer_addr = env.peer_addr(number);
     let previous = env.ended_lineages.current();
@@ -46,7 +47,7 @@ pub async fn restore(env: &Arc<Environment>, number: u32) -> Result<(), String> 
         }
     }
     let options = Options { peer_addr: Some(peer_addr), ..options };
-    new_cluster::raise_lineage(options, lineage).await.map_err(|error| error.to_string())?;
+    new_cluster::raise_lineage(options, &founded).await.map_err(|error| error.to_string())?;
     env.trace.note(format_args!("n{number} is restored from entry {}, lineage {lineage}", kept.index));
     if lineage <= previous {
         env.observed.lock().violate(format!("lineage {previous} is followed by {lineage}, so ids are given twice"));

@@ -3,20 +3,22 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_raft::disk::FsDisk;
+use holdfast_raft::new_cluster::abandon_restore;
 use serde_json::json;
 
 use super::TargetArgs;
 use crate::backup::catalog::time;
 use crate::backup::lineages;
 use crate::backup::plan::Plan;
-use crate::backup::restore::{IDENTITY, RECONCILE, REVOCATIONS, Unpacked, check_empty, raise_lineage, unpack};
+use crate::backup::restore::{RECONCILE, REVOCATIONS, Unpacked, check_empty, raise_lineage, unpack};
 use crate::commands::certs;
 use crate::data_dir::leftovers::Leftovers;
 use crate::failure::Failure;
 
 #[derive(Debug, Args)]
 pub struct RestoreArgs {
-    /// Data directory of the new node, which must be empty or missing
+    /// Data directory of the new node, which must be empty or missing, or that of an unfinished restore
     #[arg(long, env = "HOLDFAST_DATA", value_name = "DIR")]
     data: PathBuf,
     /// Lineage of the new cluster, above that of every earlier restore [default: the next one that the store has not
@@ -38,13 +40,16 @@ pub async fn run(args: &RestoreArgs) -> Result<(), Failure> {
     let lineage = claim.lineage;
     let restored = async {
         let unpacked = unpack(&store, &plan, lineage, &args.data).await?;
-        raise_lineage(&args.data, &unpacked.founded, lineage).await.map(|()| unpacked)
+        raise_lineage(&args.data, &unpacked.founded).await.map(|()| unpacked)
     };
     let Unpacked { founded, entries, segments, verified_index, replay_time } = match restored.await {
         Ok(unpacked) => unpacked,
         Err(failure) => {
-            // This may have replaced a waiting node's identity. The node makes another one.
-            let _ = std::fs::remove_file(args.data.join(IDENTITY));
+            // The mark may have replaced a waiting node's identity. The node makes another one.
+            if FsDisk::open(&args.data).and_then(|disk| abandon_restore(&disk)).is_err() {
+                // The mark must stay as long as any of the files.
+                leftovers.keep();
+            }
             claim.release().await;
             return Err(failure);
         }

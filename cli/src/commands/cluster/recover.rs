@@ -4,6 +4,8 @@
 //! nothing here can tell how much that is. The directory whose last entry has the highest term loses least, and within
 //! that term the one with the highest index. This is Raft's up-to-date rule for elections. Other directories that can
 //! still be read are compared first, and so is the log archive.
+//!
+//! An entry that cannot be applied is given up only with `--end-before`, and never if another directory applies it.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,8 +13,9 @@ use std::sync::Arc;
 use clap::Args;
 use holdfast_raft::disk;
 use holdfast_raft::format::LogIdRecord;
-use holdfast_raft::identity::Identity;
-use holdfast_raft::new_cluster::{self, NewCluster};
+use holdfast_raft::inspect::Obstacle;
+use holdfast_raft::new_cluster::NewCluster;
+use holdfast_raft::recovery::{self, Remains, former_member, saved_log};
 use serde_json::json;
 
 use crate::backup::archive::Archive;
@@ -20,7 +23,7 @@ use crate::backup::catalog::{Catalog, time};
 use crate::backup::restore::{RECONCILE, raise_lineage};
 use crate::backup::{Store, lineages};
 use crate::commands::certs;
-use crate::data_dir::offline;
+use crate::data_dir::{DataDir, offline};
 use crate::failure::{ErrorCode, Failure};
 use crate::node::backups::known_store;
 
@@ -35,6 +38,9 @@ pub struct RecoverArgs {
     /// Confirm the loss of all committed entries that this directory does not have
     #[arg(long)]
     yes_lose_what_is_missing: bool,
+    /// Give up this log entry, which cannot be applied, and all later ones; the log is saved first
+    #[arg(long, value_name = "INDEX")]
+    end_before: Option<u64>,
     /// The cluster's backup store, whose log archive is compared; it also knows the lineages of earlier restores, and
     /// records this one
     #[arg(long, value_name = "STORE")]
@@ -47,37 +53,25 @@ pub struct RecoverArgs {
     pub json: bool,
 }
 
-/// The end of a directory's log.
-struct End {
-    last: LogIdRecord,
-    /// The last entry that the directory knows to be committed.
-    committed: u64,
-    lineage: u16,
-}
-
-impl End {
-    async fn of(data: &Path) -> Result<End, Failure> {
-        let (_data_dir, mut inspection) = offline::open(data).await?;
-        let last = inspection.end().unwrap_or(LogIdRecord { term: 0, index: 0 });
-        let committed = inspection.bounds().committed.unwrap_or(0).max(inspection.applied());
-        // After a crash, the entry that raised the lineage may be in the log alone. An entry that cannot be applied
-        // does not prevent a comparison.
-        let _ = inspection.catch_up().await;
-        Ok(End { last, committed, lineage: inspection.state().meta().lineage })
-    }
-}
+/// A directory of `--other`.
+type Other<'a> = (&'a Path, Remains);
 
 /// Describes an entry in words.
 fn named(entry: LogIdRecord) -> String {
     format!("entry {} of term {}", entry.index, entry.term)
 }
 
+/// Returns the id of the cluster that the directory belonged to, if any.
+fn former_cluster(data: &Path) -> Result<Option<String>, Failure> {
+    let member = disk::FsDisk::open(data).and_then(|disk| former_member(&disk));
+    let member = member.map_err(|error| offline::unreadable(data, &error))?;
+    Ok(member.map(|(_, member_id)| format!("{:032x}", member_id.cluster_id)))
+}
+
 /// Returns a sentence for the operator if a restore from the store would get beyond the entry `last`.
 async fn archive_ahead(place: &str, data: &Path, last: LogIdRecord) -> Result<Option<String>, Failure> {
-    let to_failure = |error: std::io::Error| offline::unreadable(data, &error);
-    let identity = Identity::read(&disk::FsDisk::open(data).map_err(to_failure)?).map_err(to_failure)?;
-    let Some(member_id) = identity.and_then(|identity| identity.member_id) else { return Ok(None) };
-    let (store, cluster) = (Store::open(place, false).await?, format!("{:032x}", member_id.cluster_id));
+    let Some(cluster) = former_cluster(data)? else { return Ok(None) };
+    let store = Store::open(place, false).await?;
     let end = Archive { store: &store, catalog: &Catalog::read(&store).await?, cluster: &cluster }.end().await?;
     Ok(end.filter(|(archived, _)| *archived > last).map(|(archived, time_ms)| {
         format!(
@@ -90,114 +84,221 @@ async fn archive_ahead(place: &str, data: &Path, last: LogIdRecord) -> Result<Op
 }
 
 pub async fn run(args: &RecoverArgs) -> Result<(), Failure> {
-    let End { last, committed, lineage } = End::of(&args.data).await?;
-    let mut farthest: Option<(LogIdRecord, &Path)> = None;
+    let (reading, remains) = offline::remains(&args.data).await?;
+    let mut others = Vec::new();
     for other in &args.other {
-        farthest = farthest.max(Some((End::of(other).await?.last, other)));
+        others.push((other.as_path(), offline::remains(other).await?.1));
     }
     let ahead = match &args.backup_to {
-        Some(place) => archive_ahead(place, &args.data, last).await?,
+        Some(place) => archive_ahead(place, &args.data, remains.last_kept()).await?,
         None => None,
     };
     if !args.json {
-        let data = args.data.display();
-        say!("{data}: its log ends at {}, and {committed} was known there to be committed.", named(last));
-        match farthest {
-            Some((there, other)) => say!("{}: its log ends at {}.", other.display(), named(there)),
-            None => say!(
-                "No other data directory was compared (--other): it is not known here what others have beyond {last}.",
-                last = named(last)
-            ),
-        }
-        say!(
-            "A later term takes precedence over a higher index: entries that only the older term has were never acknowledged."
-        );
-        say!(
-            "Lost is what was acknowledged after {}. Orders, payments and events of it are missing in the ledger.",
-            named(last)
-        );
-        match (&ahead, &args.backup_to, known_store(&args.data)) {
-            (Some(ahead), _, _) => say!("{ahead}"),
-            (None, Some(place), _) => say!("The archive in {place} is not ahead of this node."),
-            (None, None, Some(place)) => say!("The log archive may have more: add --backup-to {place} to compare it."),
-            (None, None, None) => {}
-        }
+        print_comparison(args, &remains, farthest(&others), ahead.as_deref());
     }
-    if let Some((there, other)) = farthest.filter(|(there, _)| *there > last) {
-        let message = format!(
-            "the log in {} ends at {}, and this one at {}: recover from that directory",
-            other.display(),
-            named(there),
-            named(last)
-        );
-        return Err(Failure::refused(ErrorCode::AnotherIsFarther, message));
-    }
+    check_farthest(&remains, &others)?;
+    check_cut(&args.data, &remains, &others, args.end_before)?;
     if !args.yes_lose_what_is_missing {
         let message = "nothing was done: add --yes-lose-what-is-missing if no quorum will ever come back";
         let message = ahead.map_or(message.to_string(), |ahead| format!("{message}. {ahead}"));
         return Err(Failure::refused(ErrorCode::NotConfirmed, message));
     }
-    let (founded, lineage) = found(args, lineage).await?;
-    let cluster = format!("{:032x}", founded.member_id.cluster_id);
-    if args.json {
-        say!(
-            "{}",
-            json!({ "cluster_id": cluster, "node_id": founded.member_id.node_id, "lineage": lineage, "last_index": last.index, "last_term": last.term,
-                "archive_ahead": args.backup_to.is_some().then_some(ahead.is_some()) })
-        );
-    } else {
-        say!(
-            "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
-        );
-        say!("Never start the other members on their old data directories: they belong to the old cluster.");
-        if args.backup_to.is_none() {
-            say!(
-                "No store has recorded this lineage (--backup-to): give a later restore or recovery a higher --lineage."
-            );
-        }
-        say!("{RECONCILE}");
-        say!("{}", certs::for_new_cluster(&cluster));
-    }
-    Ok(())
+    drop(reading);
+    let _data_dir = DataDir::take_existing(&args.data)?;
+    found(args, &remains, ahead.is_some()).await
 }
 
-/// Makes the directory a new cluster, and returns it with its lineage, which is above the `current` one.
-async fn found(args: &RecoverArgs, current: u16) -> Result<(NewCluster, u16), Failure> {
-    let _data_dir = crate::data_dir::DataDir::take_existing(&args.data)?;
-    let to_failure = |error: std::io::Error| offline::unreadable(&args.data, &error);
-    let disk = disk::FsDisk::open(&args.data).map_err(to_failure)?;
-    let member_id = Identity::read(&disk).map_err(to_failure)?.and_then(|identity| identity.member_id);
+fn farthest<'a>(others: &'a [Other<'a>]) -> Option<&'a Other<'a>> {
+    others.iter().max_by_key(|(_, there)| there.end)
+}
+
+fn print_comparison(args: &RecoverArgs, remains: &Remains, farthest: Option<&Other>, ahead: Option<&str>) {
+    let (data, last) = (args.data.display(), named(remains.end));
+    if remains.unfinished.is_some() {
+        say!("{data}: an earlier recovery has not finished.");
+    }
+    say!("{data}: its log ends at {last}, and {} was known there to be committed.", remains.committed);
+    match farthest {
+        Some((other, there)) => say!("{}: its log ends at {}.", other.display(), named(there.end)),
+        None => {
+            say!("No other data directory was compared (--other): it is not known here what others have beyond {last}.")
+        }
+    }
+    say!(
+        "A later term takes precedence over a higher index: entries that only the older term has were never acknowledged."
+    );
+    say!(
+        "Lost is what was acknowledged after {}. Orders, payments and events of it are missing in the ledger.",
+        named(remains.last_kept())
+    );
+    match (ahead, &args.backup_to, known_store(&args.data)) {
+        (Some(ahead), _, _) => say!("{ahead}"),
+        (None, Some(place), _) => say!("The archive in {place} is not ahead of this node."),
+        (None, None, Some(place)) => say!("The log archive may have more: add --backup-to {place} to compare it."),
+        (None, None, None) => {}
+    }
+}
+
+/// Rejects a directory whose log is behind another's.
+fn check_farthest(remains: &Remains, others: &[Other]) -> Result<(), Failure> {
+    let Some((other, there)) = farthest(others).filter(|(_, there)| there.end > remains.end) else { return Ok(()) };
+    let advice = match there.cut() {
+        Some(cut) if remains.applies(cut) => {
+            format!(
+                "it cannot apply entry {}, which this one can. Leave it out to give up the rest of its log",
+                cut.index
+            )
+        }
+        _ => "recover from that directory".to_string(),
+    };
+    let (other, there, here) = (other.display(), named(there.end), named(remains.end));
+    let message = format!("the log in {other} ends at {there}, and this one at {here}: {advice}");
+    Err(Failure::refused(ErrorCode::AnotherIsFarther, message))
+}
+
+/// Accepts `end_before` if it is exactly the entry that must be given up, and no other directory applies that entry.
+fn check_cut(data: &Path, remains: &Remains, others: &[Other], end_before: Option<u64>) -> Result<(), Failure> {
+    let cause = match &remains.obstacle {
+        Some(Obstacle { entry: None, fault }) => return Err(offline::failure(data, fault)),
+        Some(Obstacle { fault, .. }) => fault.to_string(),
+        None => "the unfinished recovery has given it up".to_string(),
+    };
+    let Some(cut) = remains.cut() else {
+        let message = "nothing was done: this build applies all entries, so leave --end-before out";
+        return end_before.map_or(Ok(()), |_| Err(Failure::refused(ErrorCode::EntryApplies, message)));
+    };
+    let fails = format!("nothing was done: entry {} cannot be applied here ({cause})", cut.index);
+    if let Some((other, _)) = others.iter().find(|(_, there)| there.applies(cut)) {
+        let message = format!(
+            "{fails}, but {} applies it, so it may have been acknowledged: recover from that directory",
+            other.display()
+        );
+        return Err(Failure::refused(ErrorCode::EntryApplies, message));
+    }
+    if end_before == Some(cut.index) {
+        return Ok(());
+    }
+    let message = format!(
+        "{fails}. Add --end-before {} to give it up, with all later entries. WARNING: do that only if every node has \
+         stopped at this entry, and name their directories with --other. If any node has applied it, acknowledged \
+         sales are lost",
+        cut.index
+    );
+    Err(Failure::refused(ErrorCode::EntryFails, message))
+}
+
+/// Makes the directory a new cluster, with a lineage above all that are known.
+async fn found(args: &RecoverArgs, remains: &Remains, is_archive_ahead: bool) -> Result<(), Failure> {
     let store = match &args.backup_to {
         Some(location) => Some(Store::open(location, false).await?),
         None => None,
     };
     let mut claim = None;
-    if let (Some(store), Some(member_id)) = (&store, member_id) {
-        let parent = Catalog::read(store).await?.parent(&format!("{:032x}", member_id.cluster_id), current);
+    if let (Some(store), Some(cluster)) = (&store, former_cluster(&args.data)?) {
+        let parent = Catalog::read(store).await?.parent(&cluster, remains.lineage);
         claim = Some(lineages::claim(store, parent, args.lineage).await?);
     }
     let lineage = match &claim {
         Some(claim) => claim.lineage,
-        None => lineages::choose(current, current, args.lineage)?,
+        None => lineages::choose(remains.lineage, remains.lineage, args.lineage)?,
     };
-    let founded =
-        new_cluster::from_member(Arc::new(disk)).await.map_err(|fault| offline::failure(&args.data, &fault))?;
-    raise_lineage(&args.data, &founded, lineage).await?;
+    // This comes first, because an operator who interrupts the command may be too late.
+    if !args.json {
+        say!("{} now leaves its old cluster, even if this command is interrupted.", args.data.display());
+        say!(
+            "Never run it together with the other members on their old data directories: both would sell the same tickets."
+        );
+    }
+    let disk = disk::FsDisk::open(&args.data).map_err(|error| offline::unreadable(&args.data, &error))?;
+    let founded = recovery::from_member(Arc::new(disk), remains, lineage, args.end_before).await;
+    let founded = founded.map_err(|fault| offline::failure(&args.data, &fault))?;
+    raise_lineage(&args.data, &founded).await?;
+    print_result(args, &founded, remains.last_kept(), is_archive_ahead);
     if let Some(claim) = claim {
         claim.complete(&format!("{:032x}", founded.member_id.cluster_id)).await;
     }
-    Ok((founded, lineage))
+    Ok(())
+}
+
+fn print_result(args: &RecoverArgs, founded: &NewCluster, last: LogIdRecord, is_archive_ahead: bool) {
+    let cluster = format!("{:032x}", founded.member_id.cluster_id);
+    let lineage = founded.lineage;
+    let saved = args.end_before.map(|index| args.data.join(saved_log(index)).display().to_string());
+    if args.json {
+        let result = json!({
+            "cluster_id": cluster, "node_id": founded.member_id.node_id, "lineage": lineage,
+            "last_index": last.index, "last_term": last.term, "saved_log": saved,
+            "archive_ahead": args.backup_to.is_some().then_some(is_archive_ahead),
+        });
+        return say!("{result}");
+    }
+    say!(
+        "It is the only voter of the new cluster {cluster}, lineage {lineage}. Start it, and let empty nodes join it."
+    );
+    say!("Never start the other members on their old data directories: they belong to the old cluster.");
+    if let Some(saved) = saved {
+        say!("`holdfast log show --data {saved}` shows the entries that were given up.");
+        say!("The same command would stop the new cluster too, until its build is corrected.");
+    }
+    if args.backup_to.is_none() {
+        say!("No store has recorded this lineage (--backup-to): give a later restore or recovery a higher --lineage.");
+    }
+    say!("{RECONCILE}");
+    say!("{}", certs::for_new_cluster(&cluster));
 }
 
 #[cfg(test)]
 mod tests {
+    use holdfast_raft::fault::StorageFault;
+
     use super::*;
+
+    fn at(term: u64, index: u64) -> LogIdRecord {
+        LogIdRecord { term, index }
+    }
+
+    fn sound(end: LogIdRecord) -> Remains {
+        Remains { end, committed: 0, applied: end, lineage: 0, obstacle: None, unfinished: None }
+    }
+
+    /// Returns a directory whose log ends at entry 52 of term 3, and fails at entry 50.
+    fn stuck() -> Remains {
+        let fault = StorageFault::Invariant { index: 50, invariant: "on purpose".into() };
+        Remains { applied: at(3, 49), obstacle: Some(Obstacle { entry: Some(at(3, 50)), fault }), ..sound(at(3, 52)) }
+    }
+
+    fn cut(remains: Remains, other: Remains, end_before: Option<u64>) -> Result<(), Failure> {
+        check_cut(Path::new("here"), &remains, &[(Path::new("there"), other)], end_before)
+    }
 
     #[test]
     fn a_later_term_counts_more_than_a_higher_entry() {
-        let at = |term, index| LogIdRecord { term, index };
-        let (paid, stale) = (at(3, 900), at(2, 1_400));
-        assert!(paid > stale && at(3, 901) > paid);
-        assert_eq!(named(paid), "entry 900 of term 3");
+        let check = |here, there| check_farthest(&sound(here), &[(Path::new("there"), sound(there))]);
+        assert_eq!(check(at(3, 900), at(2, 1_400)), Ok(()));
+        assert!(check(at(3, 900), at(3, 901)).unwrap_err().message.contains("entry 901 of term 3"));
+    }
+
+    #[test]
+    fn only_the_failing_entry_is_given_up_and_only_with_the_flag() {
+        for end_before in [None, Some(49), Some(51)] {
+            let failure = cut(stuck(), stuck(), end_before).unwrap_err();
+            assert_eq!(failure.code, ErrorCode::EntryFails);
+            assert!(failure.message.contains("--end-before 50"), "{failure}");
+        }
+        assert_eq!(cut(stuck(), stuck(), Some(50)), Ok(()));
+        assert_eq!(cut(sound(at(3, 52)), stuck(), Some(50)).unwrap_err().code, ErrorCode::EntryApplies);
+        assert_eq!(cut(sound(at(3, 52)), stuck(), None), Ok(()));
+    }
+
+    #[test]
+    fn an_entry_that_another_directory_applies_is_never_given_up() {
+        for end_before in [None, Some(50)] {
+            let failure = cut(stuck(), sound(at(3, 50)), end_before).unwrap_err();
+            assert_eq!(failure.code, ErrorCode::EntryApplies);
+            assert!(!failure.message.contains("--end-before"), "{failure}");
+        }
+        for without_it in [at(3, 49), at(2, 60)] {
+            assert_eq!(cut(stuck(), sound(without_it), Some(50)), Ok(()));
+        }
     }
 }

@@ -11,7 +11,7 @@ use rustix::fs::{Access, access, statfs, statvfs};
 use super::finding::Finding;
 use crate::data_dir;
 use crate::data_dir::offline;
-use crate::failure::Exit;
+use crate::failure::{ErrorCode, Exit};
 
 const DISK: &str = "disk";
 const SPACE: &str = "disk space";
@@ -115,6 +115,7 @@ fn identity(data: &Path) -> Option<Finding> {
     let read = disk::FsDisk::open(data).and_then(|disk| Identity::read(&disk));
     let failure = offline::unreadable(data, &read.err()?);
     let mend = match failure.exit {
+        _ if failure.code == ErrorCode::Unfinished => "finish that command before you start the node",
         Exit::Newer => "start a build that knows it",
         Exit::Damaged => "give the node a new id: `holdfast cluster rejoin`",
         _ => "let the node's user read it",

@@ -128,7 +128,8 @@ impl Disk for SimDisk {
     fn rename_dir(&self, from: &str, to: &str) -> io::Result<()> {
         self.change(|image| {
             let renamed = |names: &mut BTreeMap<String, FileId>| {
-                for (name, id) in Image::under(names, from) {
+                let file = names.get(from).map(|id| (from.to_string(), *id));
+                for (name, id) in Image::under(names, from).into_iter().chain(file) {
                     names.remove(&name);
                     names.insert(format!("{to}{}", &name[from.len()..]), id);
                 }
@@ -144,6 +145,15 @@ impl Disk for SimDisk {
             let below = prefix(dir);
             image.names.retain(|name, _| !name.starts_with(&below));
             image.durable_names.retain(|name, _| !name.starts_with(&below));
+            image.forget_unnamed();
+            Ok(())
+        })
+    }
+
+    fn remove_file(&self, path: &str) -> io::Result<()> {
+        self.change(|image| {
+            image.names.remove(path);
+            image.durable_names.remove(path);
             image.forget_unnamed();
             Ok(())
         })

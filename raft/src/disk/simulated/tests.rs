@@ -33,6 +33,13 @@ pub fn exercise(disk: &dyn Disk) {
     assert_eq!(disk.list("kept").expect("lists"), ["copy"]);
     assert_eq!(disk.list("tmp/dir").expect("lists"), Vec::<String>::new());
     assert_eq!(disk.read("kept/copy/b.sst").expect("reads"), Some(Bytes::from_static(b"bb")));
+
+    disk.rename_dir("small", "kept/small").expect("renamed");
+    assert_eq!(disk.list("kept").expect("lists"), ["copy", "small"]);
+    for path in ["kept/small", "kept/small", "nowhere/small"] {
+        disk.remove_file(path).expect("removed, or not there");
+    }
+    assert_eq!(disk.list("kept").expect("lists"), ["copy"]);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 mod crashes;
 mod damage;
-mod drive;
+pub mod drive;
 mod ledger;
 #[cfg(not(madsim))]
 mod rocksdb;
