@@ -108,7 +108,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: A node stopped on a storage fault or a violated invariant. Do not delete its data directory.
-          action: Its log names the reason. Repair the disk and restart the node. If its data is corrupt, `holdfast cluster rejoin` gives it a new id.
+          action: Its log names the reason. If the disk has failed, repair it and restart the node. If its data is corrupt, or it alone cannot apply an entry, run `holdfast cluster rejoin`. If all nodes stop at one entry, no restart helps. Install a corrected build, or run `holdfast backup restore` or `holdfast cluster recover`.
       - alert: HoldfastDiskFull
         expr: holdfast_disk_free_bytes < 0.1 * holdfast_disk_bytes
         for: 5m

@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use holdfast_raft::membership_plan::Plan;
-use holdfast_raft::node::{Health, Problem};
+use holdfast_raft::node::{Health, Problem, ProblemKind};
 use serde_json::{Value, json};
 
 use super::leader::planned;
 use super::{cut_off, emptied, leaderless, prefer, show};
+use crate::data_dir::offline::ENTRY_ADVICE;
 use crate::failure::{ErrorCode, Exit, Failure};
-use crate::node::operator::HealthView;
+use crate::node::operator::{HealthView, StatusView};
 use crate::operator_client::{OperatorArgs, Operators};
 
 /// Timeout for a node to collect the problems of the members.
@@ -82,10 +83,38 @@ pub async fn standing(reach: &OperatorArgs) -> Result<Plan, Failure> {
 pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
     let query = |address| operators.request_at::<HealthView>(address, "/cluster/health?all", None::<&Value>);
-    let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
-    let mut problems: Vec<Problem> =
-        reports.into_iter().flatten().flat_map(|view| Health::from(view).problems).collect();
+    let reports = join_all(operators.addresses.iter().map(|address| query(address)));
+    let (reports, nodes) = tokio::join!(reports, leaderless::responding_nodes(&operators));
+    // A node reports this itself only later, and not at all if it has stopped before it served.
+    let mut problems: Vec<Problem> = nodes.iter().filter_map(|(_, status)| stopped_at_entry(status)).collect();
+    problems.extend(reports.into_iter().flatten().flat_map(|view| Health::from(view).problems));
     problems.sort_by_key(|problem| (problem.node_id, problem.kind));
     problems.dedup_by_key(|problem| (problem.node_id, problem.kind));
     problems
+}
+
+fn stopped_at_entry(status: &StatusView) -> Option<Problem> {
+    let message = format!("Nobody can buy at this node, because {}. {ENTRY_ADVICE}.", status.fault.as_ref()?);
+    Some(Problem { node_id: status.node_id, kind: ProblemKind::NotServing, message })
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_ledger::version::Versions;
+    use holdfast_raft::version::Build;
+
+    use super::*;
+
+    #[test]
+    fn an_entry_that_cannot_be_applied_is_a_problem_of_its_node() {
+        let mut status = json!({
+            "node_id": 3, "cluster_id": "", "leader": null, "term": 1, "last_log_index": 50, "committed_index": 50,
+            "applied_index": 49, "members": [], "ready": false, "version": 9, "build": Build::of(Versions::SHIPPED),
+        });
+        let problem = |status: &Value| stopped_at_entry(&serde_json::from_value(status.clone()).unwrap());
+        assert_eq!(problem(&status), None, "release 0.5.0 has no such field");
+        status["fault"] = "applying entry 50 broke an invariant".into();
+        let line = show::problem(&problem(&status).unwrap());
+        assert!(["node 3", "entry 50", "cluster recover"].iter().all(|part| line.contains(part)), "{line}");
+    }
 }

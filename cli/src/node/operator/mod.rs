@@ -55,6 +55,7 @@ use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use holdfast_ledger::entities::Operation;
 use holdfast_ledger::storage::tables::Table;
+use holdfast_raft::fault::StorageFault;
 use holdfast_raft::node::{JoinRequest, Node, ProblemKind};
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_services::payments::sandbox_server;
@@ -107,7 +108,8 @@ async fn status(State(node): State<Node>, Extension(serving): Extension<Serving>
     let status = StatusView::from(node.status());
     let peer_addr = Some(node.advertised_addr().to_string());
     let second_cluster = node.problems().iter().any(|problem| problem.kind == ProblemKind::SecondCluster);
-    Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, ..status })
+    let fault = node.stats().fault.filter(StorageFault::is_of_an_entry).map(|fault| fault.to_string());
+    Json(StatusView { ready: status.ready && serving.get(), peer_addr, second_cluster, fault, ..status })
 }
 
 /// Returns how many rows of each table this node has read by key and written.

@@ -34,6 +34,9 @@ pub struct StatusView {
     /// Whether it has bootstrapped a cluster at an address where another cluster has a member.
     #[serde(default)]
     pub second_cluster: bool,
+    /// Why it applies no more entries; `None` if it does, and from an older build.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fault: Option<String>,
 }
 
 /// A member, as recorded in the membership.
@@ -67,6 +70,7 @@ impl From<Status> for StatusView {
             build: status.build,
             peer_addr: None,
             second_cluster: false,
+            fault: None,
         }
     }
 }
