@@ -29,7 +29,8 @@ PROGRAM := $(CARGO_TARGET_DIR)/debug/holdfast
 CARGO_FLAGS := --workspace --all-targets --locked
 # Incremental compilation slows a first build down, which is the only one in CI and in most uses of `make run`.
 INCREMENTAL := $(if $(CI),,1)
-CLONE := HOLDFAST_CLONE="$(CARGO_TARGET_DIR)/clones/$(firstword $(shell pwd -P | cksum))"
+CLONE_DIR := $(CARGO_TARGET_DIR)/clones/$(firstword $(shell pwd -P | cksum))
+CLONE := HOLDFAST_CLONE="$(CLONE_DIR)"
 # Every build needs the wrapper. Without it, cargo would take the newer build of another clone for this one's.
 WRAPPED = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/dev/scripts/compile.sh" $(CLONE) HOLDFAST_INCREMENTAL=$(INCREMENTAL)
 QUICK_ENV = env $(QUICK_ROCKSDB) $(WRAPPED)
@@ -50,6 +51,7 @@ MUTANT_PROGRAMS = sed -n 's/.*"executable":\("[^"]*"\).*/\1/p' "$(MUTANTS)/built
 DENY_ENV := $(CARGO_TARGET_DIR)/deny
 # `make -n` would start a step that names `$(MAKE)`.
 THIS := $(MAKE) --no-print-directory
+KEEP_CACHES := dev/scripts/clones.sh "$(CARGO_TARGET_DIR)"
 STAGE := dev/scripts/stage.sh
 SETUP = $(QUICK_ENV) dev/scripts/setup.sh "$(CARGO_TARGET_DIR)"
 # Its first argument is a profile in .config/nextest.toml, which selects the tests.
@@ -127,9 +129,11 @@ suite-seeds: tools-check test-build
 	exit $$code
 
 # Walks over the whole ledger in an optimised build, which needs no RocksDB. FIRST=N and SEEDS=N choose other seeds.
+# The wrapper would not optimise a test program, so this clone has its own target directory for it.
 walk:
+	@$(CLONE) $(KEEP_CACHES)
 	WALK_FIRST=$(FIRST) WALK_SEEDS=$(SEEDS) CARGO_PROFILE_DEV_OPT_LEVEL=2 cargo test --locked \
-		--target-dir "$(CARGO_TARGET_DIR)/walk" -p holdfast-ledger --test whole_walk -- --ignored --nocapture
+		--target-dir "$(CLONE_DIR)/walk" -p holdfast-ledger --test whole_walk -- --ignored --nocapture
 
 # Checks the models of replication with Spin. It needs neither Rust nor RocksDB, so it does without setup.sh.
 models:
@@ -277,7 +281,7 @@ audit:
 
 # Removes all incremental caches, and the builds of other clones. Every build keeps them within CACHE_MB, by default 20 GB.
 tidy:
-	@$(CLONE) dev/scripts/clones.sh "$(CARGO_TARGET_DIR)" 0
+	@$(CLONE) CACHE_MB=0 $(KEEP_CACHES)
 
 setup:
 	@$(SETUP)

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Bounds the disk space that incremental caches and the builds of other clones take in a target directory.
-# Usage: clones.sh TARGET_DIR MEGABYTES
-#   Keeps at most MEGABYTES of them, the most recently used first, and nothing of a clone that no longer exists.
+# Usage: clones.sh TARGET_DIR
+#   Keeps at most $CACHE_MB megabytes of them, the most recently used first, and nothing of a clone that no longer exists.
 #
 # Each clone has a directory in TARGET_DIR/clones, and $HOLDFAST_CLONE is that of this one:
 #   source        the clone's path, written at each use
@@ -10,7 +10,12 @@
 set -euo pipefail
 
 target=$1
-kilobytes_left=$(($2 * 1000))
+megabytes=${CACHE_MB:-20000}
+if [[ ! $megabytes =~ ^(0|[1-9][0-9]*)$ ]]; then
+    echo "setup: CACHE_MB is $megabytes, and must be a number of megabytes, such as 5000" >&2
+    exit 1
+fi
+kilobytes_left=$((megabytes * 1000))
 
 # Prints the files and directories that cargo keeps for the clone's units, each followed by a null character.
 artefacts() {

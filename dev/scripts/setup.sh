@@ -99,7 +99,7 @@ trap 'exit 143' TERM HUP
 check_rust
 # Cargo reads RocksDB's interface with libclang, even if the library is compiled already.
 check_compilers
-[ -z "${HOLDFAST_CLONE-}" ] || "$here/clones.sh" "$target" "${CACHE_MB:-20000}"
+[ -z "${HOLDFAST_CLONE-}" ] || "$here/clones.sh" "$target"
 if [ "${ROCKSDB_LIB_DIR-$target/rocksdb}" != "$target/rocksdb" ]; then
     library=librocksdb.so
     [ -z "${ROCKSDB_STATIC-}" ] || library=librocksdb.a

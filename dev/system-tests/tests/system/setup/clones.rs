@@ -42,7 +42,7 @@ impl Checkout {
 
     fn keep(&self, megabytes: u64) {
         let script = self.root.join("dev/scripts/clones.sh");
-        self.execute(Command::new(script).arg(&self.target).arg(megabytes.to_string()));
+        self.execute(Command::new(script).arg(&self.target).env("CACHE_MB", megabytes.to_string()));
     }
 
     /// Builds and runs the program as `make` does. Returns its output, and whether it was compiled.
