@@ -135,6 +135,10 @@ impl<S: Read> Scan<'_, S> {
                 }
                 OrderStatus::AwaitingPayment if is_last => !ended && !has_or_gets_money(&payment),
                 OrderStatus::Cancelled(_) => !has_or_gets_money(&payment) && payment.status != PaymentStatus::Refunded,
+                // After a restore, a lost charge can overtake an attempt, which is then voided.
+                _ if !is_last && self.state.meta().lineage > 0 => {
+                    !has_or_gets_money(&payment) && payment.status != PaymentStatus::Refunded
+                }
                 _ => ended,
             };
             let belongs = payment.order == id && payment.attempt as usize == at + 1;

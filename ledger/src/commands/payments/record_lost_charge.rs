@@ -1,13 +1,14 @@
 //! `RecordLostCharge`: records money at the provider that a restored ledger does not know. By the payments service.
 //!
 //! - If the order's buyer is paying again, their attempt takes over the charge, so that the card is not charged twice.
-//! - Otherwise the charge becomes a payment of its order, if that is open, or has expired and can be reinstated.
+//! - Otherwise the charge becomes a payment of its order, if that is open, or has expired and can be reinstated. An
+//!   attempt that already has its own charge is then voided.
 //! - Otherwise it is kept as a lost charge. It is refunded if the ledger has its order. If not, an operator decides,
 //!   because the buyer may hold a ticket that the ledger has lost.
 //!
 //! A repeated command changes nothing.
 //!
-//! Story: "a restored ledger is reconciled".
+//! Stories: "a restored ledger is reconciled", "a lost charge overtakes a second attempt".
 
 use super::{record_authorized, record_intent};
 use crate::entities::{LostCharge, LostChargeStatus, Order, OrderStatus, Payment, PaymentStatus};

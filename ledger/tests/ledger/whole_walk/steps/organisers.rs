@@ -79,7 +79,7 @@ pub const STAFF: Topic = Topic {
                 },
             ]);
             let commands = [
-                SetShowPolicy(policy.clone()),
+                SetShowPolicy(policy),
                 SetSellerPolicy { policy, sellers },
                 SetOrganiser { user, approved: !w.one_in(4), shows_max: w.maybe(3) },
                 Edit { edit: Box::new(edit), tagged: none() },
