@@ -29,6 +29,10 @@ pub fn is_frozen_fault(world: &World, command: &Command) -> bool {
             let order = world.order_of(confirmation.order);
             order.lines.iter().any(|line| is_deleted(world, &world.ticket_of(line.ticket)))
         }
+        // It ends a free order without its request for a refund. From version 6 on, nodes send `RefundLines` instead.
+        Command::RequestRefund { order } if !world.has(Feature::RefundRecords) => {
+            world.order_of(*order).total_minor() == 0
+        }
         _ => false,
     }
 }
