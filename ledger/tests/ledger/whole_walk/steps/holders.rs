@@ -43,13 +43,15 @@ pub const TRANSFERS: Topic = Topic {
 pub const RESALES: Topic = Topic {
     name: "resales",
     steps: &[
-        step("ListResale", 7, |w| {
-            let (ticket, row) = sold(w, |it| it.custody.offer.is_none() && it.price_minor > 0)?;
+        step("ListResale", 12, |w| {
+            let (key, row) =
+                w.find(Table::Tickets, |key, it| w.is_careless || is_resellable(w, TicketId(key.last()), it))?;
+            let ticket = TicketId(key.last());
             let order = row.bought_by()?;
             let price = row.currency.display(part_of(w, query::refundable(&w.state, order, ticket).unwrap()));
             Some((w.actor(w.order_of(order).user)?, ListResale { ticket, price }))
         }),
-        step("WithdrawResale", 2, |w| {
+        step("WithdrawResale", 5, |w| {
             let (ticket, row) = sold(w, |it| matches!(it.custody.offer, Some(Offer::Resale(_))))?;
             Some((w.actor(w.order_of(row.bought_by()?).user)?, WithdrawResale { ticket }))
         }),
@@ -93,6 +95,12 @@ pub const DOORS: Topic = Topic {
 
 fn sold(w: &World, fits: fn(&Ticket) -> bool) -> Option<(TicketId, Ticket)> {
     w.ticket(|it| it.bought_by().is_some() && !it.is_resold() && is_for_coming_show(w, it) && fits(it))
+}
+
+/// Returns whether the payer's page offers to resell a ticket.
+fn is_resellable(w: &World, id: TicketId, ticket: &Ticket) -> bool {
+    let held = |order| query::held_ticket(&w.state, w.order_of(order).user, id, w.now_ms()).unwrap();
+    ticket.bought_by().and_then(held).is_some_and(|it| it.resale_terms.is_ok())
 }
 
 fn open_transfer(w: &World) -> Option<(TransferId, Transfer)> {
