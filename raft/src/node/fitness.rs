@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use serde::{Deserialize, Serialize};
 
-use super::Core;
+use super::core::Core;
 use crate::membership_plan::{Change, Unfitness};
 use crate::network::message::ManageMessage;
 use crate::proposer::batch::Group;
