@@ -246,6 +246,8 @@ features! {
     RepeatedRefunds = 10,
     /// A node tells its leader whether it could serve, and reads the rejection of a voter that lacks the time.
     FitLeaders = 10,
+    /// An imported ticket records its file, so that an import can be undone, and can get its barcode later.
+    ImportFiles = 10,
 }
 
 impl Feature {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{ImportKey, IssueMethod};
+use crate::entities::{ImportFile, ImportKey, IssueMethod};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::money::Decimal;
 use crate::storage::tagged::tagged_fields;
@@ -103,6 +103,23 @@ pub struct Import {
     pub orders: Vec<ImportedOrder>,
     /// Whether the buyers of the orders get their tickets by email.
     pub notify: bool,
+}
+
+tagged_fields! {
+    /// The tagged fields of an [`Import`].
+    pub struct ImportFields {
+        /// The file that the new tickets are from.
+        1 => file: ImportFile, since Feature::ImportFiles.since();
+        2 => barcodes: Vec<LateBarcode>, since Feature::ImportFiles.since();
+    }
+}
+
+/// The barcode of a ticket that was imported without one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LateBarcode {
+    /// The key with which the ticket was imported.
+    pub known: ImportKey,
+    pub barcode: ImportKey,
 }
 
 /// Tickets of one buyer in an [`Import`].

@@ -39,7 +39,7 @@ pub use crate::entities::Service;
 pub use actor::Actor;
 pub use arguments::{NewTicket, Seen, Wanted};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
-pub use box_office::{Import, ImportStock, ImportedOrder, ImportedTicket};
+pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
 pub use category_edit::{CategoryEdit, PriceEdit};
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
@@ -1156,7 +1156,7 @@ pub enum Command {
     ImportOrders {
         show: ShowId,
         import: Box<Import>,
-        tagged: NoFields,
+        tagged: ImportFields,
     },
     /// Like `WithdrawTicket`, and also keeps back a seat that is sold.
     KeepSeat {
@@ -1213,6 +1213,14 @@ pub enum Command {
     /// Names the nodes that should lead, or none. Replies `Done` or `Unchanged`. Actor: the system.
     PreferLeaders {
         nodes: Vec<u64>,
+        tagged: NoFields,
+    },
+    /// Voids those of these tickets that a file has created and that nobody has used, and forgets their keys. Replies
+    /// `Seats` with the numbers of voided and of other tickets. Actor: the show's staff who may refund.
+    UndoImport {
+        show: ShowId,
+        file: crate::entities::ImportFile,
+        keys: Vec<crate::entities::ImportKey>,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

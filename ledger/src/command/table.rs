@@ -341,7 +341,7 @@ impl Command {
             ApproveRefunds { seller, .. } => {
                 since(Feature::GuardedBalances).audited_as(Action::ApproveRefunds, Subject::User(*seller))
             }
-            ImportOrders { .. } => since(Feature::ImportedOrders).begins(),
+            ImportOrders { tagged, .. } => since_tagged(Feature::ImportedOrders, tagged).begins(),
             KeepSeat { ticket, .. } => since(Feature::SoldSeats).changes(Target::Ticket(*ticket)),
             PutOrganiserLogo { .. } => since(Feature::OrganiserLogos).begins().audited_by_reply(Action::PutProfile),
             SetPaymentMethods { .. } => {
@@ -353,6 +353,7 @@ impl Command {
             ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),
             ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
             PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),
+            UndoImport { .. } => since(Feature::ImportFiles).begins(),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -449,7 +449,10 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
             shows::postpone_open_show::run(entry, caller, *show, *starts_ms)
         }
         Command::PinApiKey { key, version, .. } => accounts::pin_api_key::run(entry, caller, *key, *version),
-        Command::ImportOrders { show, import, .. } => box_office::import_orders::run(entry, caller, *show, import),
+        Command::ImportOrders { show, import, tagged } => {
+            box_office::import_orders::run(entry, caller, *show, import, tagged)
+        }
+        Command::UndoImport { show, file, keys, .. } => box_office::undo_import::run(entry, caller, *show, *file, keys),
         Command::KeepSeat { ticket, .. } => tickets::keep_seat::run(entry, caller, *ticket),
         Command::PutOrganiserLogo { logo, .. } => organisers::put_logo::run(entry, caller, logo.as_ref()),
         #[cfg(feature = "next-version")]

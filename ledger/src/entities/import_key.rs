@@ -33,4 +33,34 @@ impl ImportKey {
         };
         [&show.as_bytes()[..], &[kind], digest].concat()
     }
+
+    /// Returns the key with which a key of `ImportedTickets` or `ImportsByFile` ends.
+    pub(crate) fn at_end(bytes: &[u8]) -> Option<ImportKey> {
+        match bytes.split_last_chunk()? {
+            ([.., 0], digest) => Some(ImportKey::Barcode(Secret(*digest))),
+            ([.., 1], digest) => Some(ImportKey::Line(*digest)),
+            _ => None,
+        }
+    }
+}
+
+/// The digest of a file that has created tickets. Since version 10 of the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportFile(pub Digest);
+
+impl ImportFile {
+    pub fn of(parts: &[&[u8]]) -> ImportFile {
+        let hash = parts.iter().fold(Sha256::new(), |hash, part| hash.chain_update(part)).finalize();
+        ImportFile(*hash.first_chunk().expect("SHA-256 has 32 bytes"))
+    }
+
+    /// Returns the beginning of the keys of its tickets for a show in `ImportsByFile`.
+    pub(crate) fn prefix(&self, show: ShowId) -> Vec<u8> {
+        [&self.0[..], &show.as_bytes()[..]].concat()
+    }
+
+    /// Returns the key of one of its tickets in `ImportsByFile`.
+    pub(crate) fn bytes(&self, show: ShowId, key: ImportKey) -> Vec<u8> {
+        [&self.0[..], &key.bytes(show)[..]].concat()
+    }
 }

@@ -79,7 +79,7 @@ pub use change::Change;
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
-pub use import_key::ImportKey;
+pub use import_key::{ImportFile, ImportKey};
 pub use journal::{
     ChargeFields, Journal, JournalFields, LateMoney, Movement, MovementKind, NEVER_PAID, ProviderRequest, Repayment,
     RepaymentState, WON_AFTER_ALL, awaits_decision,

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 
 use super::Scan;
 use crate::entities::{
-    Answers, CancelReason, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket, Till, User,
+    Answers, CancelReason, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, RefundChannel, RefundStatus, Ticket,
+    Till, User,
 };
 use crate::entry::box_office::buyer_names::name_keys;
 use crate::entry::box_office::external_ids::external_id_key;
@@ -84,6 +85,7 @@ impl<S: Read> Scan<'_, S> {
         self.each(Table::Answers, Scan::check_answers)?;
         self.each(Table::Tills, Scan::count_till)?;
         self.each(Table::ImportedTickets, Scan::check_imported_ticket)?;
+        self.each(Table::ImportsByFile, Scan::check_ticket_of_file)?;
         let TillRecount { of_orders, stored } = std::mem::take(&mut self.tills);
         self.holds(of_orders == stored, || format!("the tills have {stored:?}, their orders {of_orders:?}"));
         Ok(())
@@ -107,6 +109,13 @@ impl<S: Read> Scan<'_, S> {
         if ImportKey::Barcode(digest.into()).bytes(ShowId(self.id(Table::ImportedTickets, key, 0)?)) == key {
             self.index(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
         }
+        Ok(())
+    }
+
+    fn check_ticket_of_file(&mut self, key: &[u8], (): &()) -> Result<(), StoreError> {
+        let imported = key.get(size_of::<ImportFile>()..).unwrap_or_default();
+        let is_known = self.state.store().get(Table::ImportedTickets, imported)?.is_some();
+        self.holds(is_known, || format!("a file lists the ticket {imported:?}, which was not imported"));
         Ok(())
     }
 

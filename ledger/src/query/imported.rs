@@ -1,11 +1,13 @@
 //! Queries about tickets that were sold elsewhere. Empty below version 9 of the cluster.
 
-use crate::entities::{ImportKey, Order};
+use super::pages::{Cursor, List, Page, page};
+use crate::entities::{ImportFile, ImportKey, Order, Personal, Ticket};
 use crate::id::{OrderId, ShowId, TicketId};
 use crate::identity::Digest;
 use crate::state::State;
 use crate::storage::keys;
-use crate::storage::store::{Read, StoreError};
+use crate::storage::rows::corrupt;
+use crate::storage::store::{Order as Direction, Read, StoreError};
 use crate::storage::tables::Table;
 use crate::validity::Code;
 
@@ -34,4 +36,93 @@ pub fn imported_ticket<S: Read>(
 /// Returns the digest of the barcode that stands for a code, if there is one.
 pub fn barcode_of<S: Read>(state: &State<S>, code: Code) -> Result<Option<Digest>, StoreError> {
     if code.issue > 0 { Ok(None) } else { state.row(Table::Barcodes, &keys::pair(code.ticket.0, code.order.0)) }
+}
+
+/// The buyer of an imported order, as the order has them today. A text is empty if it has none.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ImportedBuyer {
+    /// The order's number in the other system.
+    pub order: String,
+    pub name: String,
+    pub email: String,
+}
+
+pub fn imported_buyer<S: Read>(state: &State<S>, id: OrderId) -> Result<ImportedBuyer, StoreError> {
+    let order: Order = state.row_required(Table::Orders, id.as_bytes())?;
+    let personal: Option<Personal> = state.row(Table::Personal, order.user.as_bytes())?;
+    Ok(ImportedBuyer {
+        name: state.shown_name(order.user, id)?.unwrap_or_default(),
+        email: personal.map(|personal| personal.email).unwrap_or_default(),
+        order: order.tagged.external_id.unwrap_or_default(),
+    })
+}
+
+/// A ticket that a file has created. Since version 10 of the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FileTicket {
+    pub key: ImportKey,
+    /// Its first code.
+    pub code: Code,
+    /// The reason why it stays if the import is undone. `None` if it becomes void.
+    pub used: Option<TicketUse>,
+}
+
+/// Something that has happened to an imported ticket since its import.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TicketUse {
+    Admitted,
+    Exchanged,
+    /// Somebody else has accepted it, or can still do so.
+    SentOn,
+    /// Also in part, or by a later list.
+    Refunded,
+}
+
+/// Returns the ticket with this key, if the file has created it.
+pub fn ticket_of_file<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    file: ImportFile,
+    key: ImportKey,
+) -> Result<Option<FileTicket>, StoreError> {
+    if state.store.get(Table::ImportsByFile, &file.bytes(show, key))?.is_none() {
+        return Ok(None);
+    }
+    let Some(known) = imported_ticket(state, show, key)? else { return Ok(None) };
+    Ok(Some(FileTicket { key, code: known.code, used: use_of(state, known)? }))
+}
+
+/// Returns the tickets that a file has created for a show, and that were not undone.
+pub fn tickets_of_file<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    file: ImportFile,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<FileTicket>, StoreError> {
+    let prefix = file.prefix(show);
+    let list = List { table: Table::ImportsByFile, prefix: &prefix, order: Direction::Ascending };
+    page(state, &list, after, limit, |bytes| {
+        let key = ImportKey::at_end(bytes).ok_or_else(|| corrupt(list.table, bytes, "malformed key"))?;
+        ticket_of_file(state, show, file, key)
+    })
+}
+
+fn use_of<S: Read>(state: &State<S>, known: KnownTicket) -> Result<Option<TicketUse>, StoreError> {
+    let Code { ticket: id, order: order_id, .. } = known.code;
+    let order: Order = state.row_required(Table::Orders, order_id.as_bytes())?;
+    let ticket: Ticket = state.row_required(Table::Tickets, id.as_bytes())?;
+    let refunds = state.refunds_of(order_id, &order)?;
+    let has_refund = refunds.iter().flat_map(|(_, refund)| &refund.lines).any(|line| line.ticket == id);
+    Ok(if order.exchanged().iter().any(|old| old.ticket == id) {
+        Some(TicketUse::Exchanged)
+    } else if known.held.is_none() || has_refund {
+        Some(TicketUse::Refunded)
+    } else if state.admission(id)?.is_some_and(|admission| admission.order == order_id) {
+        Some(TicketUse::Admitted)
+    } else if ticket.custody.holder.is_some() || ticket.custody.offer.is_some() {
+        Some(TicketUse::SentOn)
+    } else {
+        None
+    })
 }

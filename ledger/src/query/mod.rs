@@ -75,7 +75,10 @@ pub use email_search::{EmailPart, orders_by_email_part, users_by_email_part};
 pub use emails::{is_from_waiting_list, sales_summary, summary_choice};
 pub use group_seats::group_seats;
 pub use guests::{guests_with_purchases, holders, of_holders, owners, successor};
-pub use imported::{KnownTicket, barcode_of, imported_ticket};
+pub use imported::{
+    FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, imported_buyer, imported_ticket, ticket_of_file,
+    tickets_of_file,
+};
 pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,

@@ -391,6 +391,9 @@ tables! {
     BalancesToCover = 254,
     /// show → `()`, for shows that their organiser has cancelled without an operator.
     SellersCancellations = 248,
+    /// [`ImportFile`](crate::entities::ImportFile), key of `ImportedTickets` → `()`, for the tickets that a file has
+    /// created. Since version 10 of the cluster.
+    ImportsByFile = 219,
 }
 
 #[cfg(test)]

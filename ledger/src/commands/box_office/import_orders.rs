@@ -7,14 +7,19 @@
 //!   booking, receipt or till here.
 //! - A voided ticket is refunded at once, and its place goes on sale. That needs the right to refund.
 //! - Only the orders of an import with `notify` cause emails, and that needs a published show.
+//! - Since version 10, each new ticket records its file, and a ticket without a barcode can get one. It keeps its first
+//!   key too.
 //!
-//! Stories: "tickets that were sold elsewhere are imported", "a later list voids imported tickets".
+//! Stories: "tickets that were sold elsewhere are imported", "a later list voids imported tickets", "an import is
+//! undone".
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::issue_tickets::{check_published, check_seat, checked_buyer, complete, new_buyer, released};
-use crate::command::{Import, ImportStock, ImportedOrder, ImportedTicket, IssueFields};
-use crate::entities::{Holding, ImportKey, IssueMethod, Issued, OrderFields, Permission, RefundReason, Show};
+use crate::command::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, LateBarcode};
+use crate::entities::{
+    Holding, ImportFile, ImportKey, IssueMethod, Issued, OrderFields, Permission, RefundReason, Show,
+};
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
@@ -27,11 +32,18 @@ use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, import: &Import) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    id: ShowId,
+    import: &Import,
+    tagged: &ImportFields,
+) -> Decided {
     let staff = caller.user()?;
     let permission = if import.voided.is_empty() { Permission::Issue } else { Permission::Refunds };
     let show = entry.permitted_show(caller, id, permission)?;
-    let count = check_bounds(import)?;
+    let barcodes = tagged.barcodes.as_deref().unwrap_or_default();
+    let count = check_bounds(import, barcodes)?;
     check_show(entry, id, &show, import.notify)?;
     let mut voided = BTreeMap::new();
     for key in &import.voided {
@@ -48,17 +60,18 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: ShowId, i
     let mut added = 0;
     for order in &orders {
         entry.is_silent = !import.notify || order.email.is_none();
-        added += issue(entry, id, order, staff)?;
+        added += issue(entry, id, order, staff, tagged.file)?;
     }
     entry.is_silent = false;
+    barcodes.iter().try_for_each(|late| add_barcode(entry, id, late))?;
     Ok(Reply::Seats { added, existing: existing as u32 })
 }
 
 /// Checks the sizes and the prices, and that no key is repeated. Returns the number of tickets in the orders.
-fn check_bounds(import: &Import) -> Result<usize, Refusal> {
+fn check_bounds(import: &Import, barcodes: &[LateBarcode]) -> Result<usize, Refusal> {
     let tickets = || import.orders.iter().flat_map(|order| &order.tickets);
     let count = tickets().count();
-    if count + import.voided.len() > BULK_TICKETS_MAX {
+    if count + import.voided.len() + barcodes.len() > BULK_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: BULK_TICKETS_MAX as u32 });
     }
     if import.orders.iter().any(|order| order.tickets.len() > ORDER_TICKETS_MAX) {
@@ -148,7 +161,12 @@ fn check_stock<S: Write>(
 }
 
 /// Refunds a ticket whose money the other system has returned, and puts its seat on sale unless that is kept back.
-fn void<S: Write>(entry: &mut Entry<S>, id: TicketId, order: OrderId, staff: UserId) -> Result<(), StoreError> {
+pub(super) fn void<S: Write>(
+    entry: &mut Entry<S>,
+    id: TicketId,
+    order: OrderId,
+    staff: UserId,
+) -> Result<(), StoreError> {
     let refund = entry.owe_refund(order, &[(id, u64::MAX)], RefundReason::Operator)?;
     let Some((refund, show)) = refund.zip(entry.ticket_required(id)?.show) else { return Ok(()) };
     entry.repay((show, order), Some(refund), staff)?;
@@ -215,7 +233,13 @@ fn places<S: Write>(
 }
 
 /// Issues an order, and returns the number of its tickets.
-fn issue<S: Write>(entry: &mut Entry<S>, show: ShowId, order: &ImportedOrder, staff: UserId) -> Result<u32, Stop> {
+fn issue<S: Write>(
+    entry: &mut Entry<S>,
+    show: ShowId,
+    order: &ImportedOrder,
+    staff: UserId,
+    file: Option<ImportFile>,
+) -> Result<u32, Stop> {
     let places = places(entry, show, order)?;
     let mut picks = Vec::with_capacity(places.len());
     for (id, imported) in &places {
@@ -235,8 +259,24 @@ fn issue<S: Write>(entry: &mut Entry<S>, show: ShowId, order: &ImportedOrder, st
         if let ImportKey::Barcode(Secret(digest)) = imported.key {
             entry.state.insert(Table::Barcodes, &keys::pair(ticket.0, id.0), &digest)?;
         }
+        if let Some(file) = file {
+            entry.state.mark(Table::ImportsByFile, &file.bytes(show, imported.key))?;
+        }
     }
     let locked = entry.order_required(id)?;
     complete(entry, id, locked, Issued { method: IssueMethod::External, staff })?;
     Ok(places.len() as u32)
+}
+
+/// Gives a ticket its barcode, unless it has one, or another ticket of the show has this one.
+fn add_barcode<S: Write>(entry: &mut Entry<S>, show: ShowId, late: &LateBarcode) -> Result<(), StoreError> {
+    let ImportKey::Barcode(Secret(digest)) = late.barcode else { return Ok(()) };
+    let Some(known) = query::imported_ticket(entry.state, show, late.known)? else { return Ok(()) };
+    let is_taken = entry.state.store.get(Table::ImportedTickets, &late.barcode.bytes(show))?.is_some();
+    if is_taken || query::barcode_of(entry.state, known.code)?.is_some() {
+        return Ok(());
+    }
+    let (ticket, order) = (known.code.ticket, known.code.order);
+    entry.state.insert(Table::ImportedTickets, &late.barcode.bytes(show), &(ticket, order))?;
+    entry.state.insert(Table::Barcodes, &keys::pair(ticket.0, order.0), &digest)
 }

@@ -12,3 +12,4 @@ pub(crate) mod release_hold;
 pub(super) mod relist_refunded;
 pub(super) mod resend_order;
 pub(super) mod set_buyer_name;
+pub(super) mod undo_import;

@@ -14,6 +14,7 @@ fn named_by(command: &Command) -> Target {
         | Command::CloseRoom { show }
         | Command::CreateGate { show, .. }
         | Command::ImportOrders { show, .. }
+        | Command::UndoImport { show, .. }
         | Command::RefundShowOrder { show, .. }
         | Command::RecordRepaid { show, .. }
         | Command::RelistRefunded { show, .. }

@@ -1,10 +1,10 @@
 //! Generates holds with their confirmations and releases, and imports, mostly for the show of a [`crate::shows::Shop`].
 
 use holdfast_ledger::command::{
-    Command, Confirmation, Import, ImportStock, ImportedOrder, ImportedTicket, IssueFields, IssueItem, IssueStock,
-    NewLogo, StaffOrder,
+    Command, Confirmation, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, IssueItem,
+    IssueStock, LateBarcode, NewLogo, StaffOrder,
 };
-use holdfast_ledger::entities::{ImportKey, IssueMethod, Picture};
+use holdfast_ledger::entities::{ImportFile, ImportKey, IssueMethod, Picture};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::option::weighted;
@@ -34,9 +34,16 @@ pub fn commands() -> BoxedStrategy<Command> {
         version,
         tagged: Default::default(),
     });
-    let import = (show(), import()).prop_map(|(show, import)| Command::ImportOrders {
+    let file = || (0..2_u8).prop_map(|byte| ImportFile([byte; 16]));
+    let late = (key(), key()).prop_map(|(known, barcode)| LateBarcode { known, barcode });
+    let fields =
+        (maybe(file()), weighted(0.2, vec(late, 0..2))).prop_map(|(file, barcodes)| ImportFields { file, barcodes });
+    let import =
+        (show(), import(), fields).prop_map(|(show, import, tagged)| Command::ImportOrders { show, import, tagged });
+    let undo = (show(), file(), vec(key(), 0..3)).prop_map(|(show, file, keys)| Command::UndoImport {
         show,
-        import,
+        file,
+        keys,
         tagged: Default::default(),
     });
     let keep = ticket().prop_map(|ticket| Command::KeepSeat { ticket, tagged: Default::default() });
@@ -44,14 +51,24 @@ pub fn commands() -> BoxedStrategy<Command> {
         logo: bytes.map(|bytes| NewLogo { picture: Picture(bytes), width: 1, height: 1 }),
         tagged: Default::default(),
     });
-    prop_oneof![hold.boxed(), confirm.boxed(), release.boxed(), import.boxed(), keep.boxed(), logo.boxed()].boxed()
+    prop_oneof![
+        hold.boxed(),
+        confirm.boxed(),
+        release.boxed(),
+        import.boxed(),
+        undo.boxed(),
+        keep.boxed(),
+        logo.boxed()
+    ]
+    .boxed()
+}
+
+fn key() -> impl Strategy<Value = ImportKey> {
+    (0..4_u8)
+        .prop_map(|byte| if byte < 2 { ImportKey::Barcode([byte; 16].into()) } else { ImportKey::Line([byte; 16]) })
 }
 
 fn import() -> BoxedStrategy<Box<Import>> {
-    let key = || {
-        (0..4_u8)
-            .prop_map(|byte| if byte < 2 { ImportKey::Barcode([byte; 16].into()) } else { ImportKey::Line([byte; 16]) })
-    };
     let stock =
         prop_oneof![ticket().prop_map(ImportStock::Seat), id().prop_map(|id| ImportStock::Category(CategoryId(id)))];
     let ticket =

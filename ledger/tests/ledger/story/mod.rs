@@ -305,7 +305,7 @@ impl<S: Write> Story<S> {
                 told
             }
             "code" => self.code(arguments)?,
-            "barcode" | "kept_sold" | "at_seat" | "own_logo_of" => self.printed_import(name, arguments)?,
+            "barcode" | "of_file" | "kept_sold" | "at_seat" | "own_logo_of" => self.printed_import(name, arguments)?,
             "resale_offers" => self.resale_offers(arguments)?,
             "hash" => format!("{:032x}", self.state().state_hash()),
             "history" => self.names.history(self.state(), arguments.next_pos().ok_or("of what?")?)?,

@@ -44,6 +44,8 @@ pub struct History {
     limits: BTreeMap<ShowId, u32>,
     /// Every code that was ever valid, by the first ticket of its seat.
     codes: BTreeMap<TicketId, Vec<Code>>,
+    /// The tickets whose keys a show knew after the last entry.
+    imported: BTreeSet<(TicketId, OrderId)>,
     pub personal: PersonalData,
 }
 
@@ -60,6 +62,7 @@ impl History {
         self.check_orders(world, tally)?;
         self.check_codes(world)?;
         self.check_takings(world)?;
+        self.check_imports(world, tally)?;
         check_capacities(world)
     }
 
@@ -114,6 +117,20 @@ impl History {
         for codes in self.codes.values().filter(|codes| codes.len() > 1) {
             let valid = codes.iter().filter(|code| query::validity(&world.state, **code).unwrap().is_ok());
             ensure!(valid.count() <= 1, "a seat has several valid codes among {codes:?}");
+        }
+        Ok(())
+    }
+
+    /// Checks that a show forgets an imported ticket only with its end. Otherwise its file would double it.
+    fn check_imports(&mut self, world: &World, tally: &mut Tally) -> Checked {
+        let known = world.rows::<(TicketId, OrderId)>(Table::ImportedTickets).into_iter().map(|(_, row)| row).collect();
+        let earlier = std::mem::replace(&mut self.imported, known);
+        for (ticket, order) in earlier.difference(&self.imported) {
+            ensure!(
+                world.order_of(*order).has_returned(*ticket),
+                "a forgotten ticket is still sold: {ticket} of {order}"
+            );
+            tally.meet("an import is undone");
         }
         Ok(())
     }

@@ -57,6 +57,7 @@ const EXPECTED: &[&str] = &[
     "a declined order is confirmed",
     "an expired hold is released",
     "an expired order is confirmed",
+    "an import is undone",
     "standing tickets are replaced",
 ];
 

@@ -12,7 +12,7 @@ use super::failure::Line;
 use super::world::World;
 
 /// The steps that change orders without naming them. The events of other steps may be those of the sweep.
-const INDIRECT: [&str; 10] = [
+const INDIRECT: [&str; 11] = [
     "AcceptTransfer",
     "BanUser",
     "CancelShow",
@@ -23,6 +23,7 @@ const INDIRECT: [&str; 10] = [
     "MoveSeats",
     "PostponeOpenShow",
     "Tick",
+    "UndoImport",
 ];
 
 #[derive(Default)]

@@ -2,14 +2,15 @@
 
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::command::{
-    Actor, Claims, Confirmation, Exchange, ExchangeStock, Import, ImportStock, ImportedOrder, ImportedTicket, Issue,
-    IssueFields, IssueItem, IssueStock, StaffOrder,
+    Actor, Claims, Confirmation, Exchange, ExchangeStock, Import, ImportFields, ImportStock, ImportedOrder,
+    ImportedTicket, Issue, IssueFields, IssueItem, IssueStock, LateBarcode, StaffOrder,
 };
 use holdfast_ledger::entities::{
-    CancelReason, Holding, ImportKey, IssueMethod, Order, OrderStatus, Show, ShowStatus, Ticket,
+    CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, Show, ShowStatus, Ticket,
 };
 use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::storage::tables::Table;
+use holdfast_ledger::version::Feature;
 
 use super::super::plan::{Sent, Step, Topic, step};
 use super::super::world::World;
@@ -82,6 +83,11 @@ pub const HOLDS_AND_IMPORTS: Topic = Topic {
         }),
         step("Tick", 2, |w| jump(w, w.order(|it| it.is_hold() && it.status.holds_tickets())?.1.deadline_ms)),
         step("ImportOrders", 3, import),
+        step("UndoImport", 2, |w| {
+            let (staff, show, _) = w.own_show(|_| true)?;
+            let keys = (0..8).map(|_| import_key(w, show)).collect();
+            Some((staff, UndoImport { show, file: import_file(w), keys, tagged: none() }))
+        }),
         DECLINE,
         EXCHANGE,
         REFUND,
@@ -143,9 +149,21 @@ fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, StaffOr
     Some((staff, StaffOrder { show, items, method, name, email }))
 }
 
+fn import_key(w: &World, show: ShowId) -> ImportKey {
+    if w.one_in(3) {
+        ImportKey::Line([w.any([1, 2]); 16])
+    } else {
+        ImportKey::of_barcode(show, &format!("B{}", w.below(5)))
+    }
+}
+
+fn import_file(w: &World) -> ImportFile {
+    ImportFile([w.any([1, 1, 2]); 16])
+}
+
 fn import(w: &World) -> Sent {
     let (staff, show, row) = w.own_show(|_| true)?;
-    let key = || ImportKey::of_barcode(show, &format!("B{}", w.below(5)));
+    let key = || import_key(w, show);
     let ticket = |_| {
         let best = ImportStock::Category(w.category(&row, |_| true)?.0);
         let stock = seat(w, show).filter(|_| w.one_in(2)).map_or(best, ImportStock::Seat);
@@ -155,5 +173,8 @@ fn import(w: &World) -> Sent {
     let (name, email) = buyer(w);
     let orders = vec![ImportedOrder { external_id: external_id(w).external_id, name, email, tickets }];
     let import = Box::new(Import { voided: Vec::from_iter(w.one_in(3).then(key)), orders, notify: w.one_in(2) });
-    Some((staff, ImportOrders { show, import, tagged: none() }))
+    let barcodes = w.maybe(vec![LateBarcode { known: ImportKey::Line([w.any([1, 2]); 16]), barcode: key() }]);
+    let tagged =
+        if w.has(Feature::ImportFiles) { ImportFields { file: Some(import_file(w)), barcodes } } else { none() };
+    Some((staff, ImportOrders { show, import, tagged }))
 }
