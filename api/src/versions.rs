@@ -29,6 +29,15 @@ pub fn require_imports(version: Version) -> Result<(), Refusal> {
     require(Feature::ImportedOrders, version)
 }
 
+pub fn require_import_files(version: Version) -> Result<(), Refusal> {
+    require(Feature::ImportFiles, version)
+}
+
+/// Without them, an imported ticket does not record its file, and cannot get its barcode later.
+pub fn has_import_files(version: Version) -> bool {
+    Feature::ImportFiles.enabled(version)
+}
+
 /// Without them, only a seat that is not sold can be kept back.
 pub fn has_sold_seats(version: Version) -> bool {
     Feature::SoldSeats.enabled(version)

@@ -4,23 +4,23 @@ use std::collections::BTreeMap;
 
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::Rfc3339;
-use holdfast_ledger::id::ShowId;
+use holdfast_ledger::id::{OrderId, ShowId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::wire::shapes::{Amount, EntityId, Time};
 
 /// The progress of the import of a list of sales.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = SalesImportProgress)]
 pub struct ImportProgress {
-    /// Tickets of the file that were imported before this request.
+    /// Tickets of the file that were imported before this request. With `undo`, those that stay.
     pub known: usize,
     /// Tickets that this request has issued.
     pub added: usize,
-    /// Imported tickets that this request has voided, because the file has cancelled them.
+    /// Imported tickets that this request has voided, because the file has cancelled them or is undone.
     pub voided: usize,
-    /// Tickets that are still to be issued or voided. Repeat the request until this is 0.
+    /// Tickets that are still to be issued, voided or given their barcode. Repeat the request until this is 0.
     pub left: usize,
     /// What the file had for each of its dates before this request.
     pub dates: Vec<ImportedDate>,
@@ -28,6 +28,12 @@ pub struct ImportProgress {
     pub columns: BTreeMap<String, String>,
     /// Assumptions of the parser that a person should review.
     pub notes: Vec<String>,
+    /// Those of the notes that suggest that the file is misread, or is not the one that was meant.
+    #[serde(default)]
+    pub warnings: Vec<String>,
+    /// With `undo`: the first 100 tickets that the file has created, and that stay as they are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kept: Vec<KeptTicket>,
     /// With `check`: the first new tickets, as they were read.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sample: Vec<ImportedLine>,
@@ -51,6 +57,77 @@ pub struct ImportedDate {
     /// The sum of the prices of the new tickets.
     #[schema(value_type = Amount)]
     pub total: Price,
+    /// Known tickets that get their barcode.
+    #[serde(default)]
+    pub barcodes: usize,
+    /// Sums to compare with the other system. Nodes of 0.5.0 leave them out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sums: Option<ImportSums>,
+}
+
+/// The valid tickets of a file for one date, whether they are new or known. With `undo`, those that become void.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportSums)]
+#[serde(rename_all = "camelCase")]
+pub struct ImportSums {
+    pub tickets: usize,
+    /// Lines without an order's number count by their buyer.
+    pub orders: usize,
+    #[schema(value_type = Amount)]
+    pub paid: Price,
+    /// The date's places that are free once the import is complete.
+    pub free_after: usize,
+}
+
+/// A ticket that stays as it is although its import is undone.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportKeptTicket)]
+#[serde(rename_all = "camelCase")]
+pub struct KeptTicket {
+    #[schema(value_type = EntityId)]
+    pub show_id: ShowId,
+    #[schema(value_type = EntityId)]
+    pub order_id: OrderId,
+    /// The order's number in the file. Empty if it has none, like `name`.
+    pub order: String,
+    pub name: String,
+    pub title: String,
+    pub reason: KeptReason,
+}
+
+/// What has happened to a ticket since its import.
+#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[schema(as = SalesImportKeptReason)]
+#[serde(rename_all = "snake_case")]
+pub enum KeptReason {
+    Admitted,
+    Exchanged,
+    SentOn,
+    Refunded,
+}
+
+impl KeptTicket {
+    /// Returns its buyer and its order in English: `Ada King, order 17`.
+    pub fn buyer(&self) -> String {
+        match (self.name.as_str(), self.order.as_str()) {
+            ("", "") => "No name".into(),
+            ("", order) => format!("Order {order}"),
+            (name, "") => name.into(),
+            (name, order) => format!("{name}, order {order}"),
+        }
+    }
+}
+
+impl KeptReason {
+    /// Returns the reason in English.
+    pub fn words(self) -> &'static str {
+        match self {
+            KeptReason::Admitted => "admitted",
+            KeptReason::Exchanged => "exchanged",
+            KeptReason::SentOn => "sent on",
+            KeptReason::Refunded => "refunded",
+        }
+    }
 }
 
 /// A new ticket in the preview of a list of sales.

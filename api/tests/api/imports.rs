@@ -109,3 +109,110 @@ async fn a_ticket_without_a_seat_gets_one_only_on_request() {
         );
     }
 }
+
+/// Returns a draft with standing tickets alone.
+async fn room(capacity: u32) -> Show {
+    let mut show = Show::draft(&Client::new().await, json!({"startsAt": tonight()})).await;
+    show.category(json!({"name": "Floor", "price": 15, "capacity": capacity})).await;
+    show
+}
+
+async fn send(show: &mut Show, body: Value) -> TestResponse {
+    show.send("POST", "/issue/file", body).await
+}
+
+async fn preview(show: &mut Show, body: Value) -> Value {
+    show.send("POST", "/issue/file?check=true", body).await.is(200).body
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_preview_has_the_sums_of_the_whole_file_and_leaves_add_ons_out() {
+    let mut show = room(9).await;
+    let monday =
+        "Order code,Product,Price,Ticket secret,Add-on to position ID\nQX,Floor,20,k3vq1,\nQX,T-shirt,15,k3vq2,1\n";
+    assert_eq!(counts(import(&mut show, monday).await), [0, 1, 0, 0]);
+    let seen = preview(&mut show, json!({"text": format!("{monday}M3,Floor,20,k3vq3,\nM3,Mug,5,k3vq4,\n")})).await;
+    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 3, "orders": 2, "paid": 45, "freeAfter": 6}));
+    assert!(seen["notes"].to_string().contains("Add-ons are left out"), "{seen}");
+    assert!(seen["warnings"].to_string().contains("“Floor”, “Mug” all count as tickets"), "{seen}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn lists_with_the_same_order_numbers_differ_by_their_source() {
+    let mut show = room(9).await;
+    counts(import(&mut show, "order,name,quantity\n1,Ada King,2\n").await);
+    let agency = "order,name,quantity\n1,Cy Third,2\n2,Di Fourth,1\n";
+    let warnings = preview(&mut show, json!({"text": agency})).await["warnings"].to_string();
+    assert!(warnings.contains("“Cy Third”") && warnings.contains("“Ada King”"), "{warnings}");
+    for (source, expected) in [("Agency", [0, 3, 0, 0]), ("agency ", [3, 0, 0, 0])] {
+        assert_eq!(counts(send(&mut show, json!({"text": agency, "source": source})).await), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_gets_its_barcode_later_if_its_buyer_is_the_same() {
+    let mut show = draft().await;
+    let sales = "order,name,category,row,seat,Scan\n7,Ada King,Floor,,,AB1001\n8,Bo Lee,,A,1,AB1002\n";
+    counts(import(&mut show, sales).await);
+    let named = |text: &str| json!({"text": text, "columns": {"barcode": "Scan"}});
+    let other = preview(&mut show, named("order,name,category,Scan\n7,Cy Third,Floor,AB1003\n")).await;
+    assert_eq!((&other["dates"][0]["new"], &other["dates"][0]["barcodes"]), (&json!(1), &json!(0)));
+    for body in [named(sales), named(sales), json!({"text": sales})] {
+        assert_eq!(counts(send(&mut show, body).await), [2, 0, 0, 0]);
+    }
+    show.publish().await;
+    let gate = Gate::of(&show.organiser, &show.id, "North").await;
+    assert_eq!(gate.scan(&json!({"code": "AB1002"}), "scan-0001").await["ticket"]["name"], "Bo Lee");
+}
+
+/// Leaving out the columns that 0.5.0 did not know gives the keys that it gave.
+#[tokio::test(start_paused = true)]
+async fn a_file_that_was_read_with_fewer_columns_doubles_no_ticket() {
+    let mut show = draft().await;
+    let guests = "Ticket Full Name,Email,Category\nAda King,ada@example.com,Floor\n";
+    counts(send(&mut show, json!({"text": guests, "columns": {"name": ""}})).await);
+    assert_eq!(counts(import(&mut show, guests).await), [1, 0, 0, 0]);
+
+    let seats = "Barcode,Category,Seating location 2,Seating location 3\n1001,Stalls,A,4\n1002,Stalls,A,1\n";
+    counts(send(&mut show, json!({"text": seats, "columns": {"seat": ""}, "assignSeats": true})).await);
+    let again = import(&mut show, seats).await;
+    assert!(again.text.contains("was imported for another place, and keeps that"), "{again:?}");
+    assert_eq!(counts(again), [2, 0, 0, 0]);
+    let moved = import(&mut show, "Barcode,Row,Seat\n1001,A,4\n1002,A,4\n").await.is(400);
+    assert!(moved.text.contains("imported for another seat"), "{moved:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_undo_takes_back_only_the_unused_tickets_that_its_file_has_created() {
+    let mut show = room(9).await;
+    let monday = "order,name,barcode,price\n1,Ada King,1001,10\n";
+    let tuesday = format!("{monday}2,Bo Lee,1002,10\n3,Cy Third,1003,10\n");
+    counts(import(&mut show, monday).await);
+    counts(import(&mut show, &tuesday).await);
+    show.publish().await;
+    let gate = Gate::of(&show.organiser, &show.id, "North").await;
+    gate.scan(&json!({"code": "1002"}), "scan-0001").await;
+
+    let undo = json!({"text": tuesday.replace('\n', "\r\n"), "undo": true});
+    let seen = preview(&mut show, undo.clone()).await;
+    assert_eq!(seen["dates"][0]["sums"], json!({"tickets": 1, "orders": 1, "paid": 10, "freeAfter": 7}));
+    assert_eq!((each(&seen["kept"], "name"), &seen["kept"][0]["reason"]), (vec![&json!("Bo Lee")], &json!("admitted")));
+    assert_eq!(counts(send(&mut show, undo).await), [1, 0, 1, 0]);
+    assert_eq!(show.stock().await, [7, 0, 2]);
+    assert_eq!(counts(import(&mut show, &tuesday).await), [2, 1, 0, 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_undo_reaches_other_dates_only_if_its_file_names_them() {
+    let mut show = draft().await;
+    let first = show.send("GET", "", Value::Null).await.is(200).body;
+    let members = json!({"startsAt": "2091-02-03T19:30:00Z", "timeZone": "UTC", "productionId": first["productionId"]});
+    let mut later = stocked(Show::draft(&show.organiser, members).await).await;
+    let dated = "barcode,category,event date\n0099001,Floor,2091-02-03 19:30\n";
+    counts(import(&mut later, LIST).await);
+    for (text, voided) in [(LIST, 3), (dated, 1)] {
+        counts(import(&mut show, text).await);
+        assert_eq!(counts(send(&mut show, json!({"text": text, "undo": true})).await), [0, 0, voided, 0]);
+    }
+    assert_eq!(counts(import(&mut later, LIST).await), [3, 0, 0, 0]);
+}

@@ -127,6 +127,10 @@ impl ClusterVersion {
         Feature::ImportedOrders.enabled(self.0)
     }
 
+    pub fn has_import_files(self) -> bool {
+        Feature::ImportFiles.enabled(self.0)
+    }
+
     pub fn has_organiser_logos(self) -> bool {
         Feature::OrganiserLogos.enabled(self.0)
     }

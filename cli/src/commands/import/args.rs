@@ -84,6 +84,12 @@ pub struct SalesArgs {
     /// Give the best free seats to tickets of a seated category that name none
     #[arg(long, requires = "sold")]
     pub assign_seats: bool,
+    /// Origin of the list, such as an agency, if it numbers its orders by itself and has no barcodes
+    #[arg(long, value_name = "NAME", requires = "sold")]
+    pub source: Option<String>,
+    /// Void the unused tickets that this file has created, so that they can be imported again
+    #[arg(long, requires = "sold", conflicts_with = "notify")]
+    pub undo: bool,
     /// Header of a column, such as barcode=Code; an empty header leaves the column out
     #[arg(long, value_name = "NAME=COL", value_parser = sales_column, requires = "sold")]
     pub column: Vec<(Field, String)>,

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use holdfast_api::model::imports::ImportProgress;
+use holdfast_api::model::imports::{ImportProgress, ImportSums};
 use holdfast_intake::file::Limits;
 use holdfast_intake::sales::Field;
 use holdfast_ledger::id::ShowId;
@@ -33,7 +33,7 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         let unknown = || Failure::usage(format!("{flag}: a list of sales has no such column; see --column"));
         columns.insert(field.ok_or_else(unknown)?.name(), header);
     }
-    Ok(json!({
+    let mut body = json!({
         "base64": BASE64_STANDARD.encode(bytes),
         "columns": columns,
         "notify": args.sales.notify,
@@ -41,7 +41,15 @@ fn body(args: &ImportArgs, bytes: &[u8]) -> Result<Value, Failure> {
         "encoding": args.reading.encoding,
         "dateOrder": args.reading.date_order.map(|first| if matches!(first, First::Day) { "day" } else { "month" }),
         "decimalMark": args.reading.decimal_mark.map(|mark| if matches!(mark, Mark::Point) { "point" } else { "comma" }),
-    }))
+    });
+    // Nodes of 0.5.0 reject these fields.
+    if let Some(source) = &args.sales.source {
+        body["source"] = json!(source);
+    }
+    if args.sales.undo {
+        body["undo"] = json!(true);
+    }
+    Ok(body)
 }
 
 pub async fn import(
@@ -65,19 +73,33 @@ pub async fn import(
     };
     let preview = send(true).await?;
     preview.notes.iter().for_each(|text| note(text));
+    for kept in &preview.kept {
+        note(&format!("Stays, because it was {}: {}, {}", kept.reason.words(), kept.buyer(), kept.title));
+    }
     let (bar, mut left) = (progress_bar(preview.left), preview.left);
     while left > 0 && !args.check {
         bar.set_position(preview.left.saturating_sub(left) as u64);
         let step = send(false).await.inspect_err(|_| {
             bar.abandon();
-            note(&format!("At most {left} tickets are left. Run the command again to import them"));
+            note(&format!("At most {left} tickets are left. Run the command again to continue"));
         })?;
         left = step.left;
     }
     bar.finish_and_clear();
     let (new, void) = if args.check { ("to be imported", "to be voided") } else { ("imported", "voided") };
     print_table(preview.dates.iter().map(|date| {
-        (date.starts.clone(), format!("{} {new}, {} known already, {} {void}", date.new, date.known, date.cancelled))
+        let mut words = match args.sales.undo {
+            true => format!("{} {void}, {} kept", date.cancelled, date.known),
+            false => format!("{} {new}, {} known already, {} {void}", date.new, date.known, date.cancelled),
+        };
+        if date.barcodes > 0 {
+            words += &format!(", {} with a new barcode", date.barcodes);
+        }
+        if let Some(ImportSums { tickets, orders, paid, free_after }) = &date.sums {
+            let paid = json!(paid);
+            words += &format!("; tickets: {tickets}, orders: {orders}, paid: {paid}, free afterwards: {free_after}");
+        }
+        (date.starts.clone(), words)
     }));
     Ok(())
 }

@@ -75,7 +75,8 @@ impl ImportArgs {
         let names: Vec<&str> = listing.columns.iter().map(|header| header.name.as_str()).collect();
         let is_nameless = listing.header == 0;
         let there = || {
-            let with_value = |header: &Header| format!("{} ({})", header.name, header.sample);
+            let with_value =
+                |header: &Header| format!("{} ({})", header.name, header.values.first().map_or("", String::as_str));
             let numbered = || listing.columns.iter().map(with_value).collect::<Vec<_>>().join(", ");
             let columns = if is_nameless { numbered() } else { names.join(", ") };
             format!("{} has the columns {columns}", self.file.display())

@@ -10,6 +10,23 @@ use crate::{currency, moment};
 /// A cell of the header, and its meaning; `None` for a column that is not read.
 pub(crate) type Named = (String, Option<Column>);
 
+/// The number of a column's values that a page shows.
+const VALUES_SHOWN: usize = 3;
+/// The length of each, in characters.
+const VALUE_CHARS_MAX: usize = 40;
+
+/// Returns the first different values of a column, by which a person recognises it.
+pub(crate) fn first_values(rows: &[Row], at: usize) -> Vec<String> {
+    let mut values: Vec<&str> = Vec::new();
+    for text in rows.iter().map(|row| row.cell(at).text().trim()).filter(|text| !text.is_empty()) {
+        values.extend(Some(text).filter(|text| !values.contains(text)));
+        if values.len() == VALUES_SHOWN {
+            break;
+        }
+    }
+    values.into_iter().map(|text| tidy(&clipped(text, VALUE_CHARS_MAX))).collect()
+}
+
 /// How columns are found.
 #[derive(Debug, Clone)]
 pub enum Columns {
@@ -43,7 +60,7 @@ pub(crate) fn find(rows: &[Row], columns: &Columns, hidden: &[usize]) -> Option<
 }
 
 /// Returns the position of the first row with several cells, or of the first one. `None` without rows.
-pub(super) fn first(rows: &[Row]) -> Option<usize> {
+pub(crate) fn first(rows: &[Row]) -> Option<usize> {
     let has_several = |row: &Row| row.cells.iter().filter(|cell| !cell.is_empty()).count() > 1;
     rows.iter().take(HEADER_ROWS).position(has_several).or((!rows.is_empty()).then_some(0))
 }

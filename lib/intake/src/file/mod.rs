@@ -41,12 +41,22 @@ pub fn read(bytes: &[u8], encoding: Option<&str>, limits: Limits) -> Result<Shee
     limits.check_file(bytes)?;
     foreign::check(bytes)?;
     let budget = Budget::new(limits);
-    // The magic bytes of a ZIP archive, which a workbook is.
-    if bytes.starts_with(b"PK\x03\x04") {
-        return workbook::read(bytes, budget);
+    if is_workbook(bytes) {
+        return workbook::read(bytes, budget, None);
     }
     let (text, note) = encoding::decode(bytes, encoding)?;
     let mut sheet = csv::read(&text, budget)?;
     sheet.notes.extend(note);
     Ok(sheet)
+}
+
+/// Returns the first sheet of a workbook that `prefers` accepts, if one can be read within the limits.
+pub(crate) fn preferred_sheet(bytes: &[u8], limits: Limits, prefers: workbook::Preference) -> Option<Sheet> {
+    let sheet = is_workbook(bytes).then(|| workbook::read(bytes, Budget::new(limits), Some(prefers)))?;
+    sheet.ok().filter(|sheet| prefers(&sheet.rows))
+}
+
+/// Checks for the magic bytes of a ZIP archive, which a workbook is.
+fn is_workbook(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"PK\x03\x04")
 }

@@ -6,7 +6,7 @@ use holdfast_ledger::money::Currency;
 
 use super::budget::Budget;
 use super::cells;
-use super::columns::{Column, NAME_CHARS_MAX};
+use super::columns::Column;
 pub use super::header::Columns;
 pub use super::line::{Fault, Line, Ticket};
 use super::quantity::{self, SeatCells};
@@ -17,7 +17,7 @@ use super::total::is_total;
 use super::{cut, header, swapped};
 use crate::moment::{self, DateOrder, Zone};
 use crate::price::{self, DecimalMark, Price};
-use crate::text::{clipped, printable, tidy};
+use crate::text::printable;
 use crate::{ParseError, yes_no};
 
 /// The user's choices for a file. Everything else is inferred from the file.
@@ -52,8 +52,8 @@ pub struct Header {
     pub name: String,
     /// Its meaning; `None` for a column that is not read.
     pub column: Option<Column>,
-    /// Its first value.
-    pub sample: String,
+    /// Its first different values.
+    pub values: Vec<String>,
 }
 
 impl Listing {
@@ -96,22 +96,16 @@ impl Listing {
         }
         notes.extend(several_in_a_line(&lines));
         notes.extend(quantity::reject_repeated_seats(&mut lines));
-        let columns = columns.into_iter().enumerate().map(|(at, (name, column))| {
-            let sample = rows.iter().map(|row| row.cell(at)).find(|cell| !cell.is_empty());
-            Header {
-                name,
-                column,
-                sample: sample.map_or(String::new(), |cell| clipped(&tidy(cell.text()), NAME_CHARS_MAX)),
-            }
-        });
+        let described = |(at, (name, column))| Header { name, column, values: header::first_values(rows, at) };
+        let columns = columns.into_iter().enumerate().map(described);
         Ok(Listing { header, first, columns: columns.collect(), missing, lines, notes })
     }
 
     /// Returns the names of columns that are not read. One without a name counts if it has a value.
     pub fn unread_columns(&self) -> Vec<&str> {
         let unread = self.columns.iter().filter(|header| header.column.is_none());
-        let named = unread.map(|header| match (header.name.as_str(), header.sample.as_str()) {
-            ("", "") => None,
+        let named = unread.map(|header| match (header.name.as_str(), header.values.len()) {
+            ("", 0) => None,
             ("", _) => Some("a column without a name"),
             (name, _) => Some(name),
         });

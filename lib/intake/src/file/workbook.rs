@@ -1,5 +1,5 @@
 //! Excel workbooks (`.xlsx`). The first visible sheet with a list of prices or seats is used, or else the first
-//! non-empty one.
+//! non-empty one, unless the caller prefers another.
 
 use std::collections::HashMap;
 use std::io::Cursor;
@@ -24,7 +24,10 @@ const DIGITS_MAX: usize = 15;
 /// Memory for a parsed number format, in bytes, at most.
 const FORMAT_BYTES: usize = 2_048;
 
-pub(super) fn read(bytes: &[u8], mut budget: Budget) -> Result<Sheet, ParseError> {
+/// Returns whether a sheet with these rows is the one to read.
+pub(crate) type Preference<'a> = &'a dyn Fn(&[Row]) -> bool;
+
+pub(super) fn read(bytes: &[u8], mut budget: Budget, prefers: Option<Preference>) -> Result<Sheet, ParseError> {
     let mut archive = Archive::open(bytes)?;
     let largest_part = archive.measure(&mut budget)?;
     let unread = |_| ParseError::invalid("This workbook cannot be read. Save it again as “.xlsx”, or as CSV");
@@ -42,13 +45,14 @@ pub(super) fn read(bytes: &[u8], mut budget: Budget) -> Result<Sheet, ParseError
         }
         let rows = rows(&mut workbook, name, &mut budget)?;
         let has_prices = header::has_prices(&rows);
-        let rank = (has_prices, header::has_seats(&rows));
+        let is_wanted = prefers.map_or(has_prices, |prefers| prefers(&rows));
+        let rank = (is_wanted, has_prices, header::has_seats(&rows));
         if rows.is_empty() {
             empty.push(at);
         } else if Some(rank) > best {
             (best, chosen) = (Some(rank), Some((at, rows)));
         }
-        if has_prices {
+        if is_wanted {
             break;
         }
     }
@@ -185,6 +189,6 @@ mod tests {
 
     #[test]
     fn a_broken_workbook_is_rejected() {
-        assert!(read(b"PK\x03\x04 and no more", Budget::new(Limits::TICKET_UPLOAD)).is_err());
+        assert!(read(b"PK\x03\x04 and no more", Budget::new(Limits::TICKET_UPLOAD), None).is_err());
     }
 }

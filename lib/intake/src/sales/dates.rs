@@ -89,3 +89,10 @@ fn date_of(written: Written, dates: &[Date], order: Option<DateOrder>) -> Result
         _ => Err(ParseError::ambiguous(format!("“{text}” can be the date at {starts}. Add the time of day"))),
     }
 }
+
+/// Returns whether a text can name the day of a date, with day and month in either order.
+pub(super) fn names_day(text: &str, Date { starts_ms, zone }: &Date) -> bool {
+    let day = |ms| zone.local(ms).map(|time| (time.year, time.month, time.day));
+    let read = |order| instant((text, ""), zone, Some(order)).ok();
+    [DateOrder::DayFirst, DateOrder::MonthFirst].into_iter().filter_map(read).any(|(ms, _)| day(ms) == day(*starts_ms))
+}

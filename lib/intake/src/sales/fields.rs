@@ -1,14 +1,6 @@
-//! The columns of a list of sales, by their usual names, and the line that has them.
+//! The columns of a list of sales, by their usual names.
 
-use crate::ParseError;
 use crate::file::columns::{Column, key};
-use crate::file::header::Named;
-use crate::file::{HEADER_ROWS, Row};
-use crate::moment;
-use crate::text::{clipped, tidy};
-
-/// The longest header that is kept, in characters.
-const HEADER_CHARS_MAX: usize = 200;
 
 /// A column of a list of sales.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,6 +12,15 @@ pub enum Field {
     LastName,
     Email,
     Status,
+    /// Says yes, or has a date, if the line is cancelled.
+    Cancelled,
+    /// Has a value if the line is an extra of another one, such as a T-shirt.
+    AddOn,
+    /// This and the next three are for lines that do not name the ticket's holder.
+    BuyerName,
+    BuyerFirstName,
+    BuyerLastName,
+    BuyerEmail,
     /// The price of all tickets of a line.
     Total,
     /// The price of all tickets of an order, which each of its lines may repeat.
@@ -32,7 +33,9 @@ pub enum Field {
 
 /// Each field with its name, and the headers by which it is recognised, the most telling first, written as [`key`]
 /// returns them. A shared column is also recognised by its usual names.
-const FIELDS: [(Field, &str, &str); 22] = [
+///
+/// The keys of imported tickets depend on these headers, so they never change. New ones belong to [`ADDED`].
+const FIELDS: [(Field, &str, &str); 28] = [
     (
         Field::Order,
         "order",
@@ -104,16 +107,93 @@ const FIELDS: [(Field, &str, &str); 22] = [
     ),
     (Field::Shared(Column::Price), "price", "price pricepaid ticketprice facevalue"),
     (Field::Shared(Column::Currency), "currency", ""),
+    (Field::Cancelled, "cancelled", ""),
+    (Field::AddOn, "add_on", ""),
+    (Field::BuyerName, "buyer_name", ""),
+    (Field::BuyerFirstName, "buyer_first_name", ""),
+    (Field::BuyerLastName, "buyer_last_name", ""),
+    (Field::BuyerEmail, "buyer_email", ""),
 ];
 
+/// The headers that release 0.5.0 did not know. Such a column is only read if all its values fit. A header that is
+/// listed twice has its second meaning if another column has the first.
+const ADDED: [(Field, &str); 19] = [
+    (
+        Field::Order,
+        "bestellcode codigodepedido codigodelpedido commande numerodecommande ndecommande nodecommande ordernummer \
+         bestelnummer ordine numeroordine referencecommande",
+    ),
+    (Field::Barcode, "publicid codebarre codebarres codeqr codigoqr codiceabarre streepjescode"),
+    (Field::Name, "ticketfullname ticketholder teilnehmername namedesteilnehmers nom nomcomplet naam nome"),
+    (Field::FirstName, "ticketfirstname prenom prenomparticipant voornaam"),
+    (Field::LastName, "ticketlastname attendeesurname buyersurname nomdefamille nomparticipant achternaam cognome"),
+    (Field::Email, "ticketemail adresseemail courriel emailadres"),
+    (
+        Field::Status,
+        "approvalstatus registrationstatus rsvp rsvpstatus bestellstatus zahlungsstatus statut \
+         statutdelacommande stato",
+    ),
+    (
+        Field::Cancelled,
+        "cancelled canceled ordercancelled ordercanceled ticketcancelled iscancelled iscanceled cancelledat canceledat \
+         void voided voidstatus voidedat refunded isrefunded storniert storniertam cancelado anulado annule geannuleerd",
+    ),
+    (Field::AddOn, "addontopositionid addonto zusatzproduktzupositionsid"),
+    (
+        Field::Shared(Column::Quantity),
+        "ticketspurchased ticketssold ticketcount totaltickets numerodeentradas nombredebillets aantal aantaltickets \
+         quantita quantidade",
+    ),
+    (Field::Shared(Column::Category), "produkt tickettyp typedebillet tarif"),
+    (Field::Shared(Column::Price), "montanttarif prijs prezzo preco"),
+    (Field::Shared(Column::Section), "seatinglocation1"),
+    (Field::Shared(Column::Row), "seatinglocation2"),
+    (Field::Shared(Column::Seat), "seatinglocation3"),
+    (Field::BuyerName, "buyername customername purchasername ordername invoiceaddressname billingname name"),
+    (
+        Field::BuyerFirstName,
+        "buyerfirstname purchaserfirstname orderfirstname billingfirstname bookingfirstname prenompayeur",
+    ),
+    (
+        Field::BuyerLastName,
+        "buyerlastname buyersurname purchaserlastname orderlastname billinglastname bookinglastname nompayeur",
+    ),
+    (Field::BuyerEmail, "orderemail purchaseremail billingemail bookingemail emailpayeur"),
+];
+
+/// An added header comes after all others of its field.
+const ADDED_RANK: usize = usize::MAX;
+/// An added header of barcodes comes before “Ticket number” and “Ticket ID”, which can be those of a type of ticket.
+const ADDED_BARCODE_RANK: usize = 8;
+
+/// The headers by which a file is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edition {
+    /// Those of release 0.5.0, whose tickets a later file must recognise.
+    First,
+    Current,
+}
+
+/// A field that a header can mean.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Meaning {
+    pub field: Field,
+    /// Lower for a more telling header.
+    pub rank: usize,
+    pub is_added: bool,
+}
+
 /// A list needs one of these, by which a ticket is found.
-const IDENTIFYING: [Field; 7] = [
+pub(super) const IDENTIFYING: [Field; 10] = [
     Field::Order,
     Field::Barcode,
     Field::Name,
     Field::FirstName,
     Field::LastName,
     Field::Email,
+    Field::BuyerName,
+    Field::BuyerLastName,
+    Field::BuyerEmail,
     Field::Shared(Column::Seat),
 ];
 
@@ -131,89 +211,73 @@ impl Field {
         Field::all().find(|field| field.name() == name)
     }
 
-    /// Returns the field that a header usually means, and a number that is lower for a more telling header.
-    fn of_header(header: &str) -> Option<(Field, usize)> {
-        let key = key(header.split('(').next().unwrap_or_default());
-        let own = |(field, _, names): &(Field, &str, &str)| {
-            Some((*field, names.split_whitespace().position(|name| name == key)?))
-        };
+    /// Returns the name that people read.
+    pub fn label(self) -> &'static str {
+        match self {
+            Field::Order => "Order number",
+            Field::Barcode => "Barcode",
+            Field::Name => "Name",
+            Field::FirstName => "First name",
+            Field::LastName => "Last name",
+            Field::Email => "Email",
+            Field::Status => "Status",
+            Field::Cancelled => "Cancelled: yes or no",
+            Field::AddOn => "Add-on to another line",
+            Field::BuyerName => "Buyer’s name",
+            Field::BuyerFirstName => "Buyer’s first name",
+            Field::BuyerLastName => "Buyer’s last name",
+            Field::BuyerEmail => "Buyer’s email",
+            Field::Total => "Total of the line",
+            Field::OrderTotal => "Total of the order",
+            Field::Level => "Level",
+            Field::Shared(Column::StartsAt) => "Date of the event",
+            Field::Shared(Column::Price) => "Price of one ticket",
+            Field::Shared(column) => column.label(),
+        }
+    }
+
+    /// Returns the field that stands for all that give the same detail, such as the parts of a name.
+    pub(super) fn family(self) -> Field {
+        match self {
+            Field::FirstName | Field::LastName => Field::Name,
+            Field::BuyerName | Field::BuyerFirstName | Field::BuyerLastName => Field::Name,
+            Field::BuyerEmail => Field::Email,
+            Field::Cancelled => Field::Status,
+            Field::Total | Field::OrderTotal => Field::Shared(Column::Price),
+            Field::Shared(Column::Section | Column::Row) => Field::Shared(Column::Seat),
+            field => field,
+        }
+    }
+
+    /// Returns the fields that a header can mean.
+    pub(super) fn meanings(header: &str, edition: Edition) -> Vec<Meaning> {
+        let key = header_key(header);
+        let position = |names: &str| names.split_whitespace().position(|name| name == key);
+        let own = FIELDS.iter().find_map(|(field, _, names)| Some((*field, position(names)?)));
         let shared = || Some(Field::Shared(Column::of_header(header)?.0)).filter(|field| !field.name().is_empty());
-        FIELDS.iter().find_map(own).or_else(|| Some((shared()?, usize::MAX)))
+        let first = own.or_else(|| Some((shared()?, usize::MAX)));
+        let added = ADDED.iter().filter(|(_, names)| edition == Edition::Current && position(names).is_some());
+        let added = added.map(|(field, _)| Meaning {
+            field: *field,
+            rank: if *field == Field::Barcode { ADDED_BARCODE_RANK } else { ADDED_RANK },
+            is_added: true,
+        });
+        first.map(|(field, rank)| Meaning { field, rank, is_added: false }).into_iter().chain(added).collect()
     }
 }
 
-/// The cells of the line that names the columns, each with its meaning.
-pub(super) struct Header(pub Vec<(String, Option<Field>)>);
+fn header_key(header: &str) -> String {
+    key(header.split('(').next().unwrap_or_default())
+}
 
-impl Header {
-    /// Returns the header and the rows below it. In `chosen`, an empty name means that the field is not read.
-    pub fn find<'r>(rows: &'r [Row], chosen: &[(Field, String)]) -> Result<(Header, &'r [Row]), ParseError> {
-        let headers = (0..rows.len().min(HEADER_ROWS)).map(|at| (Header::of(&rows[at], &rows[at + 1..], chosen), at));
-        let best = headers.rev().max_by_key(|(header, _)| header.fields().count());
-        let (header, at) = best.ok_or(ParseError { code: "empty", message: "The file has no lines".into() })?;
-        if let Some((_, name)) = chosen.iter().find(|(field, name)| !name.is_empty() && header.at(*field).is_none()) {
-            return Err(ParseError::invalid(format!("There is no column “{}”", clipped(name, HEADER_CHARS_MAX))));
-        }
-        if IDENTIFYING.iter().all(|field| header.at(*field).is_none()) {
-            let message = "There is no column “order”, “barcode”, “name” or “seat”. Name the columns in the first line";
-            return Err(ParseError { code: "no_column", message: message.into() });
-        }
-        Ok((header, &rows[at + 1..]))
-    }
-
-    fn of(row: &Row, below: &[Row], chosen: &[(Field, String)]) -> Header {
-        let width = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
-        let names = row.cells[..width].iter().map(|cell| tidy(&clipped(cell.text(), HEADER_CHARS_MAX)));
-        let mut header = Header(names.map(|name| (name, None)).collect());
-        for (field, wanted) in chosen.iter().filter(|(_, wanted)| !wanted.is_empty()) {
-            let is_wanted = |name: &String| name.to_lowercase() == tidy(wanted).to_lowercase();
-            if let Some(column) = header.0.iter_mut().find(|(name, _)| is_wanted(name)) {
-                column.1 = Some(*field);
-            }
-        }
-        let meaning = |at: usize, name: &str| {
-            let (field, rank) = Field::of_header(name)?;
-            // “Beginn” next to “Datum” is the time of day.
-            let has_time = below.first().is_some_and(|row| moment::is_time_of_day(row.cell(at).text()));
-            let is_time = field == Field::Shared(Column::StartsAt) && has_time;
-            Some((rank, at, if is_time { Field::Shared(Column::StartsTime) } else { field }))
-        };
-        let mut usual: Vec<_> = header.0.iter().enumerate().filter_map(|(at, (name, _))| meaning(at, name)).collect();
-        usual.sort_by_key(|(rank, at, _)| (*rank, *at));
-        for (_, at, field) in usual {
-            let is_open = header.at(field).is_none() && chosen.iter().all(|(other, _)| *other != field);
-            if is_open && header.0[at].1.is_none() {
-                header.0[at].1 = Some(field);
-            }
-        }
-        // After the row, “Start” and “End” are its seats.
-        if let Some(row) =
-            header.at(Field::Shared(Column::Row)).filter(|_| header.at(Field::Shared(Column::Seat)).is_none())
-            && let [(start, from @ None), (end, thru @ None), ..] = &mut header.0[row + 1..]
-            && key(start) == "start"
-            && key(end) == "end"
-        {
-            (*from, *thru) = (Some(Field::Shared(Column::SeatFrom)), Some(Field::Shared(Column::SeatThru)));
-        }
-        header
-    }
-
-    /// Returns the fields that are read, each with its header.
-    pub fn fields(&self) -> impl Iterator<Item = (Field, &str)> {
-        self.0.iter().filter_map(|(name, field)| Some(((*field)?, name.as_str())))
-    }
-
-    pub fn at(&self, wanted: Field) -> Option<usize> {
-        self.0.iter().position(|(_, field)| *field == Some(wanted))
-    }
-
-    /// Returns the columns as the readers of cells take them, with `price` as the column of prices.
-    pub fn named(&self, price: Option<Field>) -> Vec<Named> {
-        let column = |field: Option<Field>| match field? {
-            field if Some(field) == price => Some(Column::Price),
-            Field::Shared(column) => Some(column),
-            _ => None,
-        };
-        self.0.iter().map(|(name, field)| (name.clone(), column(*field))).collect()
-    }
+/// Returns whether a header names orders, buyers or barcodes, as lists of tickets that are for sale do not.
+pub fn shows_sales(header: &str) -> bool {
+    /// Lists of tickets that are for sale have these too.
+    const NEUTRAL: &str = "reference ticketnumber ticketno ticketid ticketnummer ticketnr publicid name nombre nom naam \
+        nome first last guest gast";
+    let is_of_sale = |meaning: &Meaning| {
+        matches!(meaning.field.family(), Field::Order | Field::Barcode | Field::Name | Field::Email)
+    };
+    let key = header_key(header);
+    Field::meanings(header, Edition::Current).iter().any(is_of_sale) && !NEUTRAL.split_whitespace().any(|it| it == key)
 }

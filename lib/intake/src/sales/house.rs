@@ -6,7 +6,7 @@ use holdfast_ledger::command::ImportStock;
 use holdfast_ledger::id::{CategoryId, TicketId};
 use holdfast_ledger::identity::normalised;
 
-use super::list::Sale;
+use super::sale::Sale;
 use crate::ParseError;
 
 /// The most categories or sections that a message names.
@@ -55,9 +55,26 @@ impl House {
     /// Returns the seat of a ticket, or the category of one that names no seat.
     pub fn place(&self, sale: &Sale) -> Result<ImportStock, ParseError> {
         match &sale.seat {
-            Some(label) => self.seat(sale, label).map(ImportStock::Seat),
-            None => self.category_of(sale).map(ImportStock::Category),
+            // Some systems give seat 0 to every ticket without one.
+            Some(label) if label != "0" || !self.namesakes(sale.row.as_deref(), label).is_empty() => {
+                self.seat(sale, label).map(ImportStock::Seat)
+            }
+            _ => self.category_of(sale).map(ImportStock::Category),
         }
+    }
+
+    /// Returns a warning if lines for different products all get the only category, because one may be no ticket.
+    pub(super) fn products_warning<'a>(&self, sales: impl Iterator<Item = &'a Sale>) -> Option<String> {
+        let [only] = &self.categories[..] else { return None };
+        let mut products: Vec<(&str, &Sale)> = Vec::new();
+        for sale in sales.filter(|sale| sale.is_valid() && sale.seat.is_none()) {
+            let is_new = |name: &&str| products.len() < NAMED_MAX && products.iter().all(|(known, _)| known != name);
+            products.extend(sale.category.as_deref().filter(is_new).map(|name| (name, sale)));
+        }
+        let is_mixed = products.len() > 1 && products.iter().any(|(_, sale)| self.named_category(sale).is_none());
+        let names = quoted(products.iter().map(|(name, _)| *name));
+        is_mixed
+            .then(|| format!("{names} all count as tickets of “{}”. Remove the lines of what is no ticket", only.name))
     }
 
     /// Returns the seats with a row and a label in all sections. Without a row, the label may have both: `C12`.
@@ -103,16 +120,21 @@ impl House {
         })
     }
 
-    fn category_of(&self, sale: &Sale) -> Result<CategoryId, ParseError> {
+    /// Returns the category that a line calls by its name, or by that of one of its prices.
+    pub fn named_category(&self, sale: &Sale) -> Option<&HouseCategory> {
         let names: Vec<String> =
             [&sale.category, &sale.section].into_iter().flatten().map(|it| normalised(it)).collect();
         let by_name = names.iter().find_map(|name| self.categories.iter().find(|it| normalised(&it.name) == *name));
         let has_price = |it: &&HouseCategory| it.prices.iter().any(|price| names.contains(&normalised(price)));
         let by_price: Vec<&HouseCategory> = self.categories.iter().filter(has_price).take(2).collect();
+        by_name.or(by_price.first().copied().filter(|_| by_price.len() == 1))
+    }
+
+    pub(super) fn category_of(&self, sale: &Sale) -> Result<CategoryId, ParseError> {
         let choices = || quoted(self.categories.iter().map(|it| it.name.as_str()));
-        let message = match (by_name, &by_price[..], &self.categories[..]) {
-            (Some(category), ..) | (None, &[category], _) | (None, _, [category]) => return Ok(category.id),
-            (.., []) => "This date has no tickets yet. Add its categories or its seating plan first".to_string(),
+        let message = match (self.named_category(sale), &self.categories[..]) {
+            (Some(category), _) | (None, [category]) => return Ok(category.id),
+            (_, []) => "This date has no tickets yet. Add its categories or its seating plan first".to_string(),
             _ => match sale.category.as_ref().or(sale.section.as_ref()) {
                 Some(name) => format!("The event has no category “{name}”. It has {}", choices()),
                 None => format!("The line names neither a seat nor a category. The event has {}", choices()),

@@ -1,14 +1,23 @@
 //! Lists of tickets that were sold elsewhere: the export of a former system or an agency, a guest list, season cards.
 //!
-//! [`read`] turns a file into one [`Sale`] for each ticket, with its date. [`House`] then finds its seat or category.
+//! [`read`] turns a file into one [`Sale`] for each ticket, with its date. [`House`] then finds its seat or category,
+//! and [`Matching`] the ticket that an earlier import has made of it.
 
 mod dates;
+mod doubts;
 mod fields;
+mod header;
 mod house;
+mod lines;
 mod list;
+mod matching;
+mod sale;
 mod status;
 
 pub use dates::Date;
-pub use fields::Field;
+pub use fields::{Field, shows_sales};
+pub use header::BARCODE_CHARS;
 pub use house::{House, HouseCategory};
-pub use list::{BARCODE_CHARS, Options, Run, Sale, SalesList, read};
+pub use list::{Table, TableColumn, read};
+pub use matching::{DateSales, Known, Matched, Matching, Stored};
+pub use sale::{Options, Run, Sale, SalesList};

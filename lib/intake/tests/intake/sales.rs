@@ -17,21 +17,27 @@ fn run() -> Run {
     Run { name: "Hamlet".into(), currency: "EUR".parse().expect("a currency"), dates, own: 0 }
 }
 
-fn read_with(file: &[u8], options: &Options) -> SalesList {
+pub fn read_with(file: &[u8], options: &Options) -> SalesList {
     sales::read(file, &run(), options, Limits::PLAN_UPLOAD).expect("a list")
 }
 
-fn read(file: &str) -> SalesList {
+pub fn read(file: &str) -> SalesList {
     read_with(file.as_bytes(), &Options::default())
 }
 
 /// Returns each ticket as `date|order|barcode|name|row and seat|price`.
-fn tickets(list: &SalesList) -> Vec<String> {
+pub fn tickets(list: &SalesList) -> Vec<String> {
     assert!(list.faults.is_empty(), "{:?}", list.faults);
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let words = |it: &Sale| {
         let [order, barcode, row, seat] = [&it.order, &it.barcode, &it.row, &it.seat].map(text);
-        let cancelled = if it.is_cancelled { " cancelled" } else { "" };
+        let cancelled = if it.is_cancelled {
+            " cancelled"
+        } else if it.is_left_out {
+            " left out"
+        } else {
+            ""
+        };
         format!("{}|{order}|{barcode}|{}|{row}{seat}|{}{cancelled}", it.date, it.name, it.price_minor)
     };
     list.sales.iter().map(words).collect()
@@ -119,7 +125,7 @@ fn a_place_is_found_or_its_choices_are_named() {
     let (seat, standing) =
         (|number| Ok(ImportStock::Seat(TicketId(id(number)))), ImportStock::Category(CategoryId(id(1))));
     assert_eq!([place(",circle,a,01"), place("Circle,,A,1"), place(",,,B1")], [seat(3), seat(3), seat(4)]);
-    assert_eq!([place("floor,,,GA"), place("Early bird,,,")], [Ok(standing); 2]);
+    assert_eq!([place("floor,,,GA"), place("Early bird,,,"), place("Floor,,,0")], [Ok(standing); 3]);
     let faults = [",,A,1", ",Circle,B,1", ",,C,1", "VIP,,,"].map(|cells| place(cells).expect_err("no place"));
     assert_eq!(faults, ["ambiguous", "unknown_section", "unknown_seat", "unknown_category"]);
 }

@@ -5,6 +5,7 @@
 //! or by one that follows from its event and place. So importing a file twice is harmless. `holdfast import` reads
 //! files by the same code.
 
+pub mod columns;
 pub mod plan;
 mod preview;
 
@@ -17,15 +18,17 @@ use holdfast_intake::ParseError;
 use holdfast_intake::file::columns::Column;
 use holdfast_intake::file::report::{Report, Shared, shared};
 use holdfast_intake::file::tickets::Columns;
-use holdfast_intake::file::{self, ENCODINGS, Limits, Listing, Options};
+use holdfast_intake::file::{self, Limits, Listing, Options};
 use holdfast_intake::moment::{DateOrder, Zone};
 use holdfast_intake::price::DecimalMark;
+use holdfast_intake::sales::shows_sales;
 use holdfast_ledger::limits::BULK_TICKETS_MAX;
 use holdfast_ledger::money::Currency;
 use http::{StatusCode, header};
 use serde_json::Value;
 
-use self::preview::{ColumnShown, Preview, preview_of};
+use self::columns::{ColumnShown, field_of};
+use self::preview::{Preview, preview_of};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{FILE, Form, FormState, fresh_key};
@@ -73,6 +76,8 @@ struct ImportPage {
     /// The first line with several values.
     first: u64,
     columns: Vec<ColumnShown>,
+    /// The headers that suggest that the tickets are sold already.
+    sold_columns: Vec<String>,
     preview: Preview,
     faults: Vec<Shared>,
     key: String,
@@ -91,6 +96,7 @@ impl ImportPage {
             header: 0,
             first: 0,
             columns: Vec::new(),
+            sold_columns: Vec::new(),
             preview: Preview::default(),
             faults: Vec::new(),
             key: fresh_key(),
@@ -103,11 +109,13 @@ impl ImportPage {
         if !unread.is_empty() {
             self.notes.push(format!("Columns that are not read: “{unread}”"));
         }
+        let unread = listing.columns.iter().filter(|header| header.column.is_none() && !header.values.is_empty());
+        self.sold_columns = unread.map(|header| header.name.clone()).filter(|name| shows_sales(name)).collect();
         self.notes.extend(listing.first_in_words());
         self.notes.extend(listing.notes);
         (self.header, self.first) = (listing.header, listing.first);
         let columns = listing.columns.into_iter().take(COLUMNS_SHOWN).enumerate();
-        self.columns = columns.map(|(at, header)| ColumnShown::new(at, header)).collect();
+        self.columns = columns.map(|(at, header)| ColumnShown::of_tickets(at, header)).collect();
         self
     }
 
@@ -122,23 +130,24 @@ impl ImportPage {
         is_asked_again || self.faults.iter().any(|fault| fault.code == "no_zone")
     }
 
-    fn encodings(&self) -> &'static [(&'static str, &'static str)] {
-        &ENCODINGS
-    }
-
     fn choices(&self) -> Vec<(&'static str, &str)> {
         CHOICES.iter().map(|name| (*name, self.form_state.value(name))).collect()
     }
 }
 
-/// Reads the posted file with the options of the form.
-fn read(form: &ImportForm) -> Result<Listing, ParseError> {
+/// Returns the file that was picked, or else the pasted lines.
+pub fn posted_file<const MAX: usize>(form: &Form<MAX>) -> Result<Vec<u8>, ParseError> {
     let picked = BASE64_URL_SAFE_NO_PAD.decode(form.get(FILE));
     let picked = picked
         .map_err(|_| ParseError { code: "malformed", message: "The file arrived damaged. Pick it again".into() })?;
-    let bytes = if picked.is_empty() { form.raw("csv").as_bytes() } else { &picked };
+    Ok(if picked.is_empty() { form.raw("csv").into() } else { picked })
+}
+
+/// Reads the posted file with the options of the form.
+fn read(form: &ImportForm) -> Result<Listing, ParseError> {
+    let bytes = posted_file(form)?;
     let options = options(form)?;
-    Listing::of(file::read(bytes, Some(form.get("encoding")), Limits::TICKET_UPLOAD)?, &options)
+    Listing::of(file::read(&bytes, Some(form.get("encoding")), Limits::TICKET_UPLOAD)?, &options)
 }
 
 fn options(form: &ImportForm) -> Result<Options, ParseError> {
@@ -146,7 +155,7 @@ fn options(form: &ImportForm) -> Result<Options, ParseError> {
     let header = given("headerLine").or_else(|| given("header"));
     let columns = match header.and_then(|line| line.parse().ok()) {
         Some(header) => {
-            let chosen = (0..COLUMNS_SHOWN).map(|at| Column::of_name(form.get(&format!("column{at}"))));
+            let chosen = (0..COLUMNS_SHOWN).map(|at| Column::of_name(form.get(&field_of(at))));
             Columns::Each { header, columns: chosen.collect() }
         }
         None => Columns::Named(Vec::new()),

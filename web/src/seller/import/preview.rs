@@ -1,8 +1,6 @@
-//! What the import page shows of a file: the result of each line, the sums, and the columns.
+//! What the import page shows of a file: the result of each line, and the sums.
 
-use holdfast_intake::file::columns::Column;
 use holdfast_intake::file::report::Report;
-use holdfast_intake::file::tickets::Header;
 use holdfast_intake::file::{Listing, Ticket};
 use holdfast_intake::moment::Zone;
 use holdfast_intake::price::Price;
@@ -24,38 +22,6 @@ pub struct LineShown {
     pub detail: String,
     pub price: String,
     pub becomes: &'static str,
-}
-
-/// A column of the file, with all that it can be read as.
-pub struct ColumnShown {
-    pub name: String,
-    /// Its first value.
-    pub sample: String,
-    /// The form's field that selects the meaning of the column.
-    pub field: String,
-    pub options: Vec<ColumnOption>,
-}
-
-pub struct ColumnOption {
-    pub name: &'static str,
-    pub label: &'static str,
-    pub is_chosen: bool,
-}
-
-impl ColumnShown {
-    pub fn new(at: usize, header: Header) -> ColumnShown {
-        let option = |column: Column| ColumnOption {
-            name: column.name(),
-            label: column.label(),
-            is_chosen: header.column == Some(column),
-        };
-        let options = Column::of_tickets().map(option).collect();
-        ColumnShown { name: header.name, sample: header.sample, field: format!("column{at}"), options }
-    }
-
-    pub fn chosen(&self) -> &str {
-        self.options.iter().find(|option| option.is_chosen).map_or("", |option| option.name)
-    }
 }
 
 #[derive(Default)]

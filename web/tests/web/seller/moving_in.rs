@@ -30,12 +30,36 @@ async fn a_list_of_sales_is_corrected_previewed_and_imported() {
     let file = b"Zutritt;Name;Reihe;Platz\n0012345;<b>M\xfcller;A;1\n";
     let unnamed =
         browser.upload(&page, file).await.is(200).has("1 new").has("Müller").has_not("<b>M").has_not("<td>0012345");
-    let (source, column) = (unnamed.after("name=\"file\" value=\""), ("column-barcode", "Zutritt"));
-    let preview = browser.submit(&page, &page, &[("file", &source), column]).await.is(200).has("<td>0012345</td>");
-    browser.answer(preview, &page, &[]).await.is(200).has("The import is complete");
+    let unnamed = unnamed.has("aria-label=\"Column Zutritt\"");
+    let columns = [("column0", "barcode"), ("column1", "name"), ("column2", "row"), ("column3", "seat")];
+    // A form whose columns were changed confirms nothing.
+    let preview = browser.answer(unnamed, &page, &columns).await.is(200).has("<td>0012345</td>").has("1 new");
+    browser.answer(preview, &page, &columns).await.is(200).has("The import is complete");
     show.publish().await;
     assert_eq!(show.stock().await, [3, 0, 1]);
     browser.get(&format!("/sell/shows/{}/orders", show.id)).await.is(200).has("Imported");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_choice_of_emails_counts_when_the_import_is_confirmed() {
+    let (browser, show) = theatre(json!({"name": "Forum"})).await;
+    let page = format!("/sell/shows/{}/import", show.id);
+    let preview = browser.upload(&page, b"row,seat\nA,1\n").await.is(200);
+    let fields = [("column0", "row"), ("column1", "seat"), ("notify", "yes")];
+    browser.answer(preview, &page, &fields).await.is(409).has("Buyers cannot open the tickets of a draft");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_organiser_is_led_to_the_import_of_sales() {
+    let (browser, show) = theatre(json!({"name": "Forum"})).await;
+    let sales = browser.upload("/sell/import", b"Order,Customer,Event,Price\n17,Ada King,Undine,28\n").await.is(200);
+    sales.has("“Order”, “Customer”").has("Import sold tickets");
+    browser
+        .upload("/sell/import", b"Ticket ID,Name,Price\n17,Undine,28\n")
+        .await
+        .is(200)
+        .has_not("Import sold tickets");
+    browser.get(&format!("/sell/shows/{}?step=review", show.id)).await.has(&format!("/sell/shows/{}/import", show.id));
 }
 
 #[tokio::test(start_paused = true)]

@@ -2,16 +2,26 @@
 
 use std::collections::HashMap;
 
-use holdfast_ledger::command::{Import, ImportStock, ImportedOrder, ImportedTicket};
+use holdfast_ledger::command::{Command, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket};
+use holdfast_ledger::entities::ImportFile;
+use holdfast_ledger::id::ShowId;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 
 use super::compare::{Changes, NewTicket};
 
 /// A command has about this many tickets. It is below the ledger's limit, so that a buyer's command waits less for one.
-const BATCH_TICKETS: usize = 200;
+pub const BATCH_TICKETS: usize = 200;
+
+/// A command, with what it does.
+pub struct Batch {
+    pub command: Command,
+    /// The number of tickets that it changes.
+    pub size: usize,
+    pub emails: usize,
+}
 
 /// Returns the number of tickets that a command issues or voids.
-pub fn size(import: &Import) -> usize {
+fn size(import: &Import) -> usize {
     import.voided.len() + import.orders.iter().map(|order| order.tickets.len()).sum::<usize>()
 }
 
@@ -38,9 +48,23 @@ fn orders(mut tickets: Vec<NewTicket>) -> Vec<ImportedOrder> {
     orders
 }
 
+/// Returns the commands for one date. `file` is `None` in a cluster that does not record it.
+pub fn of(show: ShowId, mut changes: Changes, notify: bool, file: Option<ImportFile>) -> Vec<Batch> {
+    let batch = |import: Import, tagged: ImportFields| Batch {
+        size: size(&import) + tagged.barcodes.as_ref().map_or(0, Vec::len),
+        emails: import.orders.iter().filter(|order| import.notify && order.email.is_some()).count(),
+        command: Command::ImportOrders { show, import: Box::new(import), tagged },
+    };
+    let barcodes = std::mem::take(&mut changes.barcodes);
+    let late = barcodes.chunks(BATCH_TICKETS).map(|some| ImportFields { file: None, barcodes: Some(some.to_vec()) });
+    let imports =
+        imports(changes, notify).into_iter().map(|import| batch(import, ImportFields { file, barcodes: None }));
+    late.map(|tagged| batch(Import::default(), tagged)).chain(imports).collect()
+}
+
 /// Returns the commands' arguments. A seat that is cancelled and sold again changes hands in one command, so that it is
 /// never on sale. Other cancelled tickets end first.
-pub fn of(Changes { new, mut voided, .. }: Changes, notify: bool) -> Vec<Import> {
+fn imports(Changes { new, mut voided, .. }: Changes, notify: bool) -> Vec<Import> {
     let mut batches: Vec<Import> = Vec::new();
     for order in orders(new) {
         let seats = order.tickets.iter().filter_map(|ticket| match ticket.stock {

@@ -6,6 +6,8 @@ use holdfast_intake::file::Limits;
 use holdfast_intake::moment::DateOrder;
 use holdfast_intake::price::DecimalMark;
 use holdfast_intake::sales::{self, Field, Options, Run, SalesList};
+use holdfast_intake::text::tidy;
+use holdfast_ledger::entities::ImportFile;
 use serde::Deserialize;
 use utoipa::ToSchema;
 
@@ -13,6 +15,9 @@ use crate::routes::shows::plan::source::decoded;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw};
+
+/// The longest name of a source, in characters.
+const SOURCE_CHARS_MAX: usize = 100;
 
 /// A list of tickets that were sold elsewhere: exactly one of `text` and `base64`.
 #[derive(Deserialize, ToSchema)]
@@ -30,6 +35,14 @@ pub struct ImportBody<'a> {
     /// a column out.
     #[schema(value_type = Option<BTreeMap<String, String>>)]
     columns: Raw<'a>,
+    /// The name of the list's origin, such as an agency, of up to 100 characters. Lines without a barcode are known only
+    /// to lists of the same source, so two sources can both have an order 1.
+    #[schema(value_type = Option<String>)]
+    source: Raw<'a>,
+    /// `true`: voids the tickets that this same file has created, without emails, so that they can be imported again.
+    /// Those that were admitted, exchanged, sent on or refunded stay. Needs the right to refund, and cluster version 10.
+    #[schema(value_type = Option<bool>)]
+    undo: Raw<'a>,
     /// `true`: the buyers of the new orders get their tickets by email. The dates must be published.
     #[schema(value_type = Option<bool>)]
     notify: Raw<'a>,
@@ -54,6 +67,8 @@ pub struct ImportRequest {
     field: &'static str,
     bytes: Vec<u8>,
     options: Options,
+    pub source: Option<String>,
+    pub is_undo: bool,
     pub notify: bool,
     pub assigns_seats: bool,
 }
@@ -96,11 +111,32 @@ impl ImportBody<'_> {
         };
         let notify = errors.flag(self.notify, "notify");
         let assigns_seats = errors.flag(self.assign_seats, "assignSeats");
-        errors.settle(file.map(|(field, bytes)| ImportRequest { field, bytes, options, notify, assigns_seats }))
+        let is_undo = errors.flag(self.undo, "undo");
+        let short =
+            |raw| fields::text(raw).filter(|text| text.chars().count() <= SOURCE_CHARS_MAX).map(|text| tidy(&text));
+        let source = errors.optional(self.source, short, "source", "Must be a string of at most 100 characters");
+        let source = source.filter(|source| !source.is_empty());
+        errors.settle(file.map(|(field, bytes)| ImportRequest {
+            field,
+            bytes,
+            options,
+            source,
+            is_undo,
+            notify,
+            assigns_seats,
+        }))
     }
 }
 
 impl ImportRequest {
+    /// Returns the identity of the file, whether it was picked or pasted. One that is read with its dates has another,
+    /// because undoing it reaches all dates, and otherwise only the one that the request names.
+    pub fn file(&self, has_dates: bool) -> ImportFile {
+        let text = self.bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&self.bytes).trim_ascii();
+        let bytes: Vec<u8> = text.iter().copied().filter(|byte| *byte != b'\r').collect();
+        ImportFile::of(&[&[u8::from(has_dates)], &bytes])
+    }
+
     /// Returns the list with the faults of its lines, or 400 if the file cannot be read.
     pub fn read(&self, run: &Run) -> Result<SalesList, ApiError> {
         sales::read(&self.bytes, run, &self.options, Limits::PLAN_UPLOAD).map_err(|error| {

@@ -4,17 +4,18 @@ use std::collections::{HashMap, HashSet};
 
 use holdfast_intake::ParseError;
 use holdfast_intake::file::report::Wrong;
-use holdfast_intake::sales::{House, HouseCategory, Sale};
-use holdfast_ledger::command::ImportStock;
+use holdfast_intake::sales::{DateSales, House, HouseCategory, Known, Matched, Matching, Sale, Stored};
+use holdfast_ledger::command::{ImportStock, LateBarcode};
 use holdfast_ledger::entities::{Holding, ImportKey, Show};
 use holdfast_ledger::id::{CategoryId, ShowId, TicketId};
-use holdfast_ledger::identity::import_key;
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::query::{self, KnownTicket};
+use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 
+use super::remarks::{Remark, Remarks};
 use crate::app::{App, Ledger};
+use crate::versions;
 use crate::wire::error::ApiError;
 
 /// The tickets that one read compares. Entries are applied between two reads.
@@ -38,8 +39,14 @@ pub struct Changes {
     /// The keys of imported tickets that are cancelled now, by the ticket that ends.
     pub voided: HashMap<TicketId, ImportKey>,
     pub known: usize,
-    /// The lines that the list has as valid, and whose tickets were refunded here.
-    pub refunded: Vec<u64>,
+    pub barcodes: Vec<LateBarcode>,
+    /// The number of orders with a valid ticket, and the sum of those tickets' prices.
+    pub orders: usize,
+    pub paid_minor: u64,
+    /// The number of free places once the changes are made.
+    pub free_after: usize,
+    pub remarks: Remarks,
+    pub warnings: Vec<String>,
     pub faults: Vec<Wrong>,
 }
 
@@ -48,7 +55,7 @@ struct Compared {
     sale: Sale,
     key: ImportKey,
     place: Result<ImportStock, ParseError>,
-    known: Option<KnownTicket>,
+    known: Option<Known>,
     seat: Option<NamedSeat>,
 }
 
@@ -87,44 +94,29 @@ impl Stock {
             tokio::task::yield_now().await;
         }
     }
+}
 
-    /// Gives each ticket its place and its key. One without a barcode is known by its order, or else its buyer, and by
-    /// its place; equal ones are numbered, the valid ones first.
-    fn identify(&self, show: ShowId, mut sales: Vec<Sale>) -> Vec<Compared> {
-        sales.sort_by_key(|sale| sale.is_cancelled);
-        let mut counts: HashMap<ImportKey, u32> = HashMap::new();
-        let identified = sales.into_iter().map(|sale| {
-            let place = self.house.place(&sale);
-            let mut of_line = || {
-                let buyer = || format!("buyer {} {}", sale.name, sale.email.as_deref().unwrap_or_default());
-                let owner = sale.order.as_ref().map_or_else(buyer, |order| format!("order {order}"));
-                let place = match place {
-                    Ok(ImportStock::Seat(ticket)) => format!("seat {ticket}"),
-                    Ok(ImportStock::Category(category)) => format!("category {category}"),
-                    Err(_) => String::new(),
-                };
-                let count = counts.entry(import_key(&[&owner, &place])).or_default();
-                *count += 1;
-                import_key(&[&owner, &place, &count.to_string()])
-            };
-            let key = sale.barcode.as_ref().map_or_else(&mut of_line, |barcode| ImportKey::of_barcode(show, barcode));
-            Compared { sale, key, place, known: None, seat: None }
-        });
-        identified.collect()
-    }
+fn stored(state: &Ledger, show: ShowId, key: ImportKey) -> Result<Option<(ImportKey, Stored)>, StoreError> {
+    let Some(ticket) = query::imported_ticket(state, show, key)? else { return Ok(None) };
+    let has_barcode = query::barcode_of(state, ticket.code)?.is_some();
+    Ok(Some((key, Stored { ticket, has_barcode, buyer: query::imported_buyer(state, ticket.code.order)? })))
 }
 
 impl Compared {
-    fn read(&self, state: &Ledger, show: ShowId) -> Result<(Option<KnownTicket>, Option<NamedSeat>), StoreError> {
-        let known = query::imported_ticket(state, show, self.key)?;
+    fn new(Matched { sale, key, place, known, .. }: Matched) -> Compared {
+        Compared { sale, key, place, known, seat: None }
+    }
+
+    /// Returns the seat that the line names, unless its ticket was imported for that one.
+    fn read_seat(&self, state: &Ledger) -> Result<Option<NamedSeat>, StoreError> {
         if let Ok(ImportStock::Seat(id)) = self.place
-            && known.is_none_or(|known| known.code.ticket != id)
+            && self.known.as_ref().is_none_or(|known| known.ticket.code.ticket != id)
             && let Some(ticket) = query::ticket(state, id)?
         {
             let category = ticket.allocation.filter(|_| !ticket.withdrawn).map(|it| it.category);
-            return Ok((known, Some((ticket.holding, category))));
+            return Ok(Some((ticket.holding, category)));
         }
-        Ok((known, None))
+        Ok(None)
     }
 
     fn wrong(&self, code: &str, message: impl Into<String>) -> Wrong {
@@ -141,27 +133,29 @@ impl Compared {
 }
 
 /// Compares the tickets of a list for one date with the ledger.
-pub async fn compare(
-    app: &App,
-    (id, show): (ShowId, &Show),
-    sales: Vec<Sale>,
-    assigns_seats: bool,
-) -> Result<Changes, ApiError> {
-    let stock = Stock::read(app, id, show).await?;
+pub async fn compare(app: &App, (id, show): (ShowId, &Show), sales: DateSales) -> Result<Changes, ApiError> {
+    let (stock, assigns_seats) = (Stock::read(app, id, show).await?, sales.assigns_seats);
     let identify = move || {
-        let tickets = stock.identify(id, sales);
-        (stock, tickets)
+        let matching = Matching::new(id, &stock.house, sales);
+        (stock, matching.keys(), matching)
     };
-    let (mut stock, mut tickets) = app.file_workers.run(show.organiser, identify).await?;
-    for some in tickets.chunks_mut(READ_TICKETS) {
-        let read = |state: &Ledger| some.iter().map(|ticket| ticket.read(state, id)).collect::<Result<Vec<_>, _>>();
-        let found = app.read(Consistency::Stale, read).await?.value;
-        for (ticket, found) in some.iter_mut().zip(found) {
-            (ticket.known, ticket.seat) = found;
-        }
+    let (mut stock, keys, matching) = app.file_workers.run(show.organiser, identify).await?;
+    let mut found = HashMap::new();
+    for some in keys.chunks(READ_TICKETS) {
+        let read = |state: &Ledger| some.iter().map(|key| stored(state, id, *key)).collect::<Result<Vec<_>, _>>();
+        found.extend(app.read(Consistency::Stale, read).await?.value.into_iter().flatten());
         tokio::task::yield_now().await;
     }
-    let (mut changes, new) = sort_out(tickets);
+    let (tickets, warnings) = app.file_workers.run(show.organiser, move || matching.finish(&found)).await?;
+    let mut tickets: Vec<Compared> = tickets.into_iter().map(Compared::new).collect();
+    for some in tickets.chunks_mut(READ_TICKETS) {
+        let read = |state: &Ledger| some.iter().map(|ticket| ticket.read_seat(state)).collect::<Result<Vec<_>, _>>();
+        let seats = app.read(Consistency::Stale, read).await?.value;
+        some.iter_mut().zip(seats).for_each(|(ticket, seat)| ticket.seat = seat);
+        tokio::task::yield_now().await;
+    }
+    let mut changes = Changes { warnings, ..sums(&tickets) };
+    let new = sort_out(&mut changes, tickets, versions::has_import_files(app.cluster_version()));
     let voided: Vec<TicketId> = changes.voided.keys().copied().collect();
     for some in voided.chunks(READ_TICKETS) {
         let read = |state: &Ledger| some.iter().map(|id| query::ticket(state, *id)).collect::<Result<Vec<_>, _>>();
@@ -174,37 +168,66 @@ pub async fn compare(
     Ok(changes)
 }
 
-/// Counts the known tickets and finds the cancelled ones. Returns them with the new tickets.
-fn sort_out(tickets: Vec<Compared>) -> (Changes, Vec<Compared>) {
-    let (mut changes, mut new, mut lines) = (Changes::default(), Vec::new(), HashMap::new());
+/// Adds up the valid tickets of the list.
+fn sums(tickets: &[Compared]) -> Changes {
+    let valid = || tickets.iter().map(|ticket| &ticket.sale).filter(|sale| sale.is_valid());
+    let orders = valid().map(|sale| match (&sale.order, sale.name.as_str(), &sale.email) {
+        (Some(order), ..) => (order.as_str(), "", 0),
+        (None, "", None) => ("", "", sale.line),
+        (None, name, email) => ("", email.as_deref().unwrap_or(name), 0),
+    });
+    let paid_minor = valid().map(|sale| sale.price_minor).sum();
+    Changes { orders: orders.collect::<HashSet<_>>().len(), paid_minor, ..Changes::default() }
+}
+
+/// Counts the known tickets and finds the cancelled ones. Returns the new ones.
+fn sort_out(changes: &mut Changes, tickets: Vec<Compared>, adds_barcodes: bool) -> Vec<Compared> {
+    let (mut new, mut lines) = (Vec::new(), HashMap::new());
     for ticket in tickets {
-        let earlier = lines.get(&ticket.key).copied();
-        lines.entry(ticket.key).or_insert(ticket.sale.line);
-        match (earlier, ticket.known, ticket.sale.is_cancelled) {
+        let (sale, earlier) = (&ticket.sale, lines.get(&ticket.key).copied());
+        lines.entry(ticket.key).or_insert(sale.line);
+        match (earlier, &ticket.known) {
             // The valid line of a ticket that was cancelled and sold again counts.
-            (Some(_), _, true) | (None, None, true) => {}
-            (Some(line), _, false) => {
-                let barcode = ticket.sale.barcode.as_deref().unwrap_or_default();
-                changes
-                    .faults
-                    .push(ticket.wrong("barcode_twice", format!("The barcode “{barcode}” is also on line {line}")));
+            (Some(_), _) if !sale.is_valid() => {}
+            (Some(line), _) => {
+                let message =
+                    format!("The barcode “{}” is also on line {line}", sale.barcode.as_deref().unwrap_or_default());
+                changes.faults.push(ticket.wrong("barcode_twice", message));
             }
-            (None, Some(known), true) => changes.voided.extend(known.held.map(|held| (held, ticket.key))),
-            (None, Some(known), false) => match ticket.seat {
-                Some((holding, _)) if holding != (Holding::Sold { order: known.code.order }) => {
-                    let seat = ticket.seat_name();
-                    let message = format!("Its barcode was imported for another seat. Exchange that ticket for {seat}");
-                    changes.faults.push(ticket.wrong("moved", message));
-                }
-                _ => {
-                    changes.known += 1;
-                    changes.refunded.extend(known.held.is_none().then_some(ticket.sale.line));
-                }
-            },
-            (None, None, false) => new.push(ticket),
+            (None, Some(known)) if sale.is_left_out => {
+                changes.remarks.add_if(known.ticket.held.is_some(), Remark::LeftOutButKnown, sale.line);
+            }
+            (None, Some(known)) => count_known(changes, &ticket, known, adds_barcodes),
+            (None, None) if sale.is_valid() => new.push(ticket),
+            (None, None) => changes.remarks.add_if(sale.is_left_out && sale.is_add_on, Remark::AddOn, sale.line),
         }
     }
-    (changes, new)
+    new
+}
+
+fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known, adds_barcodes: bool) {
+    let (sale, held) = (&ticket.sale, known.ticket.held);
+    if let Some(before) = &known.other_buyer {
+        changes.remarks.add_other_buyer(sale.line, &sale.name, before);
+    }
+    if sale.is_cancelled {
+        return changes.voided.extend(held.map(|held| (held, known.key)));
+    }
+    let is_moved = ticket.seat.is_some_and(|(holding, _)| holding != Holding::Sold { order: known.ticket.code.order });
+    if is_moved && !known.is_reread {
+        let message =
+            format!("Its barcode was imported for another seat. Exchange that ticket for {}", ticket.seat_name());
+        return changes.faults.push(ticket.wrong("moved", message));
+    }
+    changes.known += 1;
+    changes.remarks.add_if(held.is_none(), Remark::Refunded, sale.line);
+    changes.remarks.add_if(is_moved && held.is_some(), Remark::KeepsSeat, sale.line);
+    if known.gets_barcode && adds_barcodes {
+        changes.barcodes.push(LateBarcode { known: known.key, barcode: ticket.key });
+    } else if sale.barcode.is_some() && known.key != ticket.key {
+        let remark = if known.gets_barcode { Remark::BarcodeNeedsVersion } else { Remark::BarcodeNotAdded };
+        changes.remarks.add_if(held.is_some(), remark, sale.line);
+    }
 }
 
 /// Checks that each new ticket has a place. Named seats come first, because they leave fewer for the others.
@@ -226,6 +249,7 @@ fn give_places(changes: &mut Changes, mut new: Vec<Compared>, mut stock: Stock, 
             _ => {}
         }
     }
+    changes.free_after = stock.free.values().sum();
 }
 
 fn take_seat(

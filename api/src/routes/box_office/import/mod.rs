@@ -6,32 +6,33 @@
 mod batches;
 mod body;
 mod compare;
+mod dates;
+mod remarks;
+mod undo;
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::Price;
-use holdfast_events::wire::time::rfc3339;
-use holdfast_intake::moment::Zone;
-use holdfast_intake::sales::{Date, Run, Sale};
-use holdfast_ledger::command::{Command, Import};
+use holdfast_intake::file::columns::Column;
+use holdfast_intake::sales::{DateSales, Field, Run};
+use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Permission, Show, ShowStatus};
 use holdfast_ledger::id::ShowId;
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
-use holdfast_ledger::outcome::{Closed, Refusal, Reply};
-use holdfast_ledger::query;
-use holdfast_raft::node::Consistency;
+use holdfast_ledger::outcome::Reply;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::IntoParams;
 
-use self::body::ImportBody;
+use self::batches::Batch;
+use self::body::{ImportBody, ImportRequest};
 use self::compare::{Changes, NewTicket, compare};
+use self::remarks::Remarks;
 use super::view::permitted;
-use crate::app::{App, Ledger};
+use crate::app::App;
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, QueryOf, address_quota, precondition};
-use crate::model::imports::{ImportProgress, ImportedDate, ImportedLine};
+use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, ImportedLine};
 use crate::routes::shows::plan::faults;
 use crate::routes::shows::plan::source::PLAN_BODY_BYTES_MAX;
 use crate::versions;
@@ -44,8 +45,6 @@ use crate::wire::shapes::{IfMatchParam, Problem};
 const STEP_TICKETS: usize = 10_000;
 /// Comparing this many tickets counts as one issued ticket against the account's rate limit.
 const COMPARED_PER_ROW: usize = 100;
-/// The most dates of a production that a file can name.
-const DATES_MAX: usize = 2_000;
 /// The number of tickets that a preview lists.
 const SAMPLE_TICKETS: usize = 10;
 
@@ -61,7 +60,7 @@ pub struct ImportQuery {
 /// `POST /api/shows/:id/issue/file`: issues the tickets of a list that were sold elsewhere, for this show or the dates
 /// of its production that the list names. Their barcodes admit at the door. A repeated file adds only what is new, and
 /// voids what it has cancelled. A file with an error changes nothing. One request handles up to 10,000 tickets: repeat it
-/// while `left` is above 0. For the show's staff. Requires cluster version 9.
+/// while `left` is above 0. With `undo`, it takes the file's tickets back in the same way. For the show's staff. Requires cluster version 9.
 #[utoipa::path(
     post, path = "/api/shows/{id}/issue/file", tag = "box office", security(("session" = [])),
     params(ImportQuery, IfMatchParam), request_body = ImportBody,
@@ -81,68 +80,75 @@ pub async fn import_sales(
 ) -> Result<Response, ApiError> {
     let (id, user, is_check) = (path_id(&id, "id")?, Some(caller.signed_in.user), query.check == Some(true));
     let request = app.file_workers.run(user, move || body.parse_known::<ImportBody>()?.read()).await??;
-    let show = permitted(&app, &caller, id, Permission::Issue).await?;
+    let permission = if request.is_undo { Permission::Refunds } else { Permission::Issue };
+    let show = permitted(&app, &caller, id, permission).await?;
     precondition::check_untagged(&headers)?;
-    versions::require_imports(app.cluster_version()).map_err(|refusal| refused(&refusal, 0))?;
+    let require = if request.is_undo { versions::require_import_files } else { versions::require_imports };
+    require(app.cluster_version()).map_err(|refusal| refused(&refusal, 0))?;
     limited.bulk_rows(&app, &caller, 0).await?;
-    let (dates, run, index) = read_run(&app, id, show).await?;
-    let (notify, assigns_seats) = (request.notify, request.assigns_seats);
-    let mut list = app.file_workers.run(user, move || request.read(&run)).await??;
-
-    let (compared, mut by_date) = (list.sales.len(), vec![Vec::<Sale>::new(); dates.len()]);
-    list.sales.drain(..).for_each(|sale| by_date[sale.date].push(sale));
-    let mut all = Vec::new();
-    for ((id, show), sales) in dates.iter().zip(by_date).filter(|(_, sales)| !sales.is_empty()) {
-        let mut changes = compare(&app, (*id, show), sales, assigns_seats).await?;
-        list.faults.append(&mut changes.faults);
-        all.push((*id, show, changes));
-    }
-    limited.bulk_rows(&app, &caller, compared / COMPARED_PER_ROW).await?;
-    list.faults.sort_by_key(|fault| fault.line);
-    faults::check(&list.faults, list.unread.as_deref())?;
-    check_dates(&app, &caller, &all, notify).await?;
-
-    let columns = list.columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect();
-    let mut progress = ImportProgress { columns, ..describe(&all, list.notes, is_check) };
+    let (dates, run, index) = dates::read_run(&app, id, show).await?;
+    let (mut progress, mut step) = if request.is_undo {
+        let files = app.file_workers.run(user, move || [false, true].map(|has_dates| request.file(has_dates))).await?;
+        let (progress, batches) = undo::plan(&app, &dates, id, files).await?;
+        limited.bulk_rows(&app, &caller, (progress.known + progress.left) / COMPARED_PER_ROW).await?;
+        (progress, batches)
+    } else {
+        plan(&app, (&caller, limited), (&dates, run), request, is_check).await?
+    };
     if is_check {
         return Ok(json(StatusCode::OK, &progress, index));
     }
     limited.bulk_rows(&app, &caller, progress.left.min(STEP_TICKETS)).await?;
-    let changes: Vec<_> = all.into_iter().map(|(id, _, changes)| (id, changes)).collect();
-    let step = app.file_workers.run(user, move || first_step(changes, notify)).await?;
-    let issued_at = issue(&app, &caller, limited, step, &mut progress).await?;
-    Ok(json(StatusCode::OK, &progress, index.max(issued_at)))
+    let mut tickets = 0;
+    step.retain(|batch| {
+        tickets += batch.size;
+        tickets <= STEP_TICKETS
+    });
+    let done_at = propose(&app, &caller, limited, step, &mut progress).await?;
+    Ok(json(StatusCode::OK, &progress, index.max(done_at)))
 }
 
-fn zone_of(show: &Show) -> Zone {
-    show.details.zone.as_deref().and_then(|name| Zone::read(name).ok()).unwrap_or_else(Zone::utc)
-}
-
-/// Returns a show and the other dates of its production that take tickets, as a list is read for them, and the log index.
-async fn read_run(app: &App, id: ShowId, show: Show) -> Result<(Vec<(ShowId, Show)>, Run, u64), ApiError> {
-    if show.is_cancelled() {
-        return Err(refused(&Refusal::NotOnSale { show: id, reason: Closed::Cancelled }, 0));
-    }
-    let (mut dates, mut after, mut index) = (vec![(id, show.clone())], None, 0);
-    for _ in 0..DATES_MAX / PAGE_ROWS_MAX {
-        let read = |state: &Ledger| query::dates_of_production(state, &show, 0, after.as_ref(), PAGE_ROWS_MAX);
-        let seen = app.read(Consistency::Stale, read).await?;
-        let takes =
-            |(other, date): &(ShowId, Show)| *other != id && !date.is_cancelled() && date.currency == show.currency;
-        dates.extend(seen.value.rows.into_iter().filter(takes));
-        (after, index) = (seen.value.next, seen.index);
-        if after.is_none() {
-            break;
-        }
-    }
-    dates.sort_by_key(|(_, date)| date.details.starts_ms);
-    let run = Run {
-        name: show.details.name,
-        currency: show.currency,
-        dates: dates.iter().map(|(_, date)| Date { starts_ms: date.details.starts_ms, zone: zone_of(date) }).collect(),
-        own: dates.iter().position(|(other, _)| *other == id).unwrap_or_default(),
+/// Reads a list and compares it with its dates. Returns what it changes, and the commands for that unless `is_check`.
+async fn plan(
+    app: &App,
+    (caller, limited): (&Caller, Limited),
+    (dates, run): (&[(ShowId, Show)], Run),
+    request: ImportRequest,
+    is_check: bool,
+) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
+    let user = Some(caller.signed_in.user);
+    let (notify, assigns_seats, source) = (request.notify, request.assigns_seats, request.source.clone());
+    let read = move || {
+        let list = request.read(&run)?;
+        let has_dates = list.columns.iter().any(|(field, _)| *field == Field::Shared(Column::StartsAt));
+        Ok::<_, ApiError>((list, request.file(has_dates)))
     };
-    Ok((dates, run, index))
+    let (mut list, file) = app.file_workers.run(user, read).await??;
+
+    let (compared, is_other_sheet) = (list.sales.len(), list.is_other_sheet);
+    let none = |_| DateSales { is_other_sheet, source: source.clone(), assigns_seats, ..DateSales::default() };
+    let mut by_date: Vec<DateSales> = dates.iter().map(none).collect();
+    list.sales.drain(..).for_each(|sale| by_date[sale.date].sales.push(sale));
+    list.other_reading.drain(..).for_each(|sale| by_date[sale.date].other_reading.push(sale));
+    let mut all = Vec::new();
+    let is_named = |date: &DateSales| !date.sales.is_empty() || (is_other_sheet && !date.other_reading.is_empty());
+    for ((id, show), sales) in dates.iter().zip(by_date).filter(|(_, date)| is_named(date)) {
+        let mut changes = compare(app, (*id, show), sales).await?;
+        list.faults.append(&mut changes.faults);
+        all.push((*id, show, changes));
+    }
+    limited.bulk_rows(app, caller, compared / COMPARED_PER_ROW).await?;
+    list.faults.sort_by_key(|fault| fault.line);
+    faults::check(&list.faults, list.unread.as_deref())?;
+    check_dates(app, caller, &all, notify).await?;
+
+    let columns = list.columns.into_iter().map(|(field, header)| (field.name().to_string(), header)).collect();
+    let progress = ImportProgress { columns, ..describe(&all, list.notes, list.warnings, is_check) };
+    let file = Some(file).filter(|_| versions::has_import_files(app.cluster_version()));
+    let changes: Vec<_> = all.into_iter().filter(|_| !is_check).map(|(id, _, changes)| (id, changes)).collect();
+    let commands =
+        move || changes.into_iter().flat_map(|(id, changes)| batches::of(id, changes, notify, file)).collect();
+    Ok((progress, app.file_workers.run(user, commands).await?))
 }
 
 /// The changes of each date that a list names.
@@ -162,23 +168,27 @@ async fn check_dates(app: &App, caller: &Caller, all: &DateChanges<'_>, notify: 
     }
 }
 
-fn describe(all: &DateChanges<'_>, mut notes: Vec<String>, is_check: bool) -> ImportProgress {
+fn describe(all: &DateChanges<'_>, notes: Vec<String>, mut warnings: Vec<String>, is_check: bool) -> ImportProgress {
     let date = |(id, show, changes): &(ShowId, &Show, Changes)| ImportedDate {
-        show_id: *id,
-        starts_at: rfc3339(show.details.starts_ms),
-        starts: zone_of(show)
-            .show(show.details.starts_ms)
-            .map(|it| format!("{}, {}", it.day, it.clock))
-            .unwrap_or_default(),
         new: changes.new.len(),
         known: changes.known,
         cancelled: changes.voided.len(),
         total: Price::new(changes.new.iter().map(|ticket| ticket.sale.price_minor).sum(), show.currency),
+        barcodes: changes.barcodes.len(),
+        sums: Some(ImportSums {
+            tickets: changes.new.len() + changes.known,
+            orders: changes.orders,
+            paid: Price::new(changes.paid_minor, show.currency),
+            free_after: changes.free_after,
+        }),
+        ..dates::unchanged(*id, show)
     };
     let dates: Vec<ImportedDate> = all.iter().map(date).collect();
-    if let Some(line) = all.iter().flat_map(|(.., changes)| &changes.refunded).min() {
-        notes.push(format!("Tickets that were refunded or voided here stay void, as that of line {line}"));
-    }
+    let mut remarks = Remarks::default();
+    all.iter().for_each(|(.., changes)| remarks.merge(&changes.remarks));
+    // Those of the first date that has some stand for the others.
+    warnings.extend(all.iter().map(|(.., it)| it.warnings.clone()).find(|some| !some.is_empty()).unwrap_or_default());
+    warnings.extend(remarks.warnings());
     let new = all.iter().flat_map(|(_, show, changes)| changes.new.iter().map(|ticket| (ticket, show.currency)));
     let mut new: Vec<_> = new.filter(|_| is_check).collect();
     new.sort_by_key(|(ticket, _)| ticket.sale.line);
@@ -192,51 +202,40 @@ fn describe(all: &DateChanges<'_>, mut notes: Vec<String>, is_check: bool) -> Im
     });
     ImportProgress {
         known: dates.iter().map(|date| date.known).sum(),
-        added: 0,
-        voided: 0,
-        left: dates.iter().map(|date| date.new + date.cancelled).sum(),
+        left: dates.iter().map(|date| date.new + date.cancelled + date.barcodes).sum(),
         dates,
-        columns: Default::default(),
-        notes,
+        notes: warnings.iter().cloned().chain(remarks.notes()).chain(notes).collect(),
+        warnings,
         sample: sample.collect(),
+        ..ImportProgress::default()
     }
 }
 
-/// Returns the first commands' arguments, with at most [`STEP_TICKETS`] tickets.
-fn first_step(all: Vec<(ShowId, Changes)>, notify: bool) -> Vec<(ShowId, Import)> {
-    let batches =
-        all.into_iter().flat_map(|(id, changes)| batches::of(changes, notify).into_iter().map(move |it| (id, it)));
-    let mut tickets = 0;
-    let step = batches.take_while(|(_, import)| {
-        tickets += batches::size(import);
-        tickets <= STEP_TICKETS
-    });
-    step.collect()
-}
-
 /// Proposes the commands one after the other, and returns the log index of the last one.
-async fn issue(
+async fn propose(
     app: &App,
     caller: &Caller,
     limited: Limited,
-    step: Vec<(ShowId, Import)>,
+    step: Vec<Batch>,
     progress: &mut ImportProgress,
 ) -> Result<u64, ApiError> {
     let mut index = 0;
-    for (show, import) in step {
-        for _ in 0..import.orders.iter().filter(|order| import.notify && order.email.is_some()).count() {
+    for Batch { command, size, emails } in step {
+        for _ in 0..emails {
             address_quota::take_email(app, limited).await?;
         }
-        let (size, voided) = (batches::size(&import), import.voided.len());
-        let command = Command::ImportOrders { show, import: Box::new(import), tagged: Default::default() };
+        let cancelled = match &command {
+            Command::ImportOrders { import, .. } => Some(import.voided.len()),
+            _ => None,
+        };
         let done = app.propose(caller.actor(), None, command).await?.map_err(|refusal| {
             let error = ApiError::from(refusal);
             // Older routes return 400 for a seat that is taken.
             if error.status() == StatusCode::BAD_REQUEST { error.with_status(StatusCode::CONFLICT) } else { error }
         })?;
-        let Reply::Seats { added, .. } = done.reply else { unreachable!("an import replies with numbers") };
-        progress.added += added as usize;
-        progress.voided += voided;
+        let Reply::Seats { added: changed, .. } = done.reply else { unreachable!("an import replies with numbers") };
+        progress.added += if cancelled.is_some() { changed as usize } else { 0 };
+        progress.voided += cancelled.unwrap_or(changed as usize);
         progress.left -= size;
         index = done.index;
     }

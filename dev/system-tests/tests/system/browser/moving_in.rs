@@ -136,6 +136,36 @@ async fn a_half_sold_run_moves_in_sells_out_and_admits_old_and_new_codes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_import_to_the_wrong_date_is_undone_and_repeated_on_the_right_one() {
+    let (shop, dir) = (Storefront::open(1).await, TestDir::new());
+    let ((ids, _), file) = (shop.half_sold_run().await, dir.path().join("sales.csv"));
+    std::fs::write(&file, "Order,Name,Row,Seat,Scan\n1,Ada King,A,1,AB1001\n2,Bo Lee,A,2,AB1002\n").expect("a file");
+    let browser = shop.signed_in(SCREENS[0], "seller@shop.example").await;
+    let sold = async |id: &str| shop.as_seller(ApiRequest::get(format!("/api/shows/{id}"))).await["sold"].clone();
+    let import = async |id: &str| {
+        let mut taps = Taps::from_page(&browser, &format!("/sell/shows/{id}/import")).await;
+        taps.upload("#file", &file, "Or paste lines").await;
+        taps.tap("#import-check", "no barcodes").await;
+        browser.run("document.querySelector('details.more').open = true").await;
+        assert_accessible(&browser).await;
+        taps.pick("[name=column4]", "barcode").await;
+        browser.click("#import-again").await;
+        browser.wait_until("the barcodes", |words| words.contains("AB1001") && !words.contains("no barcodes")).await;
+        taps.tap("#import-confirm", "that are here now: 2").await;
+    };
+
+    import(&ids[0]).await;
+    let mut taps = Taps::from_page(&browser, &format!("/sell/shows/{}/import", ids[0])).await;
+    taps.upload("#file", &file, "Or paste lines").await;
+    taps.tap("#undo-check", "2 to be voided").await;
+    assert_accessible(&browser).await;
+    taps.tap("#import-confirm", "The import is undone").await;
+    import(&ids[1]).await;
+    assert_eq!([sold(&ids[0]).await, sold(&ids[1]).await], [0, 2]);
+    browser.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_drag_ticks_no_seat_and_the_names_of_rows_stay_in_view() {
     let shop = Storefront::open(1).await;
     let play = shop.theatre("Hamlet", "2031-02-14T19:30").await;

@@ -1,0 +1,131 @@
+//! Finds the tickets that a file has created, to take them back. Requires cluster version 10.
+//!
+//! The ledger lists them by the file's digest. So the file is not read, and the choices of its import do not matter.
+
+use std::collections::HashSet;
+
+use holdfast_events::wire::Price;
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::{ImportFile, ImportKey, Show};
+use holdfast_ledger::id::{OrderId, ShowId};
+use holdfast_ledger::limits::PAGE_ROWS_MAX;
+use holdfast_ledger::query::{self, FileTicket, TicketUse};
+use holdfast_ledger::storage::store::StoreError;
+use holdfast_raft::node::Consistency;
+
+use super::batches::{BATCH_TICKETS, Batch};
+use super::dates;
+use crate::app::{App, Ledger};
+use crate::model::imports::{ImportProgress, ImportSums, ImportedDate, KeptReason, KeptTicket};
+use crate::wire::error::ApiError;
+
+/// The most tickets that a response names as kept.
+const KEPT_MAX: usize = 100;
+const NOTHING: &str = "This file has no tickets here. Send it unchanged, and to the date on which it was imported. Imports \
+    from before cluster version 10 cannot be undone";
+
+enum Found {
+    Kept(KeptTicket),
+    Void(Void),
+}
+
+/// A ticket that becomes void.
+struct Void {
+    key: ImportKey,
+    order: OrderId,
+    /// The order's number in the file, which several orders share if its tickets have different names.
+    number: Option<String>,
+    price_minor: u64,
+    goes_on_sale: bool,
+}
+
+fn read(state: &Ledger, show: ShowId, found: FileTicket) -> Result<Option<Found>, StoreError> {
+    let FileTicket { key, code, used } = found;
+    let Some((order, ticket)) = query::order(state, code.order)?.zip(query::ticket(state, code.ticket)?) else {
+        return Ok(None);
+    };
+    let reason = match used {
+        Some(TicketUse::Admitted) => KeptReason::Admitted,
+        Some(TicketUse::Exchanged) => KeptReason::Exchanged,
+        Some(TicketUse::SentOn) => KeptReason::SentOn,
+        Some(TicketUse::Refunded) => KeptReason::Refunded,
+        None => {
+            let price_minor = order.first_line_of(code.ticket).map_or(0, |at| order.lines[at].price_minor);
+            let (number, goes_on_sale) = (order.tagged.external_id, !ticket.is_kept_back());
+            return Ok(Some(Found::Void(Void { key, order: code.order, number, price_minor, goes_on_sale })));
+        }
+    };
+    let buyer = query::imported_buyer(state, code.order)?;
+    let (order, name, title) = (buyer.order, buyer.name, ticket.title);
+    Ok(Some(Found::Kept(KeptTicket { show_id: show, order_id: code.order, order, name, title, reason })))
+}
+
+async fn tickets(app: &App, show: ShowId, file: ImportFile) -> Result<Vec<Found>, ApiError> {
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        let page = |state: &Ledger| {
+            let page = query::tickets_of_file(state, show, file, after.as_ref(), PAGE_ROWS_MAX)?;
+            let rows = page.rows.into_iter().map(|found| read(state, show, found));
+            Ok((rows.collect::<Result<Vec<_>, StoreError>>()?, page.next))
+        };
+        let (rows, next) = app.read(Consistency::Stale, page).await?.value;
+        all.extend(rows.into_iter().flatten());
+        after = next;
+        tokio::task::yield_now().await;
+        if after.is_none() {
+            return Ok(all);
+        }
+    }
+}
+
+/// Returns what undoing a file changes, and the commands for that. `files` are its identities without and with dates.
+/// The first reaches only the `own` date, because the same list may be right on another.
+pub async fn plan(
+    app: &App,
+    dates: &[(ShowId, Show)],
+    own: ShowId,
+    files: [ImportFile; 2],
+) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
+    let (mut progress, mut batches) = (ImportProgress::default(), Vec::new());
+    for (id, show) in dates {
+        let (mut voids, mut known) = (Vec::new(), 0);
+        for file in &files[usize::from(*id != own)..] {
+            let earlier = voids.len();
+            for found in tickets(app, *id, *file).await? {
+                match found {
+                    Found::Void(void) => voids.push(void),
+                    Found::Kept(kept) => {
+                        known += 1;
+                        progress.kept.extend((progress.kept.len() < KEPT_MAX).then_some(kept));
+                    }
+                }
+            }
+            batches.extend(voids[earlier..].chunks(BATCH_TICKETS).map(|some| {
+                let keys = some.iter().map(|void| void.key).collect();
+                let command = Command::UndoImport { show: *id, file: *file, keys, tagged: Default::default() };
+                Batch { command, size: some.len(), emails: 0 }
+            }));
+        }
+        if known + voids.len() > 0 {
+            let sums = Some(sums(app, show, &voids).await?);
+            progress.dates.push(ImportedDate { known, cancelled: voids.len(), sums, ..dates::unchanged(*id, show) });
+            progress.known += known;
+            progress.left += voids.len();
+        }
+    }
+    progress.notes.extend(progress.dates.is_empty().then(|| NOTHING.to_string()));
+    progress.warnings = progress.notes.clone();
+    Ok((progress, batches))
+}
+
+async fn sums(app: &App, show: &Show, voids: &[Void]) -> Result<ImportSums, ApiError> {
+    let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
+    let free: usize = categories.iter().map(|(_, category)| category.stock.free as usize).sum();
+    let orders: HashSet<_> = voids.iter().map(|void| void.number.as_deref().ok_or(void.order)).collect();
+    Ok(ImportSums {
+        tickets: voids.len(),
+        orders: orders.len(),
+        paid: Price::new(voids.iter().map(|void| void.price_minor).sum(), show.currency),
+        free_after: free + voids.iter().filter(|void| void.goes_on_sale).count(),
+    })
+}

@@ -1,0 +1,77 @@
+//! What a list of sales is read for, and what is read from it.
+
+use holdfast_ledger::money::Currency;
+
+use super::dates::Date;
+use super::fields::Field;
+use crate::file::report::Wrong;
+use crate::moment::DateOrder;
+use crate::price::DecimalMark;
+
+/// The user's choices for a list.
+#[derive(Debug, Clone, Default)]
+pub struct Options {
+    /// Columns that do not have their usual names. An empty name leaves a column out.
+    pub columns: Vec<(Field, String)>,
+    /// One of [`ENCODINGS`](crate::file::ENCODINGS), for a file whose encoding cannot be recognised.
+    pub encoding: Option<String>,
+    pub order: Option<DateOrder>,
+    pub mark: Option<DecimalMark>,
+}
+
+/// The production for which a list is read.
+#[derive(Debug, Clone)]
+pub struct Run {
+    pub name: String,
+    pub currency: Currency,
+    pub dates: Vec<Date>,
+    /// The position of the date that a list without dates is for.
+    pub own: usize,
+}
+
+/// One ticket of a list.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Sale {
+    pub line: u64,
+    /// A position in [`Run::dates`].
+    pub date: usize,
+    pub order: Option<String>,
+    pub barcode: Option<String>,
+    /// Empty if the line has none.
+    pub name: String,
+    pub email: Option<String>,
+    pub category: Option<String>,
+    pub section: Option<String>,
+    pub row: Option<String>,
+    pub seat: Option<String>,
+    pub price_minor: u64,
+    pub is_cancelled: bool,
+    /// The line gives no ticket and ends none: its person waits, or it is an add-on that is no ticket.
+    pub is_left_out: bool,
+    /// It is an extra of another line.
+    pub is_add_on: bool,
+}
+
+impl Sale {
+    pub fn is_valid(&self) -> bool {
+        !self.is_cancelled && !self.is_left_out
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct SalesList {
+    pub sales: Vec<Sale>,
+    pub faults: Vec<Wrong>,
+    /// Decisions of the parser that the user should see.
+    pub notes: Vec<String>,
+    /// Signs that the file is misread.
+    pub warnings: Vec<String>,
+    /// The header of each column that is read.
+    pub columns: Vec<(Field, String)>,
+    /// The note about the columns that are not read, if there are any.
+    pub unread: Option<String>,
+    /// The tickets as an earlier import of the file may have read them. Empty if there is only one way.
+    pub other_reading: Vec<Sale>,
+    /// That reading is of another sheet, so its lines are not those of `sales`.
+    pub is_other_sheet: bool,
+}
