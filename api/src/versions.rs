@@ -38,6 +38,15 @@ pub fn has_import_files(version: Version) -> bool {
     Feature::ImportFiles.enabled(version)
 }
 
+pub fn require_discounts(version: Version) -> Result<(), Refusal> {
+    require(Feature::Discounts, version)
+}
+
+/// Without them, seats without a named price are ordered without the request's code.
+pub fn has_discounts(version: Version) -> bool {
+    Feature::Discounts.enabled(version)
+}
+
 /// Without them, only a seat that is not sold can be kept back.
 pub fn has_sold_seats(version: Version) -> bool {
     Feature::SoldSeats.enabled(version)

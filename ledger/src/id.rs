@@ -190,6 +190,8 @@ typed_id! {
     GateId,
     /// The id of a payout to a seller.
     PayoutId,
+    /// The id of an organiser's discount.
+    DiscountId,
 }
 
 #[cfg(test)]

@@ -35,6 +35,7 @@ mod answer_refusal;
 mod apply;
 mod best_available;
 mod commands;
+mod discount_refusal;
 mod email;
 mod entry;
 mod event_type;

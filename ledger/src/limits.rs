@@ -215,6 +215,12 @@ pub const NAMED_PRICES_MAX: usize = 8;
 pub const PRICE_NAME_CHARS_MAX: usize = 30;
 /// The length of a price's code, in characters.
 pub const PRICE_CODE_CHARS_MAX: usize = 40;
+/// The length of a discount's name, in characters.
+pub const DISCOUNT_NAME_CHARS_MAX: usize = 60;
+/// The number of codes of one discount.
+pub const CODES_PER_DISCOUNT_MAX: usize = 1_000;
+/// The number of codes of all discounts of one organiser.
+pub const CODES_PER_ORGANISER_MAX: usize = 20_000;
 /// The number of categories that one order by quantity mixes.
 pub const PARTIES_PER_ORDER_MAX: usize = 10;
 /// The capacity of a standing category.

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use crate::answer_refusal::AnswerRefusal;
+pub use crate::discount_refusal::DiscountRefusal;
 use crate::id::{
     ApiKeyId, CategoryId, OrderId, PaymentId, PlaceId, RequestId, SessionId, ShowId, TicketId, UserId, WebhookId,
 };
@@ -125,6 +126,10 @@ pub enum Reply {
     Payout {
         payout: crate::id::PayoutId,
         amount_minor: u64,
+    },
+    Discount {
+        organiser: UserId,
+        discount: crate::id::DiscountId,
     },
 }
 
@@ -281,6 +286,8 @@ pub enum Bound {
     Exchanges,
     /// The removed questions of a show.
     HiddenQuestions,
+    /// The codes of an organiser's discounts.
+    DiscountCodes,
 }
 
 /// The reason why a command did nothing. Each has one stable code (see [`Refusal::code`]).
@@ -611,11 +618,18 @@ pub enum Refusal {
     RefundsOwed,
     Payout(PayoutRefusal),
     Answer(AnswerRefusal),
+    Discount(DiscountRefusal),
 }
 
 impl From<Unavailable> for Refusal {
     fn from(reason: Unavailable) -> Refusal {
         Refusal::Price(PriceRefusal::NotAvailable(reason))
+    }
+}
+
+impl From<DiscountRefusal> for Refusal {
+    fn from(refusal: DiscountRefusal) -> Refusal {
+        Refusal::Discount(refusal)
     }
 }
 

@@ -2,8 +2,8 @@
 
 use crate::id::TicketId;
 use crate::outcome::{
-    AnswerRefusal, Bound, Closed, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal, RoomRefusal,
-    SegmentFault, TransferRefusal,
+    AnswerRefusal, Bound, Closed, DiscountRefusal, Obstacle, OrganiserRefusal, PayoutRefusal, PriceRefusal, Refusal,
+    RoomRefusal, SegmentFault, TransferRefusal,
 };
 
 macro_rules! refusal_codes {
@@ -287,14 +287,19 @@ refusal_codes! {
         "A ticket that its seller sends cannot stay on sale after the start";
     Price(PriceRefusal::NotAvailable(_)) => "price_not_available",
         "The price needs another code, is outside its period, or has reached its limit; see `reason`";
-    Price(PriceRefusal::LimitTooLow { .. }) => "limit_too_low",
-        "The limit is below the number of tickets that are locked or sold at the price";
+    Price(PriceRefusal::LimitTooLow { .. }) | Discount(DiscountRefusal::LimitTooLow { .. }) => "limit_too_low",
+        "The limit is below the number of tickets that are locked or sold at the price, or with a code";
+    Discount(DiscountRefusal::NotFound) => "discount_not_found", "The organiser has no such discount";
+    Discount(DiscountRefusal::CodeExists { .. }) => "code_exists", "One of the organiser's discounts has this code";
+    Discount(DiscountRefusal::TotalTooSmall { .. }) => "price_too_small",
+        "The price is below the minimum that cards can be charged";
+    TooMany { what: Bound::DiscountCodes, .. } => "too_many_codes", "The organiser would have more than `max` codes";
     TooMany { what: Bound::HiddenQuestions, .. } => "too_many_questions",
         "The show keeps `max` removed questions for their answers, and can lose no further one";
     Answer(AnswerRefusal::Required { .. }) => "answers_required",
         "The show's required questions in `missing` have no answer";
     Answer(AnswerRefusal::Closed { .. }) => "answers_closed",
         "Transfers have ended, so only the organiser can change this answer";
-    StartInPast | Answer(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
+    StartInPast | Answer(_) | Discount(_) | Invalid { .. } | InvalidSegment { .. } | Organiser(OrganiserRefusal::InvalidProfile(_)) | Price(_) => "invalid",
         "The value of `field` is missing, malformed or out of bounds";
 }

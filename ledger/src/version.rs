@@ -248,6 +248,10 @@ features! {
     FitLeaders = 10,
     /// An imported ticket records its file, so that an import can be undone, and can get its barcode later.
     ImportFiles = 10,
+    /// Organisers have discounts, whose codes lower the locked prices of an order.
+    Discounts = 10,
+    /// A receipt keeps its customer, whom a question can ask for, and names no card for a payment online.
+    ReceiptCustomers = 10,
 }
 
 impl Feature {

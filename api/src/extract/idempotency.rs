@@ -84,12 +84,15 @@ pub async fn once_after(
     .await
 }
 
-/// Returns the command that the same request becomes in a cluster below version 6.
+/// Returns the command that the same request becomes in a cluster below version 6, or for a code below version 10.
 fn superseded(command: &Command) -> Option<Command> {
     match command {
         Command::RefundLines { order, part: RefundPart::All } => Some(Command::RequestRefund { order: *order }),
         Command::AskTicketRefund { order, tickets: None, reason } => {
             Some(Command::AskRefund { order: *order, reason: reason.clone() })
+        }
+        Command::PlaceCodedSeats { seats, .. } if seats.iter().all(|seat| seat.price_name.is_none()) => {
+            Some(Command::PlaceOrder { tickets: seats.iter().map(|seat| seat.wanted.clone()).collect() })
         }
         _ => None,
     }

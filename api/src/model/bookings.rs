@@ -36,6 +36,10 @@ pub struct ReceiptView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seller: Option<IssuerView>,
     pub method: MethodView,
+    /// `true` if the document calls the method `card` "Online", as those from cluster version 10 on do.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub online: bool,
     /// The cause of a credit note. A receipt has `reversal` if it cancels a credit note whose money came back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseView>,
@@ -45,7 +49,7 @@ pub struct ReceiptView {
     /// The label of the credit note that a `reversal` cancels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cancels: Option<String>,
-    /// The customer's name, for an order on invoice.
+    /// The answers to the questions with `onReceipt`, or else the name of an order on invoice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub customer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -131,6 +135,9 @@ pub struct BookingLineView {
     /// Absent for the standard price, and for locks from before cluster version 7.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub price_name: Option<String>,
+    /// The name of the discount that has lowered its price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub discount: Option<String>,
     /// True for the sale of a resold ticket, and for the refund to its reseller.
     pub resale: bool,
     /// The rate at the time of the lock, in percent.

@@ -8,6 +8,7 @@
 pub mod bookings;
 pub mod box_office;
 pub mod deliveries;
+pub mod discounts;
 pub mod held;
 pub mod imports;
 pub mod jobs;

@@ -34,6 +34,16 @@ pub struct LineView<'a> {
     pub title: Cow<'a, str>,
     #[schema(value_type = Amount)]
     pub price: Price,
+    /// The price before its discount. Present with `discount`.
+    #[serde(rename = "priceBefore", skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub price_before: Option<Price>,
+    /// The name of the discount that has lowered `price`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub discount: Option<Cow<'a, str>>,
+    /// The ticket's own name, if its show asks for one. After a transfer, only the show's staff get it.
+    #[serde(rename = "holderName", skip_serializing_if = "Option::is_none")]
+    pub holder_name: Option<Cow<'a, str>>,
     pub version: u64,
     #[serde(flatten)]
     pub seat: SeatView<'a>,

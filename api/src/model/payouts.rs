@@ -72,7 +72,7 @@ impl DeliveryName {
     }
 
     pub fn fields(self) -> TicketFields {
-        TicketFields { sent_by_seller: (self == DeliveryName::Seller).then_some(()) }
+        TicketFields { sent_by_seller: (self == DeliveryName::Seller).then_some(()), ..TicketFields::default() }
     }
 }
 

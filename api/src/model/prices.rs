@@ -58,9 +58,14 @@ pub struct NamedPriceView<'a> {
 /// A price that tickets get unless they name another.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[schema(as = CurrentPrice)]
+#[serde(rename_all = "camelCase")]
 pub struct CurrentPriceView<'a> {
     #[schema(value_type = Amount)]
     pub price: Price,
+    /// `price` after the discount of the request's `code`. Absent if that does not lower it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub discounted_price: Option<Price>,
     /// Absent for the standard price.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<Cow<'a, str>>,

@@ -48,6 +48,10 @@ pub struct QuestionView {
     pub categories: Vec<String>,
     /// Whether gates see the answer. They always see names.
     pub at_door: bool,
+    /// `true` if receipts print the answer as their customer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub on_receipt: bool,
 }
 
 impl From<&Question> for QuestionView {
@@ -61,6 +65,7 @@ impl From<&Question> for QuestionView {
             options: question.options.clone(),
             categories: question.categories.clone(),
             at_door: question.is_at_door,
+            on_receipt: question.tagged.on_receipt.is_some(),
         }
     }
 }

@@ -123,10 +123,13 @@ pub struct ShowView<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub waiting_room: bool,
-    /// `true` if a code opens further prices. Only one show's own responses have it.
+    /// `true` if a code opens further prices, or gives a discount. Only one show's own responses have it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub accepts_codes: bool,
+    /// Present if the request's `code` is that of a discount for this show.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub discount: Option<super::discounts::ShowDiscountView>,
     /// The currency of `lowestPrice`, and of all categories.
     #[schema(value_type = CurrencyCode)]
     pub currency: Currency,
@@ -223,6 +226,10 @@ pub struct CategoryView<'a> {
     /// The standard price.
     #[schema(value_type = Amount)]
     pub price: Price,
+    /// `price` after the discount of the request's `code`. Absent if that does not lower it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub discounted_price: Option<Price>,
     pub prices: Vec<NamedPriceView<'a>>,
     /// The price of the next ticket. Absent if the category sells only by code. Below cluster version 9, an order must
     /// name it.

@@ -106,7 +106,6 @@ const API_CODES: &[(&str, &str)] = &[
     ("payment_declined", "The provider declined the card; see `declineCode`"),
     ("payments_off", "The node runs with `--payments none`"),
     ("price_not_charged", "Cards cannot be charged this fraction of the currency"),
-    ("price_too_small", "The price is below the minimum that cards can be charged"),
     ("payout_account_pending", "The payments service has not got the link yet; retry"),
     ("payout_account_refused", "The provider has not created the account or its link"),
     ("qr_too_long", "The public URL is too long for a QR code"),

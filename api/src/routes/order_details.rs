@@ -3,13 +3,14 @@
 //! were locked.
 
 use std::borrow::Cow;
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::entities::{
     Admission, Holding, Listing, Order, OrderStatus, Payment, RefundAnswer, RefundRequest, Ticket, TicketAnswer,
 };
-use holdfast_ledger::id::{OrderId, ShowId, TicketId};
+use holdfast_ledger::id::{OrderId, ShowId, TicketId, UserId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -69,6 +70,8 @@ pub struct OrderDetails {
     pub may_be_charged: BTreeSet<OrderId>,
     /// The names of the buyers.
     pub names: BTreeMap<OrderId, String>,
+    /// The names on tickets, each with the user who has given it.
+    pub holder_names: BTreeMap<(OrderId, TicketId), (UserId, String)>,
 }
 
 impl OrderDetails {
@@ -91,6 +94,7 @@ impl OrderDetails {
             details.charged_back.extend(read.charged_back);
             details.from_waiting_list.extend(read.from_waiting_list);
             details.names.extend(read.names);
+            details.holder_names.extend(read.holder_names);
             details.may_be_charged.extend(read.may_be_charged);
         }
         details
@@ -121,6 +125,7 @@ impl OrderDetails {
                 }
             }
             details.names.extend(query::buyer_name(state, *id, order)?.map(|name| (*id, name)));
+            details.read_holder_names(state, &mut shows, (*id, order))?;
             // An order that still holds its tickets by a lock is not paid, so it has no request.
             if order.status.holds_tickets() {
                 if !order.shows.is_empty() && query::is_from_waiting_list(state, *id)? {
@@ -162,6 +167,30 @@ impl OrderDetails {
         Ok(details)
     }
 
+    /// Reads nothing for an order whose shows ask nothing.
+    fn read_holder_names(
+        &mut self,
+        state: &Ledger,
+        shows: &mut query::LastShow,
+        (id, order): (OrderId, &Order),
+    ) -> Result<(), StoreError> {
+        let mut rows = BTreeMap::new();
+        for (at, line) in (0..).zip(&order.lines) {
+            let Some(ticket) = self.tickets.get(&line.ticket).filter(|it| it.allocation.is_some()) else { continue };
+            let Some(show) = ticket.show else { continue };
+            if shows.required(state, show)?.tagged.questions.is_none() {
+                continue;
+            }
+            let holder = ticket.custody.holder.filter(|_| ticket.bought_by() == Some(id)).unwrap_or(order.user);
+            let answers = match rows.entry(holder) {
+                Entry::Occupied(row) => row.into_mut(),
+                Entry::Vacant(row) => row.insert(query::answers_of(state, holder, id)?),
+            };
+            self.holder_names.extend(answers.name_of(at).map(|name| ((id, line.ticket), (holder, name))));
+        }
+        Ok(())
+    }
+
     pub fn ticket(&self, id: TicketId) -> Option<&Ticket> {
         self.tickets.get(&id)
     }
@@ -187,12 +216,7 @@ impl OrderDetails {
     }
 
     /// Returns whether the payer has transferred, listed or resold a ticket of the order.
-    pub fn custody(
-        &self,
-        order: OrderId,
-        payer: holdfast_ledger::id::UserId,
-        ticket: TicketId,
-    ) -> Option<&'static str> {
+    pub fn custody(&self, order: OrderId, payer: UserId, ticket: TicketId) -> Option<&'static str> {
         let custody = self.tickets.get(&ticket).filter(|it| it.bought_by() == Some(order))?.custody;
         match custody.offer {
             _ if custody.resold_as.is_some() => Some("resold"),
@@ -252,6 +276,7 @@ impl OrderDetails {
         }
         shown.extend(self.refusal_ends_ms.values().flat_map(|ends_ms| ends_ms.to_be_bytes()));
         shown.extend(self.names.values().flat_map(|name| name.bytes()));
+        shown.extend(self.holder_names.values().flat_map(|(_, name)| name.bytes()));
         xxh3_64(&shown)
     }
 }

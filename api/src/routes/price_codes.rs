@@ -1,4 +1,4 @@
-//! The codes of prices: what a reader may see of a category, and the limit on wrong codes.
+//! The codes of prices and discounts: what a reader may see of a category, and the limit on wrong codes.
 
 use std::borrow::Cow;
 
@@ -6,10 +6,10 @@ use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::command::Command;
 use holdfast_ledger::compat::OrderRequest;
-use holdfast_ledger::entities::{Category, CategoryPrice, PriceAccess, Show, TaxRate};
+use holdfast_ledger::entities::{Category, CategoryPrice, Discount, PriceAccess, Show, TaxRate};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::limits::PRICE_CODE_CHARS_MAX;
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::Consistency;
 use serde::Deserialize;
@@ -25,7 +25,7 @@ use crate::wire::fields::{self, FieldErrors, Raw};
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct CodeQuery {
-    /// Also returns the prices and categories that have this code. Wrong codes are limited by address.
+    /// Also returns the prices and categories that have this code, or its discount. Wrong codes are limited by address.
     code: Option<String>,
 }
 
@@ -51,6 +51,16 @@ pub async fn check_order(app: &App, limited: Limited, command: &Command) -> Resu
     count_guess(app, limited, code, |state| query::shows_locked_by(state, command)).await
 }
 
+/// Returns a code with its discount, if that is for one of a show's categories.
+pub fn discount_in(
+    state: &Ledger,
+    (show, categories): (&Show, &[(CategoryId, Category)]),
+    code: &str,
+) -> Result<Option<KnownCode>, StoreError> {
+    let known = query::known_code(state, show, code)?;
+    Ok(known.filter(|known| categories.iter().any(|(_, category)| known.discount.is_for_category(category))))
+}
+
 /// Counts a code that one of the shows lacks. An address that has sent too many gets 429 for every code, because the
 /// response would otherwise tell a right one from a wrong one.
 async fn count_guess(
@@ -67,7 +77,8 @@ async fn count_guess(
             let Some(show) = query::show(state, id)? else { continue };
             let categories = query::categories(state, &show)?;
             let mut prices = categories.iter().flat_map(|(_, category)| &category.prices);
-            if is_too_long || !prices.any(|price| price.has_code(Some(code))) {
+            let is_price = !is_too_long && prices.any(|price| price.has_code(Some(code)));
+            if !is_price && discount_in(state, (&show, &categories), code)?.is_none() {
                 return Ok(Some(shows));
             }
         }
@@ -89,12 +100,14 @@ pub struct Audience<'a> {
     pub is_staff: bool,
     pub sees_codes: bool,
     pub code: Option<&'a str>,
+    /// That of the code, while it can be used.
+    pub discount: Option<&'a Discount>,
     pub now_ms: u64,
 }
 
 impl Audience<'_> {
     pub fn organiser(now_ms: u64) -> Audience<'static> {
-        Audience { is_staff: true, sees_codes: true, code: None, now_ms }
+        Audience { is_staff: true, sees_codes: true, code: None, discount: None, now_ms }
     }
 
     pub fn sees(&self, category: &Category) -> bool {
@@ -120,16 +133,23 @@ impl Audience<'_> {
         }
     }
 
+    /// `name` is that of a step, or `None` for the standard price.
+    fn discounted(&self, category: &Category, name: Option<&str>, show: &Show) -> Option<Price> {
+        Some(Price::new(self.discount?.lowered(category, name, show.currency)?, show.currency))
+    }
+
     /// Returns the prices that the next tickets get, up to the first that has no limit.
     fn current_prices<'a>(&self, category: &'a Category, show: &Show) -> Vec<CurrentPriceView<'a>> {
         let step = |step: &'a CategoryPrice| CurrentPriceView {
             price: Price::new(step.price_minor, show.currency),
+            discounted_price: self.discounted(category, Some(&step.name), show),
             name: Some(Cow::from(&step.name)),
             left: step.left(),
         };
         let mut prices: Vec<_> = category.open_steps(self.now_ms).into_iter().map(step).collect();
         prices.push(CurrentPriceView {
             price: Price::new(category.price_minor, show.currency),
+            discounted_price: self.discounted(category, None, show),
             name: None,
             left: None,
         });
@@ -149,6 +169,7 @@ impl Audience<'_> {
             name: Cow::from(&category.name),
             seated: category.capacity().is_none(),
             price: Price::new(category.price_minor, show.currency),
+            discounted_price: self.discounted(category, None, show).filter(|_| !category.code_only),
             prices: prices.map(|price| self.price(category, price, show)).collect(),
             capacity: category.capacity().unwrap_or(category.stock.live()),
             free: category.stock.free,

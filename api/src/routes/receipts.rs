@@ -57,15 +57,16 @@ fn seat(Sale { show, details, zone, .. }: Sale) -> SeatView<'static> {
 }
 
 impl BookingLineView {
-    pub(super) fn all_of(BookingRecord { booking, sales, .. }: BookingRecord) -> Vec<BookingLineView> {
+    pub(super) fn all_of(BookingRecord { booking, sales, discounts, .. }: BookingRecord) -> Vec<BookingLineView> {
         let mut views = Vec::with_capacity(sales.len());
-        for (line, (sale, terms)) in booking.lines.iter().zip(sales) {
+        for ((line, (sale, terms)), discount) in booking.lines.iter().zip(sales).zip(discounts) {
             let [net, tax, gross] = amounts(line.gross_minor, line.tax_minor, booking.currency);
             views.push(BookingLineView {
                 ticket_id: line.ticket,
                 title: sale.title.clone(),
                 category: terms.category,
                 price_name: terms.price_name,
+                discount,
                 resale: line.is_resale,
                 tax_rate: line.tax_rate.to_string(),
                 net,
@@ -92,9 +93,8 @@ fn cancelled_by(reversal: &Booking, earlier: &[Booking]) -> Option<String> {
 /// Returns the documents of those bookings of an order that have a number.
 fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec<ReceiptView>, StoreError> {
     let mut views = Vec::new();
-    let is_invoice = bookings.iter().any(|booking| booking.method == BookingMethod::Invoice);
-    let invoiced = if is_invoice { query::order(state, order)? } else { None };
-    let customer = invoiced.map_or(Ok(None), |row| query::buyer_name(state, order, &row))?;
+    let has_documents = bookings.iter().any(|booking| booking.receipt.is_some());
+    let Some(row) = has_documents.then(|| query::order(state, order)).transpose()?.flatten() else { return Ok(views) };
     for (at, booking) in bookings.iter().enumerate() {
         let Some(number) = booking.receipt else { continue };
         let (kind, cause) = match booking.kind {
@@ -125,12 +125,14 @@ fn documents(state: &Ledger, order: OrderId, bookings: &[Booking]) -> Result<Vec
             issued_at: rfc3339(booking.booked_ms),
             seller_id: booking.seller,
             language: seller.as_ref().and_then(|it| it.tagged.language).map(Into::into),
+            online: booking.method == BookingMethod::Card
+                && seller.as_ref().is_some_and(|it| it.tagged.says_online.is_some()),
             seller: seller.map(issuer),
             method: booking.method.into(),
             cause,
             corrects: first.filter(|first| *first != number).map(|first| first.to_string()),
             cancels: cancelled_by(booking, &bookings[..at]),
-            customer: customer.clone(),
+            customer: query::receipt_customer(state, order, &row, booking)?,
             refund_id: booking.refund,
             currency: booking.currency,
             net,

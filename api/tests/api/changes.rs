@@ -58,6 +58,9 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/tickets" => {
             client.post("/api/tickets", json!({"title": "Gala", "price": 9, "externalId": "7"})).await.is(201).id()
         }
+        list if list.ends_with("discounts") => {
+            client.post(list, json!({"name": "Crew", "percent": 20, "generate": 1})).await.is(201).id()
+        }
         list if list.ends_with("webhooks") => client.post(list, hook).await.is(201).id(),
         _ => other.id.clone(),
     };
@@ -86,6 +89,7 @@ pub async fn example(world: &World, route: &str) -> (Client, String, Value) {
         "/api/operator/webhooks/{id}" | "/api/organisers/me/webhooks/{id}" => {
             json!({"url": "https://ann:secret@example.org/", "eventTypes": ["order:completed"]})
         }
+        "/api/organisers/me/discounts/{id}" => json!({"limit": 2, "until": time(1)}),
         "/api/orders/{id}/name" => json!({"name": "Ada"}),
         "/api/organisers/me" => json!({
             "name": "Players", "legalName": "Players Ltd", "address": "1 Lane", "taxNumber": "GB1", "taxNote": "Exempt",
@@ -166,6 +170,9 @@ async fn check(method: &str, route: &str, optional: &[String]) {
         if pointer == "/delivery" {
             // These two exclude each other.
             (full["delivery"], full["sellsAfterStart"]) = (json!("seller"), json!(false));
+        }
+        if pointer.ends_with("/onReceipt") {
+            full["questions"][0] = json!({"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true});
         }
         let ((parent, name), mut change) = (pointer.rsplit_once('/').unwrap(), full.clone());
         let saved = stable(send(&full).await.is(200).body);

@@ -324,6 +324,8 @@ impl Things {
             ("POST", "/api/users/reset" | "/api/users/find-tickets") => json!({ "email": victim }),
             ("POST", "/api/users/reset/confirm") => json!({"token": "x", "password": PASSWORD}),
             ("PUT", "/api/organisers/me") => json!({"name": "Corn Exchange"}),
+            ("POST", "/api/organisers/me/discounts") => json!({"name": "Crew", "percent": 20, "generate": 1}),
+            ("PATCH", "/api/organisers/me/discounts/{id}") => json!({"limit": 2}),
             ("POST", "/api/organisers/me/staff") => json!({"email": new_email(), "role": "manager"}),
             ("POST", "/api/organisers/staff/accept" | "/api/organisers/contact/confirm") => json!({"token": "x"}),
             ("PUT", "/api/users/me/workplace") => json!({ "organiserId": caller.id }),

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 const BUYER: &str = "secret-buyer@example.com";
 const PRICE_CODE: &str = "moth-lamp";
+const DISCOUNT_CODE: &str = "owl-light";
 
 /// A seller who has sold in every way, with the ids of their entities and the texts that only they may read.
 struct Business {
@@ -48,11 +49,15 @@ async fn business(world: &World) -> Business {
         guest.post(&format!("/api/orders/{order}/refund-request"), json!({})).await.is(201);
         ids.extend([order, payment]);
     }
-    let issue = json!({"quantity": 1, "method": "cash", "name": "Lindqvist", "email": "secret-counter@example.com"});
+    let discount = json!({"name": "Friends", "percent": 20, "codes": [DISCOUNT_CODE]});
+    ids.push(seller.post("/api/organisers/me/discounts", discount).await.is(201).id());
+    let issue = json!({
+        "quantity": 1, "method": "cash", "name": "Lindqvist", "email": "secret-counter@example.com", "code": DISCOUNT_CODE,
+    });
     let order = show.send("POST", "/issue", issue).await.is(201).id();
     let ticket = show.send("GET", &format!("/orders/{order}/tickets"), Value::Null).await.is(200).body[0].clone();
     let gate = show.send("POST", "/gates", json!({"name": "North"})).await.is(201).body;
-    let texts = [BUYER, PRICE_CODE, "Okafor", "Lindqvist", "secret-counter@example.com"].into_iter();
+    let texts = [BUYER, PRICE_CODE, DISCOUNT_CODE, "Okafor", "Lindqvist", "secret-counter@example.com"].into_iter();
     let tokens = [&ticket["code"], &ticket["token"], &gate["token"]].map(|token| token.as_str().unwrap());
     ids.push(order.clone());
     Business { seller, ids, order, secrets: texts.chain(tokens).map(String::from).collect() }

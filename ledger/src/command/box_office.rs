@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::entities::{ImportFile, ImportKey, IssueMethod};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::money::Decimal;
+use crate::secret::Secret;
 use crate::storage::tagged::tagged_fields;
 use crate::version::Feature;
 
@@ -56,6 +57,8 @@ tagged_fields! {
     pub struct IssueFields {
         /// The organiser's own id of the order.
         1 => external_id: String, since Feature::Holds.since();
+        /// The code of a discount. A confirmation ignores it, because its order has locked its prices.
+        2 => code: Secret, since Feature::Discounts.since();
     }
 }
 

@@ -91,7 +91,10 @@ impl ProfileEdit {
         if tax_note.is_none() && language == saved.language {
             return Command::PutProfile(Box::new(details));
         }
-        Command::PutTaggedProfile { details: Box::new(details), tagged: ProfileFields { tax_note, language } }
+        Command::PutTaggedProfile {
+            details: Box::new(details),
+            tagged: ProfileFields { tax_note, language, says_online: None },
+        }
     }
 }
 

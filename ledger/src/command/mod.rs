@@ -8,6 +8,7 @@ mod actor;
 mod arguments;
 mod box_office;
 mod category_edit;
+mod discounts;
 mod door;
 mod edits;
 mod payments;
@@ -41,6 +42,7 @@ pub use arguments::{NewTicket, Seen, Wanted};
 pub use box_office::{Confirmation, Exchange, ExchangeStock, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
 pub use box_office::{Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, LateBarcode};
 pub use category_edit::{CategoryEdit, PriceEdit};
+pub use discounts::DiscountChange;
 pub use door::{OfflineScan, Scanner};
 pub use edits::{BrandingEdit, Dates, Edit, ProfileEdit, RoomEdit, WebhookEdit};
 pub use payments::{NewAnswer, PaymentFields};
@@ -1221,6 +1223,18 @@ pub enum Command {
         show: ShowId,
         file: crate::entities::ImportFile,
         keys: Vec<crate::entities::ImportKey>,
+        tagged: NoFields,
+    },
+    /// Creates a discount with its codes. Replies `Discount`. Actor: the organiser or a manager, as for the next command.
+    CreateDiscount {
+        discount: Box<crate::entities::Discount>,
+        codes: Vec<Secret>,
+        tagged: NoFields,
+    },
+    /// Changes the values that are given. Replies `Discount`.
+    ChangeDiscount {
+        discount: crate::id::DiscountId,
+        change: DiscountChange,
         tagged: NoFields,
     },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.

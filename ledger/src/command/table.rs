@@ -5,7 +5,7 @@
 
 use super::properties::{Properties, Target};
 use super::{Command, Edit as Edited, PayoutReport};
-use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod};
+use crate::entities::{AuditAction as Action, AuditSubject as Subject, BrandingChange, IssueMethod, Question};
 use crate::event_type::EventType;
 use crate::storage::tagged::TaggedFields;
 use crate::version::{FIRST, Feature, Version};
@@ -23,6 +23,12 @@ fn since(feature: Feature) -> Properties {
 /// Begins the row of a command that came with `feature`, and whose tagged fields may be newer.
 fn since_tagged(feature: Feature, tagged: &impl TaggedFields) -> Properties {
     Properties::of_version(feature.since().max(tagged.needs().unwrap_or(FIRST)))
+}
+
+/// Like [`since_tagged`], for fields with questions, which have tagged fields of their own.
+fn since_questions(feature: Feature, tagged: &impl TaggedFields, questions: Option<&[Question]>) -> Properties {
+    let of_questions = questions.unwrap_or_default().iter().filter_map(|question| question.tagged.needs());
+    Properties::of_version(of_questions.chain(tagged.needs()).fold(feature.since(), Version::max))
 }
 
 /// Returns the entity that `If-Match` refers to in an edit.
@@ -286,12 +292,20 @@ impl Command {
             SettleOverpayment { order, .. } => {
                 since(Feature::Journal).changes(Target::Order(*order)).audited(Action::SettleOverpayment)
             }
-            PutTaggedProfile { .. } => since(Feature::TaxNotes).audited_by_reply(Action::PutProfile),
+            PutTaggedProfile { tagged, .. } => match tagged.says_online {
+                Some(()) => since(Feature::ReceiptCustomers),
+                None => since(Feature::TaxNotes),
+            }
+            .audited_by_reply(Action::PutProfile),
             SetOrderEmail { order, .. } => since(Feature::OrderAddresses).changes(Target::Order(*order)),
             AcceptTransferAt { .. } => since(Feature::OrderAddresses),
-            CreateTaggedDate { tagged, .. } => since_tagged(Feature::PriceMeanings, tagged).begins(),
+            CreateTaggedDate { tagged, .. } => {
+                since_questions(Feature::PriceMeanings, tagged, tagged.questions.as_deref()).begins()
+            }
             ChangeTaggedShow { tagged, .. } => {
-                since_tagged(Feature::DateChanges, tagged).changes(Target::Checked).audited_by_reply(Action::MoveShow)
+                since_questions(Feature::DateChanges, tagged, tagged.questions.as_deref())
+                    .changes(Target::Checked)
+                    .audited_by_reply(Action::MoveShow)
             }
             PutTaggedCategory { prices, tagged, .. } => match prices.iter().any(|it| it.from_follows_start.is_some()) {
                 true => since_tagged(Feature::StatedTimes, tagged),
@@ -354,6 +368,8 @@ impl Command {
             ReplaceOrder { .. } => since(Feature::ReplacedOrders).begins(),
             PreferLeaders { .. } => since(Feature::PreferredLeaders).audited_as(Action::SetPolicy, Subject::Cluster),
             UndoImport { .. } => since(Feature::ImportFiles).begins(),
+            CreateDiscount { .. } => since(Feature::Discounts).begins(),
+            ChangeDiscount { .. } => since(Feature::Discounts),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

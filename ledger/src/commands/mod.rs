@@ -16,6 +16,7 @@ use crate::storage::store::Write;
 mod accounts;
 mod box_office;
 mod cluster;
+mod discounts;
 mod door;
 pub(crate) mod edit;
 mod orders;
@@ -455,6 +456,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::UndoImport { show, file, keys, .. } => box_office::undo_import::run(entry, caller, *show, *file, keys),
         Command::KeepSeat { ticket, .. } => tickets::keep_seat::run(entry, caller, *ticket),
         Command::PutOrganiserLogo { logo, .. } => organisers::put_logo::run(entry, caller, logo.as_ref()),
+        Command::CreateDiscount { discount, codes, .. } => {
+            discounts::create_discount::run(entry, caller, discount, codes)
+        }
+        Command::ChangeDiscount { discount, change, .. } => {
+            discounts::change_discount::run(entry, caller, *discount, *change)
+        }
         #[cfg(feature = "next-version")]
         Command::ForgetLocks { ticket } => crate::next::forget_locks(entry, caller, *ticket),
     }

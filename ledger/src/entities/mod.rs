@@ -20,6 +20,7 @@ mod change;
 mod current_price;
 mod delivery;
 mod deployment;
+mod discount;
 mod door;
 mod import_key;
 mod journal;
@@ -78,6 +79,7 @@ pub use category::{
 pub use change::Change;
 pub use delivery::{Delivery, DeliveryHold, DeliveryStage};
 pub use deployment::{Deployment, LostCharge, LostChargeStatus, PreferredLeaders, Provider};
+pub use discount::{CodeId, Discount, DiscountCode, LineDiscount, Reduction};
 pub use door::{Conflict, Door, DoorCounts, Gate, GateSecret, LastScan};
 pub use import_key::{ImportFile, ImportKey};
 pub use journal::{
@@ -106,7 +108,7 @@ pub use place::{LeftReason, Place, PlaceStatus};
 pub use policy::Policy;
 pub use price::{CategoryPrice, PriceAccess, PriceFields, PriceId, PriceRules, Shift};
 pub use progress::{ConsumerId, Progress, ProgressRow};
-pub use question::{BUYER_NAME_ID, Question, QuestionKind, QuestionScope};
+pub use question::{BUYER_NAME_ID, Question, QuestionFields, QuestionKind, QuestionScope};
 pub use quotas::{InvitationCount, Quotas, VisitorQuotas};
 pub use rank::{Rank, RankError, RoomQueue, RoomToken, TokenSpan, TokenSubject};
 pub use refund::{

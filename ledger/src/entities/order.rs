@@ -6,6 +6,7 @@ use super::booking::LineTerms;
 use super::box_office::Issued;
 use super::change::Change;
 use super::delivery::{Delivery, DeliveryHold, DeliveryStage};
+use super::discount::LineDiscount;
 use super::policy::Policy;
 use super::price::PriceId;
 use super::refund::OrderRefunds;
@@ -155,6 +156,8 @@ tagged_fields! {
         9 => imported: (), since Feature::ImportedOrders.since();
         /// The ids of the questions that were required at the lock. One of a ticket has a bit for each line it concerns.
         10 => required_questions: std::collections::BTreeMap<String, u128>, since Feature::Questions.since();
+        /// One for each line. Present if a line has a discount.
+        13 => discounts: Vec<Option<LineDiscount>>, since Feature::Discounts.since();
     }
 }
 
@@ -223,6 +226,16 @@ impl Order {
     /// Returns the position of the line that has a ticket now.
     pub fn line_of(&self, ticket: TicketId) -> Option<u32> {
         self.lines.iter().position(|line| line.ticket == ticket).map(|at| at as u32)
+    }
+
+    /// Returns the discount of the line at this position.
+    pub fn discount_at(&self, at: usize) -> Option<&LineDiscount> {
+        self.tagged.discounts.as_ref()?.get(at)?.as_ref()
+    }
+
+    /// Returns the discount of the line that has a ticket now.
+    pub fn discount_of(&self, ticket: TicketId) -> Option<&LineDiscount> {
+        self.tagged.discounts.as_ref()?.get(self.line_of(ticket)? as usize)?.as_ref()
     }
 
     pub fn exchanged(&self) -> &[ExchangedTicket] {

@@ -38,6 +38,8 @@ tagged_fields! {
         1 => tax_note: String, since Feature::TaxNotes.since();
         /// That of receipts, and of the box office's orders. Without one, a profile has the shop's default, and a receipt is English.
         2 => language: super::language::Language, since Feature::Languages.since();
+        /// Its receipts say that a payment was made online. Earlier ones name a card, and keep that. Only an issuer has it.
+        3 => says_online: (), since Feature::ReceiptCustomers.since();
     }
 }
 

@@ -5,7 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::storage::tagged::NoFields;
+use crate::storage::tagged::tagged_fields;
+use crate::version::Feature;
 
 /// Names the question for the buyer's name in any show, whatever its own id is.
 pub const BUYER_NAME_ID: &str = "name";
@@ -44,7 +45,14 @@ pub struct Question {
     pub is_at_door: bool,
     /// The organiser has removed it from a published show. It stays for its answers.
     pub is_hidden: bool,
-    pub tagged: NoFields,
+    pub tagged: QuestionFields,
+}
+
+tagged_fields! {
+    pub struct QuestionFields {
+        /// Its answer is a part of the customer on the order's receipts. Only a text for the whole order has it.
+        1 => on_receipt: (), since Feature::ReceiptCustomers.since();
+    }
 }
 
 impl Question {
@@ -60,7 +68,7 @@ impl Question {
             categories: Vec::new(),
             is_at_door: false,
             is_hidden: false,
-            tagged: NoFields::default(),
+            tagged: QuestionFields::default(),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Allocation, Change, Custody, Offer, Order, PriceId, ResaleOf, StockClass};
+use super::{Allocation, Change, CodeId, Custody, Offer, Order, PriceId, ResaleOf, StockClass};
 use crate::id::{OrderId, PlaceId, ShowId, UserId};
 use crate::listing::{Listing, TicketDetails};
 use crate::money::Currency;
@@ -113,6 +113,8 @@ tagged_fields! {
     pub struct TicketFields {
         /// Present if somebody else has issued the loose ticket. Its seller sends it, and the buyer gets no code.
         1 => sent_by_seller: (), since Feature::Payouts.since();
+        /// The code against whose limit the locked or sold ticket counts. No command has it.
+        4 => discount: CodeId, since Feature::Discounts.since();
     }
 }
 
@@ -251,6 +253,7 @@ impl Ticket {
         let (Some(allocation), None) = (&mut self.allocation, self.custody.resold_as) else { return };
         allocation.buyer = buyer;
         self.price_id = self.price_id.filter(|_| buyer.is_some());
+        self.tagged.discount = self.tagged.discount.filter(|_| buyer.is_some());
         title.clone_into(&mut self.title);
         self.set_price(price_minor);
     }

@@ -30,6 +30,7 @@ use crate::storage::{codec, keys};
 mod after_sale;
 mod bookings;
 mod box_office;
+mod discounts;
 mod door;
 mod organisers;
 mod payouts;
@@ -74,6 +75,7 @@ fn scan<S: Read>(state: &State<S>, mark_sums: Option<BTreeMap<Table, u128>>) -> 
         money: refunds::MoneyRecount::default(),
         bookings: bookings::BookingRecount::default(),
         doors: door::Recount::default(),
+        discounts: discounts::Recount::default(),
         tills: box_office::TillRecount::default(),
     };
     if let Err(error) = scan.run() {
@@ -102,6 +104,7 @@ struct Scan<'a, S> {
     money: refunds::MoneyRecount,
     bookings: bookings::BookingRecount,
     doors: door::Recount,
+    discounts: discounts::Recount,
     tills: box_office::TillRecount,
     balances: payouts::BalanceSums,
     /// The operator's fees, by the keys of their totals.
@@ -243,6 +246,10 @@ const INDEXES: &[Table] = &[
     Table::PayoutAccountTasks,
     Table::DeliveriesByTime,
     Table::DeliveriesBySeller,
+    Table::DiscountCodes,
+    Table::DiscountsByCode,
+    Table::DiscountsByProduction,
+    Table::DiscountCodeCounts,
 ];
 
 impl<S: Read> Scan<'_, S> {
@@ -280,6 +287,7 @@ impl<S: Read> Scan<'_, S> {
         self.check_staffs()?;
         self.check_box_offices()?;
         self.check_rooms()?;
+        self.check_discounts()?;
         self.check_shows()?;
         let (counted, recorded) = (std::mem::take(&mut self.counts), Counts::of(self.state.meta()));
         self.holds(counted == recorded, || format!("counters: the meta row has {recorded:?}, a scan {counted:?}"));

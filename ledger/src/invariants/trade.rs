@@ -48,6 +48,7 @@ impl<S: Read> Scan<'_, S> {
 
     /// Checks that the order that holds a ticket contains it. A ticket names one order, so no two orders hold it.
     fn check_holding(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
+        self.check_use_of_code(id, ticket)?;
         let (order_id, sold) = match ticket.holding {
             Holding::Free => {
                 let put_off = ticket.price_next_minor.is_some() || ticket.withdraw_at_release;
@@ -97,6 +98,7 @@ impl<S: Read> Scan<'_, S> {
     /// Checks the tickets of an order. A live order holds all of them, a complete one has bought them, and a cancelled
     /// or refunded one has none of them.
     fn check_lines(&mut self, id: OrderId, order: &Order) -> Result<(), StoreError> {
+        self.check_discounted_lines(id, order);
         self.holds(!order.lines.is_empty(), || format!("order {id} has no tickets"));
         for (at, line) in order.lines.iter().enumerate() {
             let ticket: Ticket = self.state.row_required(Table::Tickets, line.ticket.as_bytes())?;

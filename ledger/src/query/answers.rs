@@ -59,6 +59,11 @@ pub fn answered_slots<S: Read>(state: &State<S>, id: OrderId, order: &Order) -> 
     Ok(answered)
 }
 
+/// Returns what one user has answered in an order: its buyer, or the holder of one of its tickets.
+pub fn answers_of<S: Read>(state: &State<S>, user: UserId, order: OrderId) -> Result<Answers, StoreError> {
+    state.answers(user, order)
+}
+
 /// Returns the name of a sold ticket, and what its holder has answered for it and for its order.
 pub(super) fn ticket_answers<S: Read>(
     state: &State<S>,

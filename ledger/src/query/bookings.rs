@@ -1,7 +1,7 @@
 //! Queries about bookings: the receipts of an order, and a seller's sales and refunds in a period.
 
 use super::pages::{Cursor, List, Page, page_between};
-use crate::entities::{Booking, Category, Issuer, LineTerms, Order, Payment, Sale, Show, Ticket};
+use crate::entities::{Booking, Category, IssueMethod, Issuer, LineTerms, Order, Payment, Sale, Show, Ticket};
 use crate::id::{OrderId, TicketId, UserId};
 use crate::state::State;
 use crate::storage::keys;
@@ -17,6 +17,8 @@ pub struct BookingRecord {
     pub booking: Booking,
     /// For each line of the booking, the ticket as it was sold and its terms.
     pub sales: Vec<(Sale, LineTerms)>,
+    /// For each line of the booking, the name of its discount.
+    pub discounts: Vec<Option<String>>,
     /// The provider's id of the order's charge.
     pub intent_id: Option<String>,
 }
@@ -72,7 +74,8 @@ pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) 
         };
         sales.push((sale, terms));
     }
-    Ok(BookingRecord { order: id, booking, sales, intent_id })
+    let discounts = booking.lines.iter().map(|line| order.discount_of(line.ticket).map(|it| it.name.clone())).collect();
+    Ok(BookingRecord { order: id, booking, sales, discounts, intent_id })
 }
 
 /// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.
@@ -105,6 +108,20 @@ fn earlier_terms<S: Read>(state: &State<S>, ticket: TicketId) -> Result<LineTerm
 /// Returns the seller as a booking's receipt names them. `None` without a receipt, and after the seller's erasure.
 pub fn issuer<S: Read>(state: &State<S>, booking: &Booking) -> Result<Option<Issuer>, StoreError> {
     state.row(Table::Issuers, &keys::issuer(booking.seller, booking.issuer))
+}
+
+/// Returns the customer on a booking's receipt. One from before version 10 has the present name of an order on invoice.
+pub fn receipt_customer<S: Read>(
+    state: &State<S>,
+    id: OrderId,
+    order: &Order,
+    booking: &Booking,
+) -> Result<Option<String>, StoreError> {
+    let is_invoice = order.issued.is_some_and(|issued| issued.method == IssueMethod::Invoice);
+    match state.row(Table::ReceiptCustomers, &keys::customer(order.user, id, booking.seller))? {
+        None if is_invoice => state.shown_name(order.user, id),
+        stored => Ok(stored),
+    }
 }
 
 /// Gives a sale the present start and venue of its organised show, which may have moved since.

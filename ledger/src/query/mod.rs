@@ -16,6 +16,7 @@ mod box_office;
 mod branding;
 mod contested;
 mod deliveries;
+mod discounts;
 mod door;
 mod edits;
 mod email_search;
@@ -54,19 +55,20 @@ pub use accounts::{
     user_by_email,
 };
 pub use after_sale::{admission, refund_request, refund_requests_open};
-pub use answers::{AnsweredSlot, TicketQuestions, answered_slots};
+pub use answers::{AnsweredSlot, TicketQuestions, answered_slots, answers_of};
 pub use availability::{
     Availability, DuplicateSeat, availability, availability_of_categories, duplicate_seats, stock_of_seller,
     ticket_at_seat, tickets_of_show,
 };
 pub use bookings::{
     BookingRecord, booking_record, bookings_are_complete, bookings_of_order, bookings_of_seller, follow_moves, issuer,
-    receipt_record,
+    receipt_customer, receipt_record,
 };
 pub use box_office::{external_sales, repayments_due, tills};
 pub use branding::{branding, logo};
 pub use contested::{refusal_of_order, refusal_of_party};
 pub use deliveries::{OrderDeliveries, awaited_deliveries, overdue_deliveries};
+pub use discounts::{KnownCode, discount, discount_codes, discounts, has_discounts, known_code};
 pub use door::{
     DoorGuest, conflicts, door_counts, gate, gate_is_open, gates, guest_at_door, guests, guests_of_order, show_of_door,
 };

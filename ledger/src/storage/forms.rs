@@ -150,6 +150,7 @@ of_one_form!(crate::entities::Earnings, crate::entities::ProviderTransfer);
 of_one_form!(crate::entities::PayoutAccount, crate::entities::PayoutControl);
 of_one_form!(crate::entities::Answers, crate::entities::PaymentMethods, crate::entities::ShopSettings);
 of_one_form!(crate::entities::PreferredLeaders);
+of_one_form!(crate::entities::CodeId, crate::entities::Discount, crate::entities::DiscountCode);
 of_one_form!((TicketId, crate::id::OrderId), crate::identity::Digest, crate::entities::LogoInfo);
 of_several_forms! {
     Deployment {

@@ -165,6 +165,31 @@ pub(crate) fn booking_at_end(key: &[u8]) -> Option<(OrderId, &[u8])> {
     Some((OrderId(id_at(own, 0)?), &own[..]))
 }
 
+pub(crate) fn discount_code(code: crate::entities::CodeId) -> Vec<u8> {
+    [&code.discount.as_bytes()[..], &code.number.to_be_bytes()].concat()
+}
+
+pub(crate) fn code_of_organiser(organiser: UserId, code: &str) -> Vec<u8> {
+    text(organiser.0, &crate::folding::folded(code.trim()))
+}
+
+/// Returns the beginning of the keys of the discounts for one production, or of those for all shows.
+pub(crate) fn discounts_of(organiser: UserId, production: Option<crate::id::ProductionId>) -> [u8; 2 * ID_BYTES] {
+    pair(organiser.0, production.unwrap_or_default().0)
+}
+
+pub(crate) fn discount_by_production(
+    organiser: UserId,
+    id: crate::id::DiscountId,
+    discount: &crate::entities::Discount,
+) -> Vec<u8> {
+    [&discounts_of(organiser, discount.production)[..], &deadline(discount.until_ms.unwrap_or(u64::MAX), id.0)].concat()
+}
+
+pub(crate) fn customer(user: UserId, order: OrderId, seller: UserId) -> Vec<u8> {
+    [&pair(user.0, order.0)[..], seller.as_bytes()].concat()
+}
+
 pub(crate) fn issuer(seller: UserId, revision: u32) -> [u8; ID_BYTES + 4] {
     joined(&[seller.as_bytes(), &revision.to_be_bytes()])
 }

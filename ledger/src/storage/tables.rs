@@ -294,6 +294,18 @@ tables! {
     GuestsByEmail = 162,
     /// erased guest → the user who has received their purchases.
     GuestsJoined = 163,
+    /// organiser, discount → [`Discount`](crate::entities::Discount). Since version 10 of the cluster, like the next five.
+    Discounts = 170,
+    /// discount, number → [`DiscountCode`](crate::entities::DiscountCode).
+    DiscountCodes = 171,
+    /// organiser, folded code → [`CodeId`](crate::entities::CodeId).
+    DiscountsByCode = 172,
+    /// organiser, production or zeros, end, discount → `()`.
+    DiscountsByProduction = 173,
+    /// organiser → the number of their discounts' codes.
+    DiscountCodeCounts = 174,
+    /// user, order, seller → the customer on that seller's receipts. Erased with `Personal`.
+    ReceiptCustomers = 175,
     /// production, start, show → `()`, for organised shows that are not deleted.
     ShowsByProduction = 190,
     /// `()` → the last show that has its production, while the sweep gives them to those from before version 7.

@@ -18,6 +18,7 @@ use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText, address_quota, idempotency};
 use crate::model::orders::OrderView;
+use crate::routes::price_codes::read_code;
 use crate::routes::users::new_email;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
@@ -51,6 +52,9 @@ pub struct IssueBody<'a> {
     /// In place of the five members above. Either all parts have `ticketIds`, or none has.
     #[schema(value_type = Option<Vec<PartBody>>)]
     parts: Raw<'a>,
+    /// The code of a discount. `price` is compared before it. Requires cluster version 10.
+    #[schema(value_type = Option<String>)]
+    code: Raw<'a>,
     /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
     /// payment provider.
     #[schema(value_type = Option<choices::IssueMethod>)]
@@ -129,7 +133,8 @@ impl IssueBody<'_> {
         let method = self.method(&mut errors);
         let name = self.name.and_then(|_| read_name(self.name, &mut errors)).unwrap_or_default();
         let email = self.email.and_then(|_| new_email(self.email, &mut errors));
-        let tagged = IssueFields { external_id: self.external_id(&mut errors) };
+        let code = read_code(self.code, &mut errors).map(|code| code.as_str().into());
+        let tagged = IssueFields { external_id: self.external_id(&mut errors), code };
         if self.order_id.is_some() {
             let order = self.order_to_confirm(&mut errors);
             let (order, method) = errors.settle(order.zip(method))?;
@@ -168,7 +173,8 @@ impl IssueBody<'_> {
     }
 
     fn order_to_confirm(&self, errors: &mut FieldErrors) -> Option<OrderId> {
-        let stock = [self.quantity, self.category_id, self.ticket_ids, self.price_name, self.price, self.parts];
+        let stock =
+            [self.quantity, self.category_id, self.ticket_ids, self.price_name, self.price, self.parts, self.code];
         if stock.iter().any(Option::is_some) {
             errors.add(
                 "orderId",

@@ -129,7 +129,11 @@ impl ShowOrder {
         if self.own.len() < self.order.lines.len() {
             self.leave_out_others(&mut view);
         }
-        view.tickets.iter_mut().for_each(|line| line.off_sale = self.own.contains(&(line.id, true)));
+        for line in &mut view.tickets {
+            line.off_sale = self.own.contains(&(line.id, true));
+            let named = self.details.holder_names.get(&(self.id, line.id)).filter(|_| !self.hides_people);
+            line.holder_name = named.map(|(_, name)| Cow::from(name));
+        }
         view.ticket = view.tickets.first().cloned();
         view
     }

@@ -41,7 +41,7 @@ pub struct PlaceBody<'a> {
     #[serde(borrow, default)]
     #[schema(value_type = Option<Vec<PlaceLine>>)]
     tickets: Option<Vec<&'a RawValue>>,
-    /// The code of the named prices that need one.
+    /// The code of a discount, or of the named prices that need one.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// `true`: the order replaces the caller's unpaid ones for the same production, which stay if it is rejected. An order
@@ -136,7 +136,13 @@ impl OrderOptions {
 
     pub fn placing(self, items: OrderItems<'_>, version: Version) -> Placing {
         let replaces = self.replaces && versions::has_replaced_orders(version);
-        let command = OrderRequest { items, code: self.code.as_deref(), replaces }.into_command();
+        let command = match (items, self.code.as_deref()) {
+            // A discount is for seats without a named price too.
+            (OrderItems::Seats(seats), Some(code)) if !replaces && versions::has_discounts(version) => {
+                Command::PlaceCodedSeats { seats: seats.into_owned(), code: code.into() }
+            }
+            (items, code) => OrderRequest { items, code, replaces }.into_command(),
+        };
         Placing { command, confirms: self.confirms }
     }
 }

@@ -23,6 +23,9 @@ impl<'a> OrderView<'a> {
             id: line.ticket,
             title: Cow::from(&line.title),
             price: Price::new(line.price_minor, order.currency),
+            price_before: order.discount_of(line.ticket).map(|it| Price::new(it.price_before_minor, order.currency)),
+            discount: order.discount_of(line.ticket).map(|it| Cow::from(&it.name)),
+            holder_name: None,
             version: line.ticket_version,
             seat: SeatView::default(),
             category: LineCategory::default(),
@@ -95,6 +98,8 @@ impl<'a> OrderView<'a> {
             if let Some(title) = details.titles.get(&(self.id, line.id)) {
                 line.title = Cow::from(title);
             }
+            let named = details.holder_names.get(&(self.id, line.id));
+            line.holder_name = named.filter(|(holder, _)| *holder == self.user_id).map(|(_, name)| Cow::from(name));
             line.was = details.unseen(self.id, line.id).map(|seen| SeenTicket {
                 title: Cow::from(&seen.title),
                 seat: SeatView::of(None, &seen.details, seen.zone.as_deref()),

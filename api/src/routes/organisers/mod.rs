@@ -1,7 +1,8 @@
-//! Organisers: their profile and their staff. Requires cluster version 7.
+//! Organisers: their profile, their staff and their discounts. Requires cluster version 7.
 //!
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 
+mod discounts;
 pub mod links;
 mod logo;
 mod profile;
@@ -26,6 +27,13 @@ pub fn routes() -> ApiRoutes {
         .errors(&["user_not_found"])
         .route(routes!(profile::confirm_contact), Need::SignIn, Load::Exempt)
         .errors(&["link_invalid request_not_found"])
+        .route(routes!(discounts::list_discounts), Need::Sell, Load::Exempt)
+        .route(routes!(discounts::create_discount), Need::Sell, Load::Exempt)
+        .errors(&["code_exists production_not_found production_not_yours shows_not_ready too_many_codes"])
+        .route(routes!(discounts::show_discount), Need::Sell, Load::Exempt)
+        .errors(&["discount_not_found"])
+        .route(routes!(discounts::change_discount), Need::Sell, Load::Exempt)
+        .errors(&["discount_not_found limit_too_low"])
         .route(routes!(staff::list_staff), Need::SignIn, Load::Exempt)
         .route(routes!(staff::invite_staff), Need::SignIn, Load::Exempt)
         .errors(&["already_staff too_many_invitations too_many_staff"])

@@ -6,7 +6,7 @@ use holdfast_ledger::command::Command;
 use holdfast_ledger::entities::{Category, Permission, ShowStatus};
 use holdfast_ledger::id::{CategoryId, ShowId};
 use holdfast_ledger::outcome::{Refusal, Reply};
-use holdfast_ledger::query;
+use holdfast_ledger::query::{self, KnownCode};
 use holdfast_ledger::storage::codec;
 use holdfast_ledger::storage::store::StoreError;
 use http::{HeaderMap, StatusCode, header};
@@ -23,8 +23,9 @@ use crate::extract::body::JsonBody;
 use crate::extract::precondition::if_match;
 use crate::extract::session::{Caller, Identity};
 use crate::extract::{Fresh, Limited, PathText, QueryOf, ReadQuery, idempotency};
+use crate::model::discounts::ShowDiscountView;
 use crate::model::shows::ShowView;
-use crate::routes::price_codes::{Audience, CodeQuery};
+use crate::routes::price_codes::{Audience, CodeQuery, discount_in};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked};
@@ -40,6 +41,9 @@ pub struct Detailed {
     seller: Option<crate::model::organisers::SellerView>,
     is_staff: bool,
     sees_codes: bool,
+    has_discounts: bool,
+    /// The reader's code, if it is that of a discount.
+    known: Option<KnownCode>,
     now_ms: u64,
 }
 
@@ -64,6 +68,8 @@ impl Detailed {
             None => query::availability(state, id, &show, now_ms)?,
         };
         Ok(Some(Detailed {
+            has_discounts: query::has_discounts(state, &show, now_ms)?,
+            known: None,
             stocked: StockedShow { id, show, availability, own: None },
             categories,
             seller,
@@ -71,6 +77,11 @@ impl Detailed {
             sees_codes,
             now_ms,
         }))
+    }
+
+    fn with_code(self, state: &Ledger, code: Option<&str>) -> Result<Detailed, StoreError> {
+        let Some(code) = code else { return Ok(self) };
+        Ok(Detailed { known: discount_in(state, (&self.stocked.show, &self.categories), code)?, ..self })
     }
 
     /// Returns the show as its reader sees it, who has given `code`.
@@ -83,8 +94,16 @@ impl Detailed {
                 true => view.hidden_questions.extend(self.is_staff.then(|| question.into())),
             }
         }
-        let audience = Audience { is_staff: self.is_staff, sees_codes: self.sees_codes, code, now_ms: self.now_ms };
+        let Detailed { is_staff, sees_codes, now_ms, .. } = *self;
+        view.discount = self.known.as_ref().map(|KnownCode { discount, taken, .. }| ShowDiscountView {
+            name: discount.name.clone(),
+            left: discount.left(*taken),
+            closed: discount.check(*taken, now_ms).err().map(Into::into),
+        });
+        let open = self.known.as_ref().filter(|known| known.discount.check(known.taken, now_ms).is_ok());
+        let audience = Audience { is_staff, sees_codes, code, discount: open.map(|known| &known.discount), now_ms };
         view.accepts_codes = self.categories.iter().flat_map(|(_, row)| &row.prices).any(|it| it.rules.code.is_some());
+        view.accepts_codes |= self.has_discounts;
         let seen = self.categories.iter().filter(|(_, row)| audience.sees(row));
         view.free += seen.clone().filter(|(_, row)| row.code_only).map(|(_, row)| row.stock.free).sum::<u32>();
         view.categories = Some(seen.map(|(id, row)| audience.category(*id, row, &self.stocked.show)).collect());
@@ -129,7 +148,7 @@ pub async fn show(
     let code = given.checked(&app, limited, id).await?;
     let find = |state: &Ledger| {
         let detailed = Detailed::read(&app, state, id, identity.caller())?;
-        detailed.map(|detailed| Ok((detailed.related(state)?, detailed))).transpose()
+        detailed.map(|detailed| Ok((detailed.related(state)?, detailed.with_code(state, code)?))).transpose()
     };
     let seen = found(app.read(freshness, find).await?)?;
     let ((other_dates, resale_offers), detailed) = seen.value;

@@ -17,7 +17,7 @@ mod orders;
 mod picture;
 pub mod plan;
 mod productions;
-mod questions;
+pub mod questions;
 mod resale;
 mod seat_map;
 mod seats;
@@ -97,7 +97,7 @@ pub fn routes() -> ApiRoutes {
         .long_pages()
         .route(routes!(orders::place), Need::Buy, Load::Begin)
         .errors(&["above_max_price all_held category_not_found no_adjacent_seats price_not_available sold_out"])
-        .errors(&[LOCKS, PASSES])
+        .errors(&["price_too_small", LOCKS, PASSES])
         .route(routes!(waiting_list::join), Need::Buy, Load::Begin)
         .errors(&["no_adjacent_seats"])
         .errors(&["buyer_limit cooling_down own_ticket price_not_available sale_ended sale_not_started"])

@@ -47,7 +47,7 @@ pub struct PartyBody<'a> {
     /// One name for each ticket that is to have a named price. The others have the current price.
     #[schema(value_type = Option<Vec<String>>)]
     price_names: Raw<'a>,
-    /// The code of the named prices that need one.
+    /// The code of a discount, or of the named prices that need one.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
     /// Up to 10 parties. Each gets a category of its own, and all become one order.

@@ -1,7 +1,7 @@
 //! Reads the member `questions` of a show's details.
 
 use holdfast_intake::text::tidy;
-use holdfast_ledger::entities::{BUYER_NAME_ID, Question, QuestionKind, Show};
+use holdfast_ledger::entities::{BUYER_NAME_ID, Question, QuestionFields, QuestionKind, QuestionScope, Show};
 use holdfast_ledger::limits::{
     CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, QUESTION_ID_BYTES_MAX, QUESTION_LABEL_CHARS_MAX,
     QUESTION_OPTION_CHARS_MAX, QUESTION_OPTIONS_MAX, QUESTIONS_MAX,
@@ -54,6 +54,10 @@ pub struct QuestionBody<'a> {
     #[serde(borrow, default, deserialize_with = "fields::given")]
     #[schema(value_type = Option<bool>)]
     at_door: Raw<'a>,
+    /// `true`: receipts print the answer as their customer. Only for a text of the order. Requires cluster version 10.
+    #[serde(borrow, default, deserialize_with = "fields::given")]
+    #[schema(value_type = Option<bool>)]
+    on_receipt: Raw<'a>,
 }
 
 impl Members for QuestionBody<'_> {}
@@ -63,7 +67,7 @@ fn named<T: DeserializeOwned>(raw: Raw<'_>) -> Option<T> {
 }
 
 /// Reads a list of lines, of which none is blank or longer than `chars_max`. A repeated one is left out.
-fn lines(raw: Raw<'_>, lines_max: usize, chars_max: usize) -> Option<Vec<String>> {
+pub fn lines(raw: Raw<'_>, lines_max: usize, chars_max: usize) -> Option<Vec<String>> {
     let mut lines = Vec::new();
     for line in fields::array(raw, lines_max)? {
         let line = Some(tidy(&fields::text(Some(line))?)).filter(|it| (1..=chars_max).contains(&it.chars().count()))?;
@@ -103,17 +107,23 @@ impl QuestionBody<'_> {
         let categories = changed(self.categories, |raw| {
             errors.optional(raw, read_names, "categories", "Must be names of categories")
         });
+        let scope = scope.map_or(was.scope, Into::into);
+        let on_receipt = changed(self.on_receipt, |raw| errors.flag(raw, "onReceipt").then_some(()));
+        let on_receipt = on_receipt.unwrap_or(was.tagged.on_receipt);
+        if on_receipt.is_some() && (kind != Some(KindName::Text) || scope != QuestionScope::Order) {
+            errors.add("onReceipt", "invalid", "Only a text that is asked once for the order can be on the receipt");
+        }
         Some(Question {
             id: id.into_owned(),
             label,
             is_required: changed(self.required, |raw| errors.flag(raw, "required")).unwrap_or(was.is_required),
             is_at_door: changed(self.at_door, |raw| errors.flag(raw, "atDoor")).unwrap_or(was.is_at_door),
             kind: QuestionKind::from(kind?),
-            scope: scope.map_or(was.scope, Into::into),
+            scope,
             options,
             categories: categories.map_or(was.categories, Option::unwrap_or_default),
             is_hidden: false,
-            tagged: Default::default(),
+            tagged: QuestionFields { on_receipt },
         })
     }
 }

@@ -57,6 +57,7 @@ impl<'a> ShowView<'a> {
             closed: closed.map(SaleClosed::new),
             waiting_room: show.room_active,
             accepts_codes: false,
+            discount: None,
             currency: lowest.map_or(show.currency, |(_, currency)| currency),
             lowest_price: lowest.map(|(minor, currency)| Price::new(minor, currency)),
             free: stock.free,

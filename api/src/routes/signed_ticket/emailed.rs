@@ -104,6 +104,10 @@ struct PassView<'a> {
     /// The ticket's own name, if its show asks for one.
     #[serde(skip_serializing_if = "Option::is_none")]
     holder_name: Option<&'a str>,
+    /// `true` if a required question about the ticket has no answer.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    lacks_answers: bool,
     /// The string that is verified at the door.
     code: String,
     calendar: &'a CalendarKey,
@@ -170,6 +174,7 @@ impl Pass {
             currency: held.ticket.currency,
             seat: SeatView::new(&held.ticket),
             holder_name: held.questions.name.as_deref(),
+            lacks_answers: held.questions.lacks_answers,
             code: code(app, held.code).unwrap_or_else(|| completion.token(app, held)),
             calendar,
         }

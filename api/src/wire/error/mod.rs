@@ -14,6 +14,7 @@ use serde_json::value::{RawValue, to_raw_value};
 
 mod answer_refusals;
 pub mod code_groups;
+mod discount_refusals;
 mod organiser_refusals;
 mod price_refusals;
 mod refusals;

@@ -127,6 +127,7 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         NotAGuest => (StatusCode::CONFLICT, "This is only for guests; an account is changed by its owner"),
         GuestHasOrder { .. } => (StatusCode::CONFLICT, "A guest has one open order at a time; pay or cancel it first"),
         Answer(refusal) => super::answer_refusals::status_and_message(refusal),
+        Discount(refusal) => super::discount_refusals::status_and_message(refusal),
         Organiser(refusal) => super::organiser_refusals::status_and_message(refusal),
         Transfer(refusal) => super::transfer_refusals::status_and_message(refusal),
         Room(refusal) => super::room_refusals::status_and_message(refusal),
@@ -162,6 +163,7 @@ fn too_many(what: Bound) -> (StatusCode, &'static str) {
         Bound::Categories => (StatusCode::CONFLICT, "The show has too many categories"),
         Bound::Seats => (StatusCode::CONFLICT, "The show has too many seats"),
         Bound::Sections => (StatusCode::CONFLICT, "The show has too many sections"),
+        Bound::DiscountCodes => (StatusCode::CONFLICT, "You would have too many discount codes"),
         Bound::Gates => (StatusCode::CONFLICT, "The show has too many gates"),
         Bound::Undos => (StatusCode::CONFLICT, "The scans of this ticket were undone too often"),
         Bound::Moves => (StatusCode::CONFLICT, "The show was moved too often"),
@@ -243,6 +245,7 @@ pub fn field_error(refusal: &Refusal) -> FieldError {
         Refusal::Payout(PayoutRefusal::SellsAfterStart) => Some("sellsAfterStart".into()),
         Refusal::Payout(PayoutRefusal::EventFixed) => Some("eventName".into()),
         Refusal::Price(refusal) => super::price_refusals::field(refusal).map(Into::into),
+        Refusal::Discount(refusal) => super::discount_refusals::field(refusal),
         Refusal::EmailRequired => Some("email".into()),
         Refusal::Answer(refusal) => Some(super::answer_refusals::field(refusal).into()),
         Refusal::Organiser(refusal) => super::organiser_refusals::field(refusal).map(Into::into),
@@ -272,6 +275,7 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
             error.member("missing", &missing.iter().map(super::answer_refusals::missing).collect::<Vec<_>>())
         }
         Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
+        Refusal::Discount(refusal) => super::discount_refusals::with_members(error, refusal),
         Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::Price(refusal) => super::price_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }

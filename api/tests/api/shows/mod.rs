@@ -3,6 +3,7 @@
 mod buying;
 mod changes;
 mod copies;
+mod discounts;
 mod finding;
 mod guest_orders;
 mod guests;

@@ -2,7 +2,8 @@
 //!
 //! - The email address and the password hash are deleted, and the address can be used again. Sessions, requests,
 //!   watches and places in lines end.
-//! - The names and answers in their orders and the reasons of requests for a refund are deleted.
+//! - The names and answers in their orders, the customer on their receipts and the reasons of requests for a refund
+//!   are deleted.
 //! - Since version 7, so are an organiser's profile and staff. An organiser with sold tickets for a coming show is not
 //!   erased before that show is cancelled. Since version 8, no seller is erased while they owe a refund.
 //! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
@@ -63,6 +64,7 @@ pub(crate) fn erase<S: Write>(entry: &mut Entry<S>, id: UserId) -> Decided {
     entry.erase_organiser(id)?;
     entry.erase_buyer_names(id)?;
     entry.erase_answers(id)?;
+    entry.erase_customers(id)?;
     entry.erase_issuers(id)?;
     entry.erase_payout_accounts(id)?;
     crate::commands::cluster::organiser_webhooks::erase(entry, id)?;

@@ -6,6 +6,7 @@
 //! - The stock does: a seat that is locked, offered or sold is rejected, and so is stock that a waiting party fits.
 //! - A named price keeps its period and its limit, but needs no code. Since version 9, the other tickets get the current
 //!   price. Complimentary tickets cost 0, and use no limit unless they name its price.
+//! - Since version 10, the code of a discount lowers the prices as for a buyer. An unknown one is rejected.
 //! - The buyer is a new guest, so the tickets are ordinary ones. They join whoever proves the guest's address.
 //! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
 //! - Since version 9, a seat also stays kept back while it is sold, and the order has the organiser's language.
@@ -22,11 +23,12 @@ use crate::entities::{
 };
 use crate::entry::box_office::buyer_names::checked_name;
 use crate::entry::box_office::external_ids::check_external_id;
+use crate::entry::orders::discounts::Quote;
 use crate::entry::orders::locks::Pick;
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
-use crate::outcome::{Closed, Field, Refusal, Reply};
+use crate::outcome::{Closed, Field, Refusal, Reply, Unavailable};
 use crate::planted::{Bug, at_work};
 use crate::storage::store::{StoreError, Write};
 use crate::validate::{check_in_stock, check_loose, has_duplicates};
@@ -52,8 +54,13 @@ pub(crate) fn run<S: Write>(
     for (category, items) in &plan {
         price_names.extend(checked_prices(entry, *category, items, &show, is_free)?);
     }
+    let quotes = match tagged.code.as_deref().filter(|_| !is_free) {
+        Some(code) => discounted(entry, issue.show, &plan, &price_names, code)?,
+        None => Vec::new(),
+    };
 
     let mut picks = picks(entry, &plan, &price_names, issue.method.is_none())?;
+    picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
     if is_free {
         picks.iter_mut().for_each(|pick| pick.price_minor = 0);
     }
@@ -235,6 +242,32 @@ fn checked_prices<S: Write>(
     }
     entry.check_prices(id, &names, PriceAccess::Staff { now_ms: entry.now_ms() }, None)?;
     Ok(names)
+}
+
+/// Returns the quote of each item with a code. The code must be that of a discount, or of a price in the plan.
+fn discounted<S: Write>(
+    entry: &mut Entry<S>,
+    show: ShowId,
+    plan: &Plan,
+    price_names: &[Option<String>],
+    code: &str,
+) -> Result<Vec<Quote>, Stop> {
+    let known = entry.known_code(show, code)?;
+    let mut is_known = false;
+    let mut quotes = Vec::new();
+    for (id, items) in plan {
+        let category = entry.category_required(*id)?;
+        is_known |= known.as_ref().is_some_and(|known| known.discount.is_for_category(category))
+            || category.prices.iter().any(|price| price.has_code(Some(code)));
+        for _ in items {
+            quotes.push(entry.quote(*id, price_names[quotes.len()].clone())?);
+        }
+    }
+    if !is_known {
+        return Err(Refusal::from(Unavailable::Code).into());
+    }
+    entry.apply_code(Some(code), &mut quotes)?;
+    Ok(quotes)
 }
 
 /// Returns the tickets of a checked plan, free and on sale. `price_names` has one name for each of its items.

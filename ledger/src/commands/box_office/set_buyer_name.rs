@@ -33,6 +33,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if entry.state.buyer_name(order.user, id)?.unwrap_or_default() == name {
         return unchanged();
     }
-    entry.set_buyer_name(order.user, id, &name)?;
+    entry.keeping_customers(id, &order, |entry| entry.set_buyer_name(order.user, id, &name))?;
     Ok(Reply::Done)
 }

@@ -8,6 +8,7 @@
 //! - Since version 9, tickets without the name of a price get the current one. `current_price.rs` chooses it.
 //! - A named price must be within its period and its limit, and needs its code. Before the show's sale starts, only
 //!   prices with a code and a start of their own can be locked.
+//! - Since version 10, the code of a discount lowers the prices after they were compared with the buyer's.
 //! - Expired locks of other buyers count as live until the sweep has ended them.
 //! - The result is an ordinary order, within the policy's limits and the show's limit for each buyer.
 //! - An active waiting room requires a pass once the sale has started.
@@ -54,5 +55,5 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, parties: &[Pa
         chosen.iter().try_for_each(|(id, names)| entry.check_prices(*id, names, access, early.as_ref()))?;
     }
     let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
-    entry.lock_parties(user, id, &chosen, ttl_ms)
+    entry.lock_parties(user, id, &chosen, code, ttl_ms)
 }

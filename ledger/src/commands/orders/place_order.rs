@@ -10,7 +10,7 @@
 //!   names another or its amount.
 //! - The show must be on sale, and its limit for each buyer applies. Its waiting room requires a pass. Standing tickets
 //!   cannot be named.
-//! - Named prices have the rules that `place_best_order.rs` lists.
+//! - Named prices and discounts have the rules that `place_best_order.rs` lists.
 //!
 //! Stories: "two buyers one ticket", "price raised between page and purchase", "multi ticket order all or none",
 //! "seller cannot buy own ticket", "cool down after expiries", "the next in line is offered the ticket".
@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 
 use crate::command::{Seen, Wanted, WantedSeat};
 use crate::entities::{Holding, PriceAccess, Ticket};
+use crate::entry::orders::discounts::{Quote, check_chargeable};
 use crate::entry::orders::locks::{Pick, count_by_show};
 use crate::entry::{Caller, Decided, Entry, Stop};
 use crate::id::{CategoryId, OrderId, TicketId, UserId};
@@ -40,6 +41,7 @@ pub(crate) fn run<S: Write>(
     let wanted: Vec<_> = seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())).collect();
     check_list(&wanted)?;
     let mut picks = Vec::with_capacity(wanted.len());
+    let mut quotes = Vec::with_capacity(wanted.len());
     let mut seller_checked = None;
     let mut names = named_prices(entry, seats)?;
     for (wanted, named) in wanted {
@@ -63,6 +65,7 @@ pub(crate) fn run<S: Write>(
         let ticket = checked_in_show(entry, user, (wanted, &price_name), code, ticket)?;
         let pick = entry.pick(id, ticket, price_name.as_deref())?;
         check_seen(&entry.state.meta, wanted, &pick)?;
+        quotes.push(Quote::new(pick.ticket.stock_allocation().map(|it| it.category), price_name, pick.price_minor));
         picks.push(pick);
     }
     if picks.iter().any(|pick| pick.ticket.currency != picks[0].ticket.currency) {
@@ -74,6 +77,9 @@ pub(crate) fn run<S: Write>(
         entry.check_buyer(show, user, quantity)?;
     }
     entry.check_limits(user, picks.len() as u32)?;
+    entry.apply_code(code, &mut quotes)?;
+    check_chargeable(&quotes, picks[0].ticket.currency)?;
+    picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
     let ttl_ms = entry.state.meta.policy.lock_ttl_ms;
     Ok(entry.lock(user, picks, ttl_ms)?)
 }

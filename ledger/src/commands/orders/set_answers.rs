@@ -32,6 +32,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, 
     if answered.is_empty() {
         return unchanged();
     }
-    entry.save_answers(id, &order, answered)?;
+    entry.keeping_customers(id, &order, |entry| entry.save_answers(id, &order, answered))?;
     Ok(Reply::Done)
 }

@@ -3,7 +3,7 @@
 //! - If the order still waits for this payment, it is complete: the tickets are sold, and a capture is requested.
 //! - If the order has expired, it is reinstated at the locked price. For this, every ticket must still be free, on sale
 //!   and at that price, and buyer and seller must be in good standing. An organised show's capacity, waiting list and
-//!   limit for each buyer apply, and so does the limit of a named price.
+//!   limit for each buyer apply, and so does the limit of a named price or of a code.
 //! - Neither happens if the show, date or seat of a ticket has changed since the payment began.
 //! - Otherwise another buyer was faster, or something has changed, and a void is requested.
 //! - The result of an older grant of the lock is rejected, and a void is requested. This is the only refusal that writes
@@ -83,7 +83,7 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
         return Ok(false);
     }
     let mut tickets = Vec::with_capacity(order.lines.len());
-    for line in &order.lines {
+    for (at, line) in order.lines.iter().enumerate() {
         let ticket = entry.ticket_seen(line.ticket)?.filter(|ticket| {
             ticket.holding == Holding::Free && !ticket.withdrawn && ticket.identity_version <= line.ticket_version
         });
@@ -91,7 +91,8 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
         if entry.is_cancelled(ticket.show)? && !at_work(Bug::CompleteAfterCancel) {
             return Ok(false);
         }
-        if !has_price(entry, &ticket, line.price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
+        let price_minor = order.discount_at(at).map_or(line.price_minor, |discount| discount.price_before_minor);
+        if !has_price(entry, &ticket, price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
             return Ok(false);
         }
         tickets.push(ticket);

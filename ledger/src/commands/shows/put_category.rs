@@ -93,6 +93,7 @@ pub(crate) fn write<S: Write>(entry: &mut Entry<S>, put: CategoryPut) -> Decided
         CategoryPut::Change(id, row) => {
             let old_name = entry.category_required(id)?.name.clone();
             entry.rename_in_questions(row.show, &old_name, &row.name)?;
+            entry.rename_in_discounts(row.show, &old_name, &row.name)?;
             (id, Category { version: entry.next_version(id.0, row.version), ..row })
         }
     };

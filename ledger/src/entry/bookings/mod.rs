@@ -3,6 +3,7 @@
 //! Tax is included in the price, and is computed once for each rate of a booking. A refund's tax is the tax of all that
 //! has gone back at its rate, less that of the earlier refunds. So the refunds of a whole order add up to its sale.
 
+mod customers;
 mod earlier;
 mod receipts;
 mod refunds;
@@ -160,7 +161,7 @@ impl<S: Write> Entry<'_, S> {
             }
             self.write_booking(&mut booked, booking)?;
         }
-        Ok(())
+        self.name_customers(id, order, &booked.bookings)
     }
 
     fn write_booking(&mut self, booked: &mut BookedOrder, booking: Booking) -> Result<(), StoreError> {

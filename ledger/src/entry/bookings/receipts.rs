@@ -9,6 +9,7 @@ use crate::query;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Gives a sale its receipt, if its seller has a profile.
@@ -30,6 +31,7 @@ impl<S: Write> Entry<'_, S> {
         if tagged.language.is_none() {
             tagged.language = query::branding(self.state)?.languages().first().copied();
         }
+        tagged.says_online = self.has(Feature::ReceiptCustomers).then_some(());
         let ProfileDetails { name, legal_name, address, tax_number, .. } = details;
         Ok(Some(Issuer { name, legal_name, address, tax_number, tagged }))
     }

@@ -65,6 +65,7 @@ impl<S: Write> Entry<'_, S> {
             (ticket.holding, ticket.withdrawn, ticket.refunded) = (Holding::Sold { order: id }, false, None);
             (ticket.custody.issue, ticket.custody.offers) = (issue, lineage::transfers(issue));
             ticket.price_id = price_id;
+            ticket.tagged.discount = was.tagged.discount;
             ticket.allocate(was.allocation.and_then(|allocation| allocation.buyer), &title, price_minor);
         })?;
         self.close_line_if_gone(new, &mut ticket)?;

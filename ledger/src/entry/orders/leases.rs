@@ -93,6 +93,7 @@ impl<S: Write> Entry<'_, S> {
                 ticket.price_next_minor = None;
                 ticket.withdraw_at_release &= keeps_seats && ticket.is_planned_seat();
                 ticket.price_id = order.price_ids.get(at).copied().flatten();
+                ticket.tagged.discount = order.discount_at(at).map(|discount| discount.code);
                 // An order that has got another address keeps counting against the limit of the guest who placed it.
                 let buyer = ticket.allocation.and_then(|it| it.buyer).filter(|_| live).unwrap_or(order.user);
                 ticket.allocate(Some(buyer), &line.title, line.price_minor);

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::entities::{Fence, Holding, Order, OrderFields, OrderLine, OrderStatus, PlaceStatus, PriceId, Ticket};
+use crate::entities::{
+    Fence, Holding, LineDiscount, Order, OrderFields, OrderLine, OrderStatus, PlaceStatus, PriceId, Ticket,
+};
+use crate::entry::orders::discounts::{Quote, check_chargeable};
 use crate::entry::shows::why_closed;
 use crate::entry::{Decided, Entry, Stop};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
@@ -20,6 +23,16 @@ pub(crate) struct Pick {
     pub price_minor: u64,
     /// `None` for a standard price, and below version 7 of the cluster.
     pub price_id: Option<PriceId>,
+    pub discount: Option<LineDiscount>,
+}
+
+impl Pick {
+    /// Takes the price of the line's quote, if that has a discount.
+    pub fn take_discount(&mut self, quote: Quote) {
+        if quote.discount.is_some() {
+            (self.price_minor, self.discount) = (quote.price_minor, quote.discount);
+        }
+    }
 }
 
 /// Returns how many of these tickets belong to each organised show.
@@ -45,7 +58,7 @@ impl<S: Write> Entry<'_, S> {
             }
             _ => None,
         };
-        Ok(Pick { id, ticket, title, price_minor, price_id })
+        Ok(Pick { id, ticket, title, price_minor, price_id, discount: None })
     }
 
     /// Checks that an organised show is on sale, and that the user is not its organiser.
@@ -98,17 +111,28 @@ impl<S: Write> Entry<'_, S> {
         user: UserId,
         show: ShowId,
         parties: &[(CategoryId, Vec<Option<String>>)],
+        code: Option<&str>,
         ttl_ms: u64,
     ) -> Decided {
         let quantity = parties.iter().map(|(_, prices)| prices.len() as u32).sum();
         self.check_buyer(show, user, quantity)?;
         self.check_limits(user, quantity)?;
+        // Choosing standing tickets can create them, so a code is checked before that.
+        let mut quotes = Vec::new();
+        for (category, prices) in parties.iter().filter(|_| code.is_some()) {
+            for name in prices {
+                quotes.push(self.quote(*category, name.clone())?);
+            }
+        }
+        self.apply_code(code, &mut quotes)?;
+        check_chargeable(&quotes, self.show_required(show)?.currency)?;
         let mut picks = Vec::new();
         for (category, prices) in parties {
             for ((id, ticket), name) in self.tickets_to_lock(*category, prices.len() as u32)?.into_iter().zip(prices) {
                 picks.push(self.pick(id, ticket, name.as_deref())?);
             }
         }
+        picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
         Ok(self.lock(user, picks, ttl_ms)?)
     }
 
@@ -125,8 +149,11 @@ impl<S: Write> Entry<'_, S> {
         user: UserId,
         picks: Vec<Pick>,
         ttl_ms: u64,
-        tagged: OrderFields,
+        mut tagged: OrderFields,
     ) -> Result<OrderId, StoreError> {
+        if picks.iter().any(|pick| pick.discount.is_some()) {
+            tagged.discounts = Some(picks.iter().map(|pick| pick.discount.clone()).collect());
+        }
         let fence = Fence { index: self.state.meta.index, ordinal: self.next_ordinal() };
         let id = OrderId(self.mint());
         let shows = count_by_show(picks.iter().map(|pick| &pick.ticket));
@@ -164,7 +191,7 @@ impl<S: Write> Entry<'_, S> {
             tagged,
         };
         self.create_order(id, order)?;
-        for Pick { id: ticket, ticket: mut row, title, price_minor, price_id } in picks {
+        for Pick { id: ticket, ticket: mut row, title, price_minor, price_id, discount } in picks {
             if let Holding::Offered { place, .. } = row.holding {
                 self.end_place(place, &mut row, PlaceStatus::Taken { order: id })?;
             }
@@ -172,6 +199,7 @@ impl<S: Write> Entry<'_, S> {
             self.update_ticket(ticket, &mut row, Some(id), |row| {
                 row.holding = Holding::Locked { order: id };
                 row.price_id = price_id;
+                row.tagged.discount = discount.map(|discount| discount.code);
                 row.allocate(Some(user), &title, price_minor);
             })?;
         }

@@ -1,6 +1,7 @@
 //! The rules that all ways to a lock share, and how locks end.
 
 mod cooldown;
+pub(crate) mod discounts;
 pub(crate) mod leases;
 pub(crate) mod locks;
 mod prices;

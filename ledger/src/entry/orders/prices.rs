@@ -84,8 +84,8 @@ impl<S: Write> Entry<'_, S> {
         Ok(ids)
     }
 
-    /// Returns whether the limits of an expired order's prices allow its sale. `tickets` has one ticket for each line.
-    /// Periods and codes are not checked again, because a lock keeps its price.
+    /// Returns whether the limits of an expired order's prices and codes allow its sale. `tickets` has one ticket for each line.
+    /// Periods are not checked again, because a lock keeps its price.
     pub fn limits_allow(&mut self, order: &Order, tickets: &[Ticket]) -> Result<bool, StoreError> {
         let mut wanted: BTreeMap<(CategoryId, PriceId), u32> = BTreeMap::new();
         for (ticket, price) in tickets.iter().zip(self.late_price_ids(order, tickets)?) {
@@ -99,7 +99,7 @@ impl<S: Write> Entry<'_, S> {
                 return Ok(false);
             }
         }
-        Ok(true)
+        self.codes_allow(order, tickets)
     }
 
     /// Returns the number of tickets at a price, to change it. `None` if the organiser has removed the price.

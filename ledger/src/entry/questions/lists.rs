@@ -1,6 +1,6 @@
 //! Checks and changes the list of a show's questions.
 
-use crate::entities::{BUYER_NAME_ID, Question, QuestionKind, Show, ShowStatus};
+use crate::entities::{BUYER_NAME_ID, Question, QuestionKind, QuestionScope, Show, ShowStatus};
 use crate::entry::Entry;
 use crate::event::EventType;
 use crate::id::ShowId;
@@ -26,7 +26,9 @@ fn is_valid(question: &Question) -> bool {
         && options.iter().all(|option| is_name(option, QUESTION_OPTION_CHARS_MAX));
     let has_categories = categories.len() <= CATEGORIES_PER_SHOW_MAX
         && categories.iter().all(|name| is_name(name, CATEGORY_NAME_CHARS_MAX));
-    has_id && has_label && has_options && has_categories && !question.is_hidden
+    let fits_receipt =
+        question.tagged.on_receipt.is_none() || (*kind, question.scope) == (QuestionKind::Text, QuestionScope::Order);
+    has_id && has_label && has_options && has_categories && fits_receipt && !question.is_hidden
 }
 
 /// Checks the questions that an organiser has sent.

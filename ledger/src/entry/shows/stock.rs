@@ -1,6 +1,6 @@
 //! The counters and indexes of a show that follow from its tickets. Only `changes.rs` and the migration call this.
 
-use crate::entities::{Allocation, CategoryKind, Holding, PriceId, Show, Stock, StockClass, Ticket};
+use crate::entities::{Allocation, CategoryKind, CodeId, Holding, PriceId, Show, Stock, StockClass, Ticket};
 use crate::entry::Entry;
 use crate::entry::shows::index_keys;
 use crate::id::{ShowId, TicketId};
@@ -19,6 +19,7 @@ pub(crate) struct Footprint {
     /// Whether the show counts the ticket. A listing or a resold ticket counts only against its buyer's limit.
     pub in_stock: bool,
     pub price_id: Option<PriceId>,
+    pub discount: Option<CodeId>,
 }
 
 impl Footprint {
@@ -36,7 +37,13 @@ impl Footprint {
         };
         let (class, currency, seller) = (ticket.stock_class(), ticket.currency, ticket.seller);
         let key = ShowTicketKey { show, class, currency, price_minor, seller, sale_ends_ms, ticket: id };
-        Some(Footprint { key, allocation: ticket.allocation, in_stock, price_id: ticket.price_id })
+        Some(Footprint {
+            key,
+            allocation: ticket.allocation,
+            in_stock,
+            price_id: ticket.price_id,
+            discount: ticket.tagged.discount,
+        })
     }
 
     /// Returns the ticket's index row.
@@ -76,6 +83,7 @@ impl<S: Write> Entry<'_, S> {
             return Ok(());
         }
         let keeps_row = before.zip(after).is_some_and(|(before, after)| before.key == after.key);
+        let keeps_code = before.zip(after).is_some_and(|(before, after)| before.discount == after.discount);
         // Entering first keeps an open show listed while its only ticket changes class.
         for (footprint, step) in [(after, Step::Enter), (before, Step::Leave)] {
             let Some(footprint) = footprint else { continue };
@@ -96,6 +104,9 @@ impl<S: Write> Entry<'_, S> {
                 && let Some(taken) = self.price_counter(allocation.category, price)?
             {
                 step.count(taken);
+            }
+            if let Some(code) = footprint.discount.filter(|_| !keeps_code) {
+                self.count_use(code, |taken| step.count(taken))?;
             }
             match footprint.allocation {
                 _ if !footprint.in_stock => {}

@@ -167,7 +167,7 @@ impl<S: Write> Entry<'_, S> {
         let ttl_ms = self.offer_ms(show)?;
         let access = PriceAccess::Buyer { now_ms, code: None };
         let checked = self.check_on_sale(show, user).and_then(|()| self.check_prices(id, &prices, access, None));
-        match settle(checked.and_then(|()| self.lock_parties(user, show, &[(id, prices)], ttl_ms)))? {
+        match settle(checked.and_then(|()| self.lock_parties(user, show, &[(id, prices)], None, ttl_ms)))? {
             Ok(Reply::Order { order, .. }) => self.state.mark(Table::WaitingListOrders, order.as_bytes()),
             _ => Ok(()),
         }

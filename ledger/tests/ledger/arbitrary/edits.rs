@@ -75,7 +75,7 @@ fn of_tickets() -> BoxedStrategy<Edit> {
     let timing = (field(maybe(text())), field(any::<bool>()), field(text()))
         .prop_map(|(zone, sells_after_start, implied)| TimingEdit { zone, sells_after_start, implied });
     let details = field(details()).prop_map(|details| details.map(DetailsEdit::from).unwrap_or_default());
-    let tagged = field(maybe(Just(())).prop_map(|sent_by_seller| TicketFields { sent_by_seller }));
+    let tagged = field(maybe(Just(())).prop_map(|sent_by_seller| TicketFields { sent_by_seller, discount: None }));
     (ticket(), field(number()), field(name()), field(decimal()), details, timing, tagged)
         .prop_map(|(ticket, version, title, price, details, timing, tagged)| {
             Edit::Ticket(TicketEdit { ticket, version, title, price, details, timing, tagged })

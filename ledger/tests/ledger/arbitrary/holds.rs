@@ -10,12 +10,16 @@ use proptest::collection::vec;
 use proptest::option::weighted;
 use proptest::prelude::*;
 
-use super::{SHOW_INDEX, decimal, id, maybe, name, number, order, text, ticket};
+use super::{SHOW_INDEX, decimal, id, maybe, name, number, order, secret, text, ticket};
 
 pub fn commands() -> BoxedStrategy<Command> {
     let show = || prop_oneof![4 => Just(Id::mint(0, SHOW_INDEX, 0)), 1 => id()].prop_map(ShowId);
     let method = || prop::sample::select(IssueMethod::ALL.to_vec());
-    let buyer = || (name(), weighted(0.3, text()), maybe(name()).prop_map(|external_id| IssueFields { external_id }));
+    let fields = || {
+        let code = weighted(0.2, secret(name()));
+        (maybe(name()), code).prop_map(|(external_id, code)| IssueFields { external_id, code })
+    };
+    let buyer = || (name(), weighted(0.3, text()), fields());
     let stock = prop_oneof![
         3 => weighted(0.2, id().prop_map(CategoryId)).prop_map(IssueStock::Best),
         1 => ticket().prop_map(IssueStock::Seat),

@@ -1,6 +1,7 @@
 //! Generates commands without regard to the state of the ledger, many of them hostile.
 
 mod checkout;
+mod discounts;
 mod edits;
 mod holds;
 
@@ -598,6 +599,7 @@ pub fn about_shows() -> BoxedStrategy<Command> {
         about_seat_maps(),
         about_productions(),
         holds::commands(),
+        discounts::commands(),
         edits::of_categories(),
         party.prop_map(Command::PlaceBestOrder).boxed(),
         vec(seat, 0..3).prop_map(|seats| Command::PlaceSeatOrder { seats }),
@@ -937,7 +939,7 @@ fn about_journals() -> BoxedStrategy<Command> {
         (order(), none()).prop_map(|(order, tagged)| Command::SettleOverpayment { order, tagged }),
         (name(), maybe(text())).prop_map(|(name, tax_note)| Command::PutTaggedProfile {
             details: Box::new(ProfileDetails { name, ..Default::default() }),
-            tagged: ProfileFields { tax_note, language: None }
+            tagged: ProfileFields { tax_note, language: None, says_online: None }
         }),
     ]
     .boxed()
@@ -994,7 +996,7 @@ pub fn command() -> BoxedStrategy<Command> {
         1 => about_refunds(),
         1 => at_the_door(),
         1 => at_the_box_office(),
-        1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands()].boxed(),
+        1 => prop_oneof![holds::commands(), edits::commands(), checkout::commands(), discounts::commands()].boxed(),
         1 => about_rooms(),
         2 => about_shows(),
         2 => prop_oneof![about_guests(), about_transfers()].boxed(),
@@ -1056,7 +1058,7 @@ fn about_payouts() -> BoxedStrategy<Command> {
         (_, _, NewTicket),
         bool,
     )| {
-        let (timing, fields) = (Timing::default(), TicketFields { sent_by_seller: flag.then_some(()) });
+        let (timing, fields) = (Timing::default(), TicketFields { sent_by_seller: flag.then_some(()), discount: None });
         let tagged = Default::default();
         match kind {
             0 => Command::RecordPayout { seller, currency, amount_minor, reference: text, tagged },

@@ -12,7 +12,9 @@
 use holdfast_ledger::command::{
     ChangeFields, Command, DateDetails, NewAnswer, OrderChoice, PaymentFields, Seen, ShowChange, Wanted, WantedSeat,
 };
-use holdfast_ledger::entities::{LateMoney, PaymentMethod, Question, QuestionKind, QuestionScope, TICKED};
+use holdfast_ledger::entities::{
+    LateMoney, PaymentMethod, Question, QuestionFields, QuestionKind, QuestionScope, TICKED,
+};
 use holdfast_ledger::id::{OrderId, PaymentId, ShowId, TicketId};
 use holdfast_ledger::query::{self, AnsweredSlot};
 use holdfast_ledger::storage::store::Write;
@@ -103,6 +105,7 @@ fn question(words: &str, label: Option<&str>) -> Question {
         is_required: words.contains(&"required"),
         options: if kind == QuestionKind::Choice { vec!["Fish".into(), "Vegan".into()] } else { Vec::new() },
         categories: words.iter().filter_map(|word| word.strip_prefix("in:")).map(String::from).collect(),
+        tagged: QuestionFields { on_receipt: words.contains(&"receipt").then_some(()) },
         ..Question::implied()
     }
 }

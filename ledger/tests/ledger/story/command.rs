@@ -94,6 +94,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
         name if super::refunds::COMMANDS.contains(&name) => super::refunds::parse(name, &mut arguments, story)?,
         name if super::productions::COMMANDS.contains(&name) => super::productions::parse(name, &mut arguments, story)?,
         name if super::receipts::COMMANDS.contains(&name) => super::receipts::parse(name, &mut arguments, story)?,
+        name if super::discounts::COMMANDS.contains(&name) => super::discounts::parse(name, &mut arguments, story)?,
         name if super::rooms::COMMANDS.contains(&name) => super::rooms::parse(name, &mut arguments, story)?,
         name if super::organisers::COMMANDS.contains(&name) => super::organisers::parse(name, &mut arguments, story)?,
         name if super::imports::COMMANDS.contains(&name) => super::imports::parse(name, &mut arguments, story)?,

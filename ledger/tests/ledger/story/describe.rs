@@ -122,6 +122,7 @@ impl Names {
                 dates.iter().fold(self.reply(reply) + ", kept by", |told, date| format!("{told} {}", self.of(date.0)))
             }
             Reply::Holder { user } => format!(" with {}", self.of(user.0)),
+            Reply::Discount { discount, .. } => format!(" {}", self.of(discount.0)),
             Reply::Gate { gate } => format!(" {}", self.of(gate.0)),
             Reply::Conflicts(conflicts) => conflicts.iter().fold(String::new(), |told, conflict| match conflict {
                 None => told + " [in]",

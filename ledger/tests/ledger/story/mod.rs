@@ -37,6 +37,7 @@ mod checkout;
 mod command;
 mod deployment;
 mod describe;
+mod discounts;
 mod door;
 mod edits;
 mod imports;
@@ -238,6 +239,7 @@ impl<S: Write> Story<S> {
             }
             Ok(Reply::Webhook { webhook }) => self.names.number("w", webhook.0),
             Ok(Reply::Gate { gate }) => self.names.number("g", gate.0),
+            Ok(Reply::Discount { discount, .. }) => self.names.number("d", discount.0),
             Ok(Reply::Place { place, .. }) => self.names.number("l", place.0),
             Ok(Reply::Show { show, .. }) => self.names.number("s", show.0),
             Ok(Reply::Category { category, .. }) => self.names.number("c", category.0),
@@ -337,6 +339,8 @@ impl<S: Write> Story<S> {
             "journal" => self.printed_journal(arguments)?,
             "lost" => self.printed_lost(arguments)?,
             "prices" => self.printed_prices(arguments)?,
+            "uses" | "discounted" => self.printed_discounts(name, arguments)?,
+            "customer" => self.printed_customer(arguments)?,
             "stored" => self.printed_stored(arguments)?,
             "find_orders" | "find_external" | "tills" | "repayments" => self.printed_box_office(name, arguments)?,
             "door" => self.printed_door(arguments)?,

@@ -6,6 +6,7 @@
 //! | `ann: own_webhook "https://…" [id=w1] [secret=…] [type=…]`, `ann: remove_own_webhook w1` | an organiser's webhook |
 //! | `bookings ann` | prints a seller's bookings, and the totals of their resales |
 //! | `receipts o1` | prints the tickets that each receipt of an order names |
+//! | `customer o1` | prints the customer on each receipt of an order |
 
 use holdfast_ledger::command::{Command, PricedCategory};
 use holdfast_ledger::entities::BookingLine;
@@ -47,6 +48,19 @@ impl<S: Write> Story<S> {
             let booking = query::receipt_record(state, order, number, booking)?.booking;
             let tickets: Vec<_> = booking.lines.iter().map(|line| self.names.of(line.ticket.0)).collect();
             printed.push(format!("{:?}: {}", booking.kind, tickets.join(", ")));
+        }
+        Ok(printed.join("\n"))
+    }
+
+    pub(super) fn printed_customer(&self, arguments: &mut Arguments) -> Fallible<String> {
+        let (state, id) = (self.state(), OrderId(subject(arguments, self)?));
+        let order = query::order(state, id)?.ok_or("no such order")?;
+        let mut printed = Vec::new();
+        for booking in query::bookings_of_order(state, id)? {
+            let customer = query::receipt_customer(state, id, &order, &booking)?;
+            let says_online = query::issuer(state, &booking)?.is_some_and(|it| it.tagged.says_online.is_some());
+            let wording = if says_online { "" } else { ", in the earlier wording" };
+            printed.push(format!("{:?}: {}{wording}", booking.kind, customer.as_deref().unwrap_or("none")));
         }
         Ok(printed.join("\n"))
     }

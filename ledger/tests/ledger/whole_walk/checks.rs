@@ -5,7 +5,7 @@ use std::fmt::Debug;
 
 use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
 use holdfast_ledger::entities::{CancelReason, Category, Order, OrderStatus, Payment, Show, Ticket, User};
-use holdfast_ledger::id::{OrderId, PaymentId, ShowId, TicketId, UserId};
+use holdfast_ledger::id::{ID_BYTES, OrderId, PaymentId, ShowId, TicketId, UserId};
 use holdfast_ledger::invariants::check_invariants;
 use holdfast_ledger::query;
 use holdfast_ledger::state::State;
@@ -46,6 +46,8 @@ pub struct History {
     codes: BTreeMap<TicketId, Vec<Code>>,
     /// The tickets whose keys a show knew after the last entry.
     imported: BTreeSet<(TicketId, OrderId)>,
+    /// The customer of each order and seller, once a receipt has one.
+    customers: BTreeMap<Vec<u8>, String>,
     pub personal: PersonalData,
 }
 
@@ -63,6 +65,7 @@ impl History {
         self.check_codes(world)?;
         self.check_takings(world)?;
         self.check_imports(world, tally)?;
+        self.check_customers(world)?;
         check_capacities(world)
     }
 
@@ -78,6 +81,10 @@ impl History {
             }
             if let Some(before) = before {
                 ensure!(order.total_minor() == before.total_minor(), "an order has lost its locked prices: {order:?}");
+                ensure!(
+                    order.tagged.discounts == before.tagged.discounts,
+                    "an order has lost its discounts: {order:?}"
+                );
                 let has_ended = matches!(before.status, OrderStatus::Cancelled(_)) && before.status != EXPIRED;
                 ensure!(!has_ended || order.status == before.status, "a cancelled order has come back: {order:?}");
                 cases(&before, &order).for_each(|case| tally.meet(case));
@@ -135,6 +142,15 @@ impl History {
         Ok(())
     }
 
+    /// Checks that no receipt gets another customer.
+    fn check_customers(&mut self, world: &World) -> Checked {
+        for (key, customer) in world.rows::<String>(Table::ReceiptCustomers) {
+            let first = self.customers.entry(key.0[ID_BYTES..].to_vec()).or_insert_with(|| customer.clone());
+            ensure!(*first == customer, "a receipt has changed its customer: {first} is now {customer}");
+        }
+        Ok(())
+    }
+
     /// Checks that the sellers' statements add up to what is left of the paid orders.
     fn check_takings(&self, world: &World) -> Checked {
         if !query::sales_are_recorded(&world.state) {
@@ -166,12 +182,16 @@ fn is_buyers_own(order: &Order) -> bool {
 /// Returns the rare cases that this change of an order is.
 fn cases(before: &Order, order: &Order) -> impl Iterator<Item = &'static str> {
     let is_confirmed = order.issued.is_some() && before.issued.is_none();
+    let is_discounted = order.tagged.discounts.is_some();
     let cases = [
         (is_confirmed && !order.is_hold(), "a buyer's order is confirmed"),
         (is_confirmed && !order.attempts().is_empty(), "a declined order is confirmed"),
         (is_confirmed && before.status == EXPIRED, "an expired order is confirmed"),
         (is_confirmed && before.lines[0].ticket != order.lines[0].ticket, "standing tickets are replaced"),
         (before.status == EXPIRED && !order.is_sold() && order.status != EXPIRED, "an expired hold is released"),
+        (is_discounted && before.status == EXPIRED && order.is_sold(), "a discounted order is sold late"),
+        (is_discounted && order.refunded_minor > before.refunded_minor, "a discounted order is refunded"),
+        (is_discounted && order.exchanged().len() > before.exchanged().len(), "a discounted order is exchanged"),
     ];
     cases.into_iter().filter(|(is_met, _)| *is_met).map(|(_, case)| case)
 }

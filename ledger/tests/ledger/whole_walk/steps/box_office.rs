@@ -14,9 +14,9 @@ use holdfast_ledger::version::Feature;
 
 use super::super::plan::{Sent, Step, Topic, step};
 use super::super::world::World;
-use super::none;
 use super::refunds::part;
 use super::sale::{DECLINE, jump, price_name};
+use super::{discounts, none};
 
 const EXPIRED: OrderStatus = OrderStatus::Cancelled(CancelReason::Expired);
 
@@ -27,7 +27,7 @@ pub const BOX_OFFICE: Topic = Topic {
             let (staff, order) = staff_order(w, Some(w.any(IssueMethod::ALL)))?;
             let StaffOrder { show, items, method, name, email } = order.clone();
             let issue = IssueTickets(Box::new(Issue { show, items, method: method?, name, email }));
-            w.one_of(staff, [issue, IssueOrHold { order: Box::new(order), tagged: external_id(w) }])
+            w.one_of(staff, [issue, IssueOrHold { order: Box::new(order), tagged: fields(w) }])
         }),
         EXCHANGE,
         REFUND,
@@ -66,7 +66,7 @@ pub const HOLDS_AND_IMPORTS: Topic = Topic {
     steps: &[
         step("IssueOrHold", 4, |w| {
             let (staff, order) = staff_order(w, None)?;
-            Some((staff, IssueOrHold { order: Box::new(order), tagged: external_id(w) }))
+            Some((staff, IssueOrHold { order: Box::new(order), tagged: fields(w) }))
         }),
         step("ConfirmHold", 5, |w| {
             let is_late = w.one_in(2);
@@ -134,7 +134,12 @@ fn buyer(w: &World) -> (String, Option<String>) {
 }
 
 fn external_id(w: &World) -> IssueFields {
-    IssueFields { external_id: w.maybe(format!("cart-{}", w.below(4))) }
+    IssueFields { external_id: w.maybe(format!("cart-{}", w.below(4))), code: None }
+}
+
+/// Returns the fields of a new order, which often has the code of a discount if there is one.
+fn fields(w: &World) -> IssueFields {
+    IssueFields { code: discounts::code(w), ..external_id(w) }
 }
 
 fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, StaffOrder)> {

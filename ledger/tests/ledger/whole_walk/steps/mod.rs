@@ -3,6 +3,7 @@
 mod accounts;
 mod box_office;
 mod cluster;
+mod discounts;
 mod holders;
 mod loose_tickets;
 mod organisers;
@@ -31,6 +32,7 @@ pub static TOPICS: &[Topic] = &[
     accounts::ERASURES,
     shows::CHANGED_SHOWS,
     shows::PRICES_AND_SEATS,
+    discounts::DISCOUNTS,
     organisers::STAFF,
     organisers::NAMES,
     organisers::ROOMS,

@@ -3,13 +3,14 @@
 use holdfast_ledger::command::Command::*;
 use holdfast_ledger::command::{self, Actor, ChangeFields, NewAnswer, NewLogo, ProfileEdit, RoomEdit};
 use holdfast_ledger::entities::{
-    Language, Order, Personal, Picture, Profile, ProfileDetails, ProfileFields, Question, QuestionKind, QuestionScope,
-    Rank, Room, RoomMode, RoomPace, RoomSecrets, RoomToken, Sellers, ShowPolicy, StaffMember, StaffRole, StaffStatus,
-    TICKED, TokenSpan,
+    Language, Order, Personal, Picture, Profile, ProfileDetails, ProfileFields, Question, QuestionFields, QuestionKind,
+    QuestionScope, Rank, Room, RoomMode, RoomPace, RoomSecrets, RoomToken, Sellers, ShowPolicy, StaffMember, StaffRole,
+    StaffStatus, TICKED, TokenSpan,
 };
 use holdfast_ledger::id::{OrderId, RequestId, ShowId, UserId, WebhookId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::tables::Table;
+use holdfast_ledger::version::Feature;
 
 use super::super::plan::{Sent, Topic, opening, step};
 use super::super::world::World;
@@ -93,6 +94,7 @@ pub const NAMES: Topic = Topic {
     name: "names and answers",
     steps: &[
         opening("ChangeTaggedShow", 1, ask_questions),
+        opening("PutProfile PutTaggedProfile Edit", 0, put_profile),
         step("SetBuyerName", 5, |w| {
             let (order, row) = w.order(has_questions)?;
             let name = Some(w.name()).filter(|_| !w.one_in(5)).unwrap_or_default();
@@ -156,7 +158,8 @@ fn room(w: &World) -> Option<(ShowId, Room)> {
 fn put_profile(w: &World) -> Sent {
     let (legal_name, address, contact_email) = (w.name(), w.name(), w.email());
     let details = Box::new(ProfileDetails { name: "Theatre".into(), legal_name, address, contact_email, ..none() });
-    let tagged = ProfileFields { tax_note: w.maybe("No VAT".into()), language: Language::parse("es") };
+    let tagged =
+        ProfileFields { tax_note: w.maybe("No VAT".into()), language: Language::parse("es"), says_online: None };
     let edit = Box::new(command::Edit::Profile(ProfileEdit { legal_name: Some(w.name()), ..none() }));
     let commands = [PutProfile(details.clone()), PutTaggedProfile { details, tagged }, Edit { edit, tagged: none() }];
     w.one_of(organiser(w)?, commands)
@@ -174,6 +177,7 @@ fn ask_questions(w: &World) -> Sent {
         ("guest", QuestionKind::Name, QuestionScope::Ticket),
         ("diet", QuestionKind::Text, QuestionScope::Ticket),
         ("news", QuestionKind::Tick, QuestionScope::Order),
+        ("firm", QuestionKind::Text, QuestionScope::Order),
     ];
     let question = |(id, kind, scope): (&str, _, _)| Question {
         id: id.into(),
@@ -182,6 +186,7 @@ fn ask_questions(w: &World) -> Sent {
         scope,
         is_required: w.one_in(3),
         categories: Vec::from_iter(w.one_in(5).then(|| "Stalls".into())),
+        tagged: QuestionFields { on_receipt: (id == "firm" && w.has(Feature::ReceiptCustomers)).then_some(()) },
         ..Question::implied()
     };
     let questions = Some(kinds.into_iter().filter(|_| !w.one_in(4)).map(question).collect());

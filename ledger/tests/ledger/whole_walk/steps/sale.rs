@@ -13,7 +13,7 @@ use holdfast_ledger::version::{Feature, Version, Versions};
 use super::super::plan::{Sent, Step, Topic, opening, step};
 use super::super::provider::{self, PAYMENTS};
 use super::super::world::{DAY_MS, World};
-use super::{none, only_if, organisers, shows};
+use super::{discounts, none, only_if, organisers, shows};
 
 pub const CODE: &str = "FRIENDS";
 
@@ -232,7 +232,7 @@ fn order_by_quantity(w: &World) -> Sent {
     let (buyer, _) = w.person(|id, _| Some(id) != row.organiser)?;
     let first = party(w, show, &row)?;
     let parties: Vec<_> = [first.clone()].into_iter().chain(party(w, show, &row).filter(|_| w.one_in(3))).collect();
-    let code = w.maybe(CODE.into());
+    let code = discounts::code(w).or_else(|| w.maybe(CODE.into()));
     let replace = ReplaceOrder { choice: OrderChoice::Parties(parties.clone()), code: code.clone(), tagged: none() };
     w.one_of(buyer, [PlaceBestOrder(first), PlaceParties { parties, code }, replace])
 }
@@ -261,8 +261,9 @@ pub fn order_seats(w: &World, fits: fn(&Ticket) -> bool) -> Sent {
     let mut seats: Vec<_> = tickets.iter().map(|it| WantedSeat { wanted: it.clone(), price_name: None }).collect();
     let category = row.stock_allocation().and_then(|it| query::category(&w.state, it.category).unwrap());
     seats[0].price_name = category.and_then(|category| price_name(w, &category));
-    let replace = ReplaceOrder { choice: OrderChoice::Seats(seats.clone()), code: None, tagged: none() };
-    let coded = PlaceCodedSeats { seats: seats.clone(), code: CODE.into() };
+    let code = discounts::code(w);
+    let replace = ReplaceOrder { choice: OrderChoice::Seats(seats.clone()), code: code.clone(), tagged: none() };
+    let coded = PlaceCodedSeats { seats: seats.clone(), code: code.unwrap_or(CODE.into()) };
     w.one_of(buyer, [PlaceOrder { tickets }, PlaceSeatOrder { seats }, coded, replace])
 }
 

@@ -1,0 +1,66 @@
+//! An organiser's discounts, and the discount that a buyer's code gives in a show.
+
+use holdfast_events::wire::Price;
+use holdfast_events::wire::time::Rfc3339;
+use holdfast_ledger::id::{DiscountId, ProductionId};
+use holdfast_ledger::money::Currency;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::prices::PriceClosed;
+use crate::wire::shapes::{Amount, CurrencyCode, EntityId, Time};
+
+/// A percentage or an amount that its codes take off each ticket.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = Discount)]
+#[serde(rename_all = "camelCase")]
+pub struct DiscountView {
+    #[schema(value_type = EntityId)]
+    pub id: DiscountId,
+    pub name: String,
+    /// Such as `"12.5"`. A discount has either this, or `amount` and `currency`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub percent: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Amount>)]
+    pub amount: Option<Price>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<CurrencyCode>)]
+    pub currency: Option<Currency>,
+    /// The most tickets that are locked or sold with each code, over all dates.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<u32>,
+    /// Its codes can be used before then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<Time>)]
+    pub until: Option<Rfc3339>,
+    /// Absent: it is for all of the organiser's shows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub production_id: Option<ProductionId>,
+    /// The names of the categories that it is for. Empty: all.
+    pub categories: Vec<String>,
+    pub codes: Vec<CodeView>,
+}
+
+/// A code of a discount.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = DiscountCode)]
+pub struct CodeView {
+    pub code: String,
+    /// The number of tickets that are locked or sold with it.
+    pub taken: u32,
+}
+
+/// The discount of the request's `code`.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[schema(as = ShowDiscount)]
+pub struct ShowDiscountView {
+    pub name: String,
+    /// The number of tickets that the code's limit still allows. The dearest of an order get the discount.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub left: Option<u32>,
+    /// Absent while the code can be used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub closed: Option<PriceClosed>,
+}

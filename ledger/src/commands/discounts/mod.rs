@@ -1,0 +1,4 @@
+//! The commands about an organiser's discounts. `entry/orders/discounts.rs` applies their codes to orders.
+
+pub(super) mod change_discount;
+pub(super) mod create_discount;

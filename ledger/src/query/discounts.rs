@@ -1,0 +1,80 @@
+//! Queries about discounts and their codes. Empty below version 10 of the cluster.
+
+use super::pages::{Cursor, List, Page, page};
+use crate::entities::{CodeId, Discount, DiscountCode, Show};
+use crate::id::{DiscountId, ID_BYTES, UserId};
+use crate::limits::{CODES_PER_DISCOUNT_MAX, PRICE_CODE_CHARS_MAX};
+use crate::state::State;
+use crate::storage::keys;
+use crate::storage::rows::{corrupt, decode};
+use crate::storage::store::{Order as Direction, Read, StoreError, prefix_end};
+use crate::storage::tables::Table;
+
+/// A code with its discount.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct KnownCode {
+    pub id: CodeId,
+    pub discount: Discount,
+    /// The number of tickets that are locked or sold with the code.
+    pub taken: u32,
+}
+
+impl<S: Read> State<S> {
+    /// Returns a code that another row refers to.
+    pub(crate) fn code_required(&self, organiser: UserId, id: CodeId) -> Result<KnownCode, StoreError> {
+        let discount = self.row_required(Table::Discounts, &keys::pair(organiser.0, id.discount.0))?;
+        let DiscountCode { taken, .. } = self.row_required(Table::DiscountCodes, &keys::discount_code(id))?;
+        Ok(KnownCode { id, discount, taken })
+    }
+}
+
+/// Returns the code that a buyer has typed, if its discount is for this show. It may be used up, or have ended.
+pub fn known_code<S: Read>(state: &State<S>, show: &Show, code: &str) -> Result<Option<KnownCode>, StoreError> {
+    let fits = code.trim().chars().count() <= PRICE_CODE_CHARS_MAX;
+    let Some(organiser) = show.organiser.filter(|_| fits) else { return Ok(None) };
+    let Some(id) = state.row(Table::DiscountsByCode, &keys::code_of_organiser(organiser, code))? else {
+        return Ok(None);
+    };
+    Ok(Some(state.code_required(organiser, id)?).filter(|known| known.discount.is_for_show(show)))
+}
+
+/// Returns whether a discount that has not ended is for a show's production, or for all shows of its organiser.
+pub fn has_discounts<S: Read>(state: &State<S>, show: &Show, now_ms: u64) -> Result<bool, StoreError> {
+    let Some(organiser) = show.organiser else { return Ok(false) };
+    for production in [show.production(), None] {
+        let prefix = keys::discounts_of(organiser, production);
+        let from = [&prefix[..], &now_ms.saturating_add(1).to_be_bytes()].concat();
+        let to = prefix_end(&prefix);
+        if !state.store().range(Table::DiscountsByProduction, &from, to.as_deref(), Direction::Ascending, 1)?.is_empty()
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+pub fn discount<S: Read>(state: &State<S>, organiser: UserId, id: DiscountId) -> Result<Option<Discount>, StoreError> {
+    state.row(Table::Discounts, &keys::pair(organiser.0, id.0))
+}
+
+/// Returns an organiser's discounts, the newest first.
+pub fn discounts<S: Read>(
+    state: &State<S>,
+    organiser: UserId,
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(DiscountId, Discount)>, StoreError> {
+    let list = List { table: Table::Discounts, prefix: organiser.as_bytes(), order: Direction::Descending };
+    page(state, &list, after, limit, |key| {
+        let id = keys::id_at(key, ID_BYTES).ok_or_else(|| corrupt(list.table, key, "short key"))?;
+        Ok(Some((DiscountId(id), state.row_required(list.table, key)?)))
+    })
+}
+
+/// Returns the codes of a discount, in the order in which they were given.
+pub fn discount_codes<S: Read>(state: &State<S>, id: DiscountId) -> Result<Vec<DiscountCode>, StoreError> {
+    let (table, to) = (Table::DiscountCodes, prefix_end(id.as_bytes()));
+    let rows =
+        state.store().range(table, id.as_bytes(), to.as_deref(), Direction::Ascending, CODES_PER_DISCOUNT_MAX)?;
+    rows.iter().map(|(key, row)| decode(table, key, row)).collect()
+}

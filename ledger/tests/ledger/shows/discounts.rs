@@ -1,0 +1,98 @@
+//! Discounts with as many codes as an organiser may have.
+
+use std::cell::Cell;
+
+use bytes::Bytes;
+use holdfast_ledger::command::{Actor, Batch, Command, Submitted};
+use holdfast_ledger::entities::{Discount, Reduction};
+use holdfast_ledger::limits::{CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX};
+use holdfast_ledger::outcome::{Bound, DiscountRefusal, Refusal, Reply};
+use holdfast_ledger::query;
+use holdfast_ledger::state::State;
+use holdfast_ledger::storage::store::{MemoryStore, Order, Read, StoreError, Write};
+use holdfast_ledger::storage::tables::Table;
+
+use super::Shop;
+
+/// Counts the rows that are read. A read that finds nothing counts as one.
+struct CountingStore {
+    store: MemoryStore,
+    rows: Cell<usize>,
+}
+
+impl Read for CountingStore {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        self.rows.set(self.rows.get() + 1);
+        self.store.get(table, key)
+    }
+
+    fn range(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Vec<(Bytes, Bytes)>, StoreError> {
+        let rows = self.store.range(table, from, to, order, limit)?;
+        self.rows.set(self.rows.get() + rows.len().max(1));
+        Ok(rows)
+    }
+}
+
+impl Write for CountingStore {
+    fn put(&mut self, table: Table, key: &[u8], row: Bytes) -> Result<(), StoreError> {
+        self.store.put(table, key, row)
+    }
+
+    fn delete(&mut self, table: Table, key: &[u8]) -> Result<(), StoreError> {
+        self.store.delete(table, key)
+    }
+}
+
+fn half_price(numbers: std::ops::Range<usize>) -> Command {
+    let discount = Box::new(Discount {
+        name: "Half".into(),
+        reduction: Reduction::Percent { thousandths: 50_000 },
+        limit: Some(2),
+        until_ms: None,
+        production: None,
+        categories: Vec::new(),
+        tagged: Default::default(),
+    });
+    let codes = numbers.map(|number| format!("CODE{number}").into()).collect();
+    Command::CreateDiscount { discount, codes, tagged: Default::default() }
+}
+
+/// Returns the number of rows that an order with a code reads, on a copy of the ledger.
+fn rows_of_order(shop: &Shop, buyer: &Actor) -> usize {
+    let mut state = State::open(CountingStore { store: shop.state.store().clone(), rows: Cell::new(0) }).unwrap();
+    let command = Command::PlaceParties { parties: vec![shop.party(shop.standing, 2)], code: Some("code0".into()) };
+    let commands = vec![Submitted { actor: buyer.clone(), idempotency: None, command }];
+    state.store().rows.set(0);
+    let applied = state.apply(state.meta().index + 1, &Batch { time_ms: shop.now_ms, commands }).unwrap();
+    let rows = state.store().rows.get();
+    let Ok(Reply::Order { order, .. }) = applied.outcomes[0].settled else { panic!("{applied:?}") };
+    assert_eq!(query::order(&state, order).unwrap().expect("an order").total_minor(), 2_000);
+    rows
+}
+
+#[test]
+fn an_order_reads_as_many_rows_with_all_codes_as_with_one() {
+    let mut shop = Shop::with_show(8, 100);
+    let (seller, buyer) = (shop.seller.clone(), shop.sign_up("buyer"));
+    shop.sell(half_price(0..1));
+    let with_one = rows_of_order(&shop, &buyer);
+
+    let too_long = half_price(1..CODES_PER_DISCOUNT_MAX + 2);
+    assert_eq!(shop.ask(&seller, too_long), Err(DiscountRefusal::InvalidCodes.into()));
+    for first in (1..CODES_PER_ORGANISER_MAX).step_by(CODES_PER_DISCOUNT_MAX) {
+        shop.sell(half_price(first..CODES_PER_ORGANISER_MAX.min(first + CODES_PER_DISCOUNT_MAX)));
+    }
+    assert_eq!(rows_of_order(&shop, &buyer), with_one);
+
+    let one_more = half_price(CODES_PER_ORGANISER_MAX..CODES_PER_ORGANISER_MAX + 1);
+    let max = CODES_PER_ORGANISER_MAX as u32;
+    assert_eq!(shop.ask(&seller, one_more), Err(Refusal::TooMany { what: Bound::DiscountCodes, max }));
+    shop.check();
+}
