@@ -19,6 +19,7 @@
 //   form[data-card]         the provider's card form: the publishable key, with data-amount and data-currency. It has a hidden field
 //                           `token`, a place for the provider's frame [data-card-field], and one for errors #card-error.
 //   form#order              the choice of tickets, with the format of its sums in data-money; `picker.js` lists its marks
+//   form[data-keeps]        the checkout, whose answers `answers.js` keeps
 //   [data-left]             a countdown of so many seconds; with data-says, it is spoken
 //   time[data-show]         a time in the visitor's zone, in the form `clock`, `day`, `full` or `venue`
 //   input[data-price]       a price that is read while it is typed; beside it the fields `currency` and `said`, and [data-words]
@@ -27,6 +28,7 @@
 //   [data-waits]            the page of an outage: it is asked for again until there is another
 //   #pause, #waits          says that the service is away, and the words for it
 
+import { keepAnswers, restoreAnswers } from "./answers.js";
 import { cardForm } from "./card-form.js";
 import { localTimes, say, startCountdowns, tick } from "./clocks.js";
 import { copyBuyerName, sayPrice, send } from "./forms.js";
@@ -49,6 +51,7 @@ function dress() {
   for (const element of document.querySelectorAll("[data-print], [data-copy], [data-waits]")) element.removeAttribute("hidden");
   fitMaps();
   describeChoice();
+  restoreAnswers();
 }
 
 /** @param {MouseEvent} event */
@@ -76,6 +79,7 @@ document.addEventListener("submit", send);
 document.addEventListener("click", press);
 document.addEventListener("input", sayPrice);
 document.addEventListener("input", copyBuyerName);
+document.addEventListener("input", keepAnswers);
 document.addEventListener("shown", dress);
 startSeats();
 dress();

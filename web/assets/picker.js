@@ -4,6 +4,8 @@
 //     [data-minor]           the price of the number or the checkboxes in it
 //       data-steps           the prices of its category's first, second … ticket. The last applies to all further ones.
 //       data-replaces        the number is of ticked seats, which otherwise have these steps
+//       data-named           it is a named price, which no discount lowers
+//     [data-discount]        the discount of the buyer's code, in JSON. #reduction names what it takes off the ticked seats.
 //     [data-steps-of=ID]     data-amounts has the steps of a category on the map
 //     [data-step]            a button that changes the number next to it
 //     [data-offer=ID]        a category. [data-best=N] in it names the best N seats, which the form's data-offers has.
@@ -73,7 +75,7 @@ function labelCurrentPrice(form, option, steps, earlier) {
 }
 
 /**
- * Lists the ticked seats, and returns the steps of their prices. A line stays while its seat is ticked, so it keeps its price and the focus.
+ * Lists the ticked seats, and returns the steps of their prices, and whether each is named. A line stays while its seat is ticked, so it keeps its price and the focus.
  * @param {HTMLFormElement} form
  * @param {HTMLInputElement[]} ticked
  */
@@ -91,10 +93,26 @@ function listSeats(form, ticked) {
     const steps = form.querySelector(`[data-steps-of="${category}"]`)?.getAttribute("data-amounts");
     const earlier = atCurrentPrice.filter((other) => other === category).length;
     if (select && steps) labelCurrentPrice(form, select.options[0], steps, earlier);
-    if (!steps || select?.selectedIndex) return select?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor");
+    const isNamed = Boolean(select?.selectedIndex);
+    if (!steps || isNamed) return { steps: select?.selectedOptions[0]?.dataset.minor ?? seatData(seat, "minor"), isNamed };
     atCurrentPrice.push(category);
-    return steps;
+    return { steps, isNamed };
   });
+}
+
+/**
+ * Returns what the buyer's code takes off some tickets, in minor units. The dearest get what its limit has left.
+ * @param {HTMLFormElement} form
+ * @param {{category: string, minor: number}[]} tickets
+ */
+function reduction(form, tickets) {
+  /** @type {{name?: string, left?: number, lowered?: Record<string, number>}} The keys are a category and a price. */
+  const { name, left, lowered = {} } = JSON.parse(form.querySelector("[data-discount]")?.getAttribute("data-discount") ?? "{}");
+  const parts = tickets.sort((one, other) => other.minor - one.minor).map(({ category, minor }) => minor - (lowered[`${category} ${minor}`] ?? minor));
+  const off = parts.filter(Boolean).slice(0, left ?? Infinity).reduce((sum, part) => sum + part, 0);
+  form.querySelector("#reduction")?.toggleAttribute("hidden", !off);
+  form.querySelector("#reduction")?.replaceChildren(off ? `${name}: −${formatSum(form, off)}` : "");
+  return off;
 }
 
 /**
@@ -104,25 +122,26 @@ function listSeats(form, ticked) {
 function totalWords(form) {
   /** @type {Map<string, number>} The number of tickets for each category and its steps. */
   const counts = new Map();
-  const add = (/** @type {Element} */ input, /** @type {string} */ steps, /** @type {number} */ count) => {
-    const key = `${seatData(input, "category") || seatData(input, "offer")}|${steps}`;
+  const add = (/** @type {Element} */ input, /** @type {string} */ steps, /** @type {number} */ count, isNamed = false) => {
+    const key = `${seatData(input, "category") || seatData(input, "offer")}|${steps}|${isNamed || ""}`;
     counts.set(key, (counts.get(key) ?? 0) + count);
   };
   // At the box office, a seat counts like a number, so that another price can replace its own.
   const ticked = form.matches(".counter") ? [] : seatInputs(":checked");
-  for (const [at, steps] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1);
+  for (const [at, { steps, isNamed }] of listSeats(form, ticked).entries()) add(ticked[at], steps, 1, isNamed);
   let tickets = ticked.length;
   for (const input of tickets ? [] : numberInputs(form)) {
-    add(input, seatData(input, "steps") || seatData(input, "minor"), countOf(input));
+    add(input, seatData(input, "steps") || seatData(input, "minor"), countOf(input), input.closest("[data-named]") !== null);
     const replaced = seatData(input, "replaces");
     if (replaced) add(input, replaced, -countOf(input));
     else tickets += countOf(input);
   }
-  let minor = 0;
-  for (const [key, count] of counts) {
-    const amounts = key.split("|")[1].split(" ");
-    for (let at = 0; at < count; at++) minor += Number(amounts[Math.min(at, amounts.length - 1)]);
-  }
+  const priced = [...counts].flatMap(([key, length]) => {
+    const [category, steps, isNamed] = key.split("|");
+    const amounts = steps.split(" ").map(Number);
+    return Array.from({ length }, (_, at) => ({ category, isNamed, minor: amounts[Math.min(at, amounts.length - 1)] }));
+  });
+  const minor = priced.reduce((sum, ticket) => sum + ticket.minor, 0) - reduction(form, priced.filter((ticket) => !ticket.isNamed));
   return `${t("count-tickets", { count: tickets })}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
 }
 

@@ -24,7 +24,7 @@ page-put-on-sale = Zum Verkauf angeboten
 page-held-by-a-buyer = Reserviert
 page-changed-released-or-sold = Geändert, freigegeben oder verkauft
 page-tickets-held-for-you = Tickets für Sie reserviert
-page-changed-more-time-payment = Geändert: mehr Zeit, ein Zahlungsversuch, ein korrigiertes Ticket oder ein Erstattungsantrag
+page-order-updated = Bestellung aktualisiert
 page-cancelled-tickets-not-yours = Storniert: Die Tickets gehören nicht mehr Ihnen
 page-paid-tickets-yours = Bezahlt: Die Tickets gehören Ihnen
 page-paid-just-after-time = Kurz nach Ablauf bezahlt: Die Tickets waren noch frei und gehören Ihnen
@@ -253,11 +253,19 @@ event-tickets-no-longer-valid = Die Tickets sind nicht mehr gültig. Wer bezahlt
 about = Info
 other-dates-other-dates = Weitere Termine
 all-dates = Alle Termine
-event-add-calendar = In den Kalender eintragen
 event-all-dates-of-name = Alle Termine von { $name }
 event-there-no-further-dates = Es gibt keine weiteren Termine.
 later-dates = Spätere Termine
 event-code-valid-applied = Ihr Code { $valid } ist eingelöst.
+event-code-has-ended = Dieser Code gilt nicht mehr.
+event-code-used-up = Dieser Code ist aufgebraucht. Falls er in Ihrer offenen Bestellung steckt, schließen Sie diese ab oder geben Sie sie frei.
+event-discount-for-count =
+    { $count ->
+        [one] Er gilt für ein Ticket.
+       *[other] Er gilt für bis zu { $count } Tickets.
+    }
+event-instead-of = statt
+discount-name = Rabatt: { $name }
 remove-it = Entfernen
 event-do-code = Haben Sie einen Code?
 code = Code
@@ -666,8 +674,8 @@ order-nothing-charged-tickets-no =
 order-back-to-title = Zurück zu { $title }
 order-what-you-paid = Was Sie bezahlt haben
 your-order-your-order = Ihre Bestellung
-order-total-all-in = Gesamtpreis
-order-including-tax = inkl. MwSt.
+order-total = Gesamtpreis
+order-total-including-tax = Gesamtpreis inkl. MwSt.
 credited = Gutgeschrieben
 order-no-email-will-come = <strong>Zu dieser Bestellung kommt keine E-Mail.</strong> { $email } ist nicht bestätigt und hat heute schon die Höchstzahl an E-Mails zu kostenlosen Tickets erhalten.
 order-save-pdf-now-or = Speichern Sie jetzt das PDF oder nutzen Sie <link>Meine Tickets finden</link>.
@@ -700,6 +708,7 @@ order-seller-sends-email-address = Der Verkäufer sendet es bis { $time } an Ihr
 order-delivery-waits-for-dispute = Der Verkäufer muss es erst senden, wenn Ihre Bank über Ihre Reklamation entschieden hat.
 order-ticket-of-count = Ticket 1 von { $count }
 order-ticket-no-code-while = Dieses Ticket hat keinen Code, solange es zum Weiterverkauf angeboten wird.
+order-show-both-tickets = Beide Tickets anzeigen
 order-show-all-count-tickets =
     { $count ->
         [one] Ticket anzeigen
@@ -1079,6 +1088,7 @@ account-what-ordered-as-guest = Gastbestellungen werden nur in ein Konto überno
 account-what-ordered-as-guest-does = Gastbestellungen werden nicht in ein Konto übernommen.
 account-pay-held-tickets-first = Bezahlen Sie zuerst reservierte Tickets. Der Link in der E-Mail zu einer Bestellung öffnet sie wieder.
 account-ordered-as-guest-then = Als Gast bestellt? Dann haben Sie kein Passwort, und wir senden Ihnen einen Link.
+account-if-just-paid = Falls Sie gerade bezahlt haben, kommen Ihre Tickets per E-Mail. Bitte zahlen Sie nicht noch einmal.
 account-you-have-an-account = Sie haben ein Konto?
 new-here = Neu hier?
 account-type-email-address-above = Geben Sie oben Ihre E-Mail-Adresse ein und wählen Sie ein Passwort. Das genügt.
@@ -1375,6 +1385,7 @@ email-open-tickets-once-before = Öffnen Sie Ihre Tickets einmal, bevor Sie losg
 email-if-bank-still-shows = Zeigt Ihre Bank noch einen Betrag an, ist er nur vorgemerkt und wird freigegeben.
 email-had-outage-checking-payments = Wir hatten eine Störung und prüfen die Zahlungen aus dieser Zeit. Wenn Sie bezahlt haben, erhalten Sie entweder Ihre Tickets mit einer weiteren E-Mail oder Ihr Geld zurück.
 email-thank-order = Vielen Dank für Ihre Bestellung.
+email-organiser-needs-answers = Der Veranstalter braucht noch Angaben von Ihnen. Öffnen Sie Ihre Tickets, und wählen Sie „Namen und Angaben“.
 email-thank-payment = Vielen Dank für Ihre Zahlung.
 email-your-tickets-event = Ihre Tickets: { $event }
 email-no-longer-held-event = Nicht mehr reserviert: { $event }

@@ -25,7 +25,7 @@ page-put-on-sale = Put on sale
 page-held-by-a-buyer = Held by a buyer
 page-changed-released-or-sold = Changed, released or sold
 page-tickets-held-for-you = Tickets held for you
-page-changed-more-time-payment = Changed: more time, a payment attempt, a corrected ticket, or a refund request
+page-order-updated = Order updated
 page-cancelled-tickets-not-yours = Cancelled: the tickets are not yours any more
 page-paid-tickets-yours = Paid: the tickets are yours
 page-paid-just-after-time = Paid just after time ran out: the tickets were still free and are yours
@@ -250,11 +250,19 @@ event-tickets-no-longer-valid = Its tickets are no longer valid. Everybody who p
 about = About
 other-dates-other-dates = Other dates
 all-dates = All dates
-event-add-calendar = Add it to your calendar
 event-all-dates-of-name = All dates of { $name }
 event-there-no-further-dates = There are no further dates.
 later-dates = Later dates
 event-code-valid-applied = Your code { $valid } is applied.
+event-code-has-ended = This code is no longer valid.
+event-code-used-up = This code is used up. If your own unpaid order has it, complete or release that order.
+event-discount-for-count =
+    { $count ->
+        [one] It is for one ticket.
+       *[other] It is for up to { $count } tickets.
+    }
+event-instead-of = instead of
+discount-name = Discount: { $name }
 remove-it = Remove it
 event-do-code = Do you have a code?
 code = Code
@@ -659,8 +667,8 @@ order-nothing-charged-tickets-no =
 order-back-to-title = Back to { $title }
 order-what-you-paid = What you paid
 your-order-your-order = Your order
-order-total-all-in = Total, all in
-order-including-tax = including tax
+order-total = Total
+order-total-including-tax = Total, including tax
 credited = Credited
 order-no-email-will-come = <strong>No email will come for this order.</strong> { $email } is not confirmed, and has had its emails about free tickets for today.
 order-save-pdf-now-or = Save the PDF now, or have your tickets sent with <link>Find my tickets</link>.
@@ -693,6 +701,7 @@ order-seller-sends-email-address = The seller sends it to your email address by 
 order-delivery-waits-for-dispute = The seller does not have to send it until your bank has decided your dispute.
 order-ticket-of-count = Ticket 1 of { $count }
 order-ticket-no-code-while = This ticket has no code while it is offered for resale.
+order-show-both-tickets = Show both tickets
 order-show-all-count-tickets =
     { $count ->
         [one] Show the ticket
@@ -1072,6 +1081,7 @@ account-what-ordered-as-guest = What you ordered as a guest follows you only int
 account-what-ordered-as-guest-does = What you ordered as a guest does not follow you into an account.
 account-pay-held-tickets-first = Pay for held tickets first. The link in the email about an order opens it again.
 account-ordered-as-guest-then = Ordered as a guest? Then you have no password, and we email you a link.
+account-if-just-paid = If you have just paid, your tickets come by email. Please do not pay again.
 account-you-have-an-account = You have an account?
 new-here = New here?
 account-type-email-address-above = Type your email address above, and choose a password. That is enough.
@@ -1368,6 +1378,7 @@ email-open-tickets-once-before = Open your tickets once before you leave, or sav
 email-if-bank-still-shows = If your bank still shows an amount, it is only reserved and will be released.
 email-had-outage-checking-payments = We have had an outage, and are checking the payments from that time. If you have paid for this order, you will get either your tickets, with another email, or your money back.
 email-thank-order = Thank you for your order.
+email-organiser-needs-answers = The organiser needs some answers from you. Open your tickets, and choose “Names and answers”.
 email-thank-payment = Thank you for your payment.
 email-your-tickets-event = Your tickets: { $event }
 email-no-longer-held-event = No longer held: { $event }

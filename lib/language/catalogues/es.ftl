@@ -24,7 +24,7 @@ page-put-on-sale = Puesta a la venta
 page-held-by-a-buyer = Reservada por un comprador
 page-changed-released-or-sold = Modificada, liberada o vendida
 page-tickets-held-for-you = Entradas reservadas para ti
-page-changed-more-time-payment = Modificado: más tiempo, un intento de pago, una entrada corregida o una solicitud de reembolso
+page-order-updated = Pedido actualizado
 page-cancelled-tickets-not-yours = Cancelado: las entradas ya no son tuyas
 page-paid-tickets-yours = Pagado: las entradas son tuyas
 page-paid-just-after-time = Pagado justo después del plazo: las entradas seguían libres y son tuyas
@@ -261,11 +261,19 @@ event-tickets-no-longer-valid = Sus entradas ya no son válidas. Quien pagó rec
 about = Información
 other-dates-other-dates = Otras fechas
 all-dates = Todas las fechas
-event-add-calendar = Añadir a tu calendario
 event-all-dates-of-name = Todas las fechas de { $name }
 event-there-no-further-dates = No hay más fechas.
 later-dates = Fechas posteriores
 event-code-valid-applied = Se ha aplicado tu código { $valid }.
+event-code-has-ended = Este código ya no es válido.
+event-code-used-up = Este código se ha agotado. Si lo tiene tu pedido sin pagar, complétalo o libéralo.
+event-discount-for-count =
+    { $count ->
+        [one] Vale para una entrada.
+       *[other] Vale para un máximo de { $count } entradas.
+    }
+event-instead-of = en lugar de
+discount-name = Descuento: { $name }
 remove-it = Quitarlo
 event-do-code = ¿Tienes un código?
 code = Código
@@ -674,8 +682,8 @@ order-nothing-charged-tickets-no =
 order-back-to-title = Volver a { $title }
 order-what-you-paid = Lo que has pagado
 your-order-your-order = Tu pedido
-order-total-all-in = Total
-order-including-tax = IVA incluido
+order-total = Total
+order-total-including-tax = Total, IVA incluido
 credited = Abonado
 order-no-email-will-come = <strong>No recibirás ningún correo de este pedido.</strong> { $email } no está confirmada y hoy ya ha recibido el máximo de correos sobre entradas gratuitas.
 order-save-pdf-now-or = Guarda ahora el PDF o usa <link>Buscar mis entradas</link>.
@@ -704,6 +712,7 @@ order-seller-sends-email-address = El vendedor la enviará a tu correo antes del
 order-delivery-waits-for-dispute = El vendedor no tiene que enviarla hasta que tu banco resuelva la disputa.
 order-ticket-of-count = Entrada 1 de { $count }
 order-ticket-no-code-while = Esta entrada no tiene código mientras esté en reventa.
+order-show-both-tickets = Ver las dos entradas
 order-show-all-count-tickets =
     { $count ->
         [one] Ver la entrada
@@ -1083,6 +1092,7 @@ account-what-ordered-as-guest = Lo que pediste sin cuenta solo pasa a una cuenta
 account-what-ordered-as-guest-does = Lo que pediste sin cuenta no pasa a una cuenta.
 account-pay-held-tickets-first = Paga antes las entradas reservadas. El enlace del correo de un pedido lo abre de nuevo.
 account-ordered-as-guest-then = ¿Compraste sin cuenta? Entonces no tienes contraseña y te enviamos un enlace.
+account-if-just-paid = Si acabas de pagar, tus entradas llegarán por correo electrónico. No vuelvas a pagar.
 account-you-have-an-account = ¿Tienes una cuenta?
 new-here = ¿Es tu primera vez?
 account-type-email-address-above = Escribe arriba tu correo y elige una contraseña. Con eso basta.
@@ -1379,6 +1389,7 @@ email-open-tickets-once-before = Abre tus entradas una vez antes de salir o guar
 email-if-bank-still-shows = Si tu banco aún muestra un importe, solo está retenido y se liberará.
 email-had-outage-checking-payments = Hemos tenido una avería y estamos revisando los pagos de ese periodo. Si has pagado este pedido, recibirás tus entradas en otro correo o te devolveremos el dinero.
 email-thank-order = Gracias por tu pedido.
+email-organiser-needs-answers = El organizador necesita algunas respuestas. Abre tus entradas y elige «Nombres y respuestas».
 email-thank-payment = Gracias por tu pago.
 email-your-tickets-event = Tus entradas: { $event }
 email-no-longer-held-event = Reserva caducada: { $event }

@@ -32,11 +32,11 @@ pub struct Receipt {
     pub tax_note: String,
     /// Whether any rate is above 0.
     pub has_tax: bool,
-    /// Empty unless the order is on invoice.
+    /// Empty unless the order is on invoice, or has an answer for the receipt.
     pub customer: String,
     pub date: String,
     pub order_number: String,
-    /// The API's name, such as `card`.
+    /// The API's name, such as `card`, or `online`.
     pub method: String,
     /// The API's name, such as `chargeback`. Empty for a sale.
     pub cause: String,
@@ -104,6 +104,7 @@ impl Receipt {
         self.locale.with(|| {
             let method = match self.method.as_str() {
                 "card" => t!("card"),
+                "online" => t!("card-online"),
                 "cash" => t!("cash"),
                 "terminal" => t!("card-terminal"),
                 "external" => t!("paid-to-the-organiser"),
@@ -231,7 +232,7 @@ impl<'a> Layout<'a> {
         self.y += 12.0;
         for (label, value) in receipt.facts() {
             let label = self.cell(label, style(10.0, false, 100.0, 1.0), Align::Left(MARGIN), GREY);
-            let value = self.cell(value, style(10.0, false, WIDTH - 110.0, 2.0), Align::Left(MARGIN + 110.0), BLACK);
+            let value = self.cell(value, style(10.0, false, WIDTH - 110.0, 8.0), Align::Left(MARGIN + 110.0), BLACK);
             self.row(vec![label, value], 3.0);
         }
         self.y += 18.0;

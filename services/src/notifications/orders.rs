@@ -49,6 +49,8 @@ struct LineView {
     id: TicketId,
     title: String,
     price: Price,
+    discount: Option<String>,
+    holder_name: Option<String>,
     send_by: Option<Time>,
     sent_at: Option<Time>,
     refund: Option<IgnoredAny>,
@@ -102,6 +104,9 @@ struct Ticket {
     seller: Option<UserId>,
     details: Details,
     price: Price,
+    discount: Option<String>,
+    /// Its own name, while the buyer holds it.
+    holder_name: Option<String>,
     sending: Option<Sending>,
 }
 
@@ -170,7 +175,14 @@ impl Order {
 
     /// Returns the whole order, for its buyer.
     pub(super) fn purchase(&self) -> Purchase {
-        self.priced(&self.tickets.iter().collect::<Vec<_>>(), self.total)
+        let mut purchase = self.priced(&self.tickets.iter().collect::<Vec<_>>(), self.total);
+        for line in purchase.groups.iter_mut().flat_map(|group| &mut group.lines) {
+            let Some(ticket) = self.tickets.iter().find(|ticket| line.code_of == Some(ticket.id)) else { continue };
+            let discount = ticket.discount.as_ref().map(|name| t!("discount-name", name));
+            let parts = [ticket.holder_name.clone(), Some(line.title.clone()), discount];
+            line.title = parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
+        }
+        purchase
     }
 
     /// Returns some of the order's tickets, with the sum of their prices.
@@ -260,7 +272,7 @@ impl Order {
         let OrderView { user_id: buyer, tickets: lines, total, currency, refund_request, .. } = view;
         let mut tickets = Vec::with_capacity(lines.len());
         let has_ended = matches!(view.status, Some(OrderStatus::Cancelled | OrderStatus::Refunded));
-        for LineView { id, title, price, send_by, sent_at, refund, refundable } in lines {
+        for LineView { id, title, price, discount, holder_name, send_by, sent_at, refund, refundable } in lines {
             let is_emptied = refundable.is_some_and(|left| left != price && left.minor(currency) == Some(0));
             let is_off = has_ended || refund.is_some() || is_emptied;
             let (seller, details_version, details) = match TicketView::read(api, id).await? {
@@ -273,6 +285,8 @@ impl Order {
                 seller,
                 details,
                 price,
+                discount,
+                holder_name,
                 sending: send_by.map(|deadline| Sending { deadline, is_sent: sent_at.is_some(), is_off }),
             });
         }

@@ -28,6 +28,9 @@ pub(super) struct Pass {
     pub(super) price: Option<Price>,
     pub(super) currency: Currency,
     pub(super) holder_name: Option<String>,
+    /// Whether a required question about the ticket has no answer.
+    #[serde(default)]
+    pub(super) lacks_answers: bool,
     /// The text in the QR code's URL.
     pub(super) code: String,
     pub(super) calendar: CalendarKey,

@@ -27,6 +27,8 @@ pub(super) struct Receipt {
     seller: Seller,
     method: String,
     #[serde(default)]
+    online: bool,
+    #[serde(default)]
     cause: String,
     #[serde(default)]
     corrects: String,
@@ -69,6 +71,7 @@ struct ReceiptLine {
     #[serde(flatten)]
     details: Details,
     resale: bool,
+    discount: Option<String>,
     tax_rate: String,
     gross: Price,
 }
@@ -112,11 +115,13 @@ impl Receipt {
             |amount: Price| money(amount, self.currency),
             |rate: &str| Locale::current().numbers.format(rate) + "\u{a0}%",
         );
-        let line = |ReceiptLine { details, resale, tax_rate, gross }: &ReceiptLine| {
+        let line = |ReceiptLine { details, resale, discount, tax_rate, gross }: &ReceiptLine| {
             let resale = resale.then(|| t!("resale").to_string());
+            let discount = discount.as_ref().map(|name| t!("discount-name", name));
             // The title of a loose ticket need not name its event.
             let event = details.event_name.clone().filter(|name| !details.title.starts_with(name.as_str()));
-            let parts = [details.starts_in_full(), event, details.venue.clone(), Some(details.place()), resale];
+            let parts =
+                [details.starts_in_full(), event, details.venue.clone(), Some(details.place()), resale, discount];
             let parts: Vec<String> = parts.into_iter().flatten().filter(|part| !part.is_empty()).collect();
             let (title, details) = (details.title.clone(), parts.join(" · "));
             receipt::Line { title, details, rate: percent(tax_rate), gross: shown(*gross) }
@@ -135,7 +140,7 @@ impl Receipt {
             customer: self.customer.clone(),
             date: self.lines.first().and_then(|line| issued(line).starts_in_full()).unwrap_or_default(),
             order_number: holdfast_events::order_number::order_number(&self.order_id.to_string()),
-            method: self.method.clone(),
+            method: if self.online { "online".into() } else { self.method.clone() },
             cause: self.cause.clone(),
             corrects: self.corrects.clone(),
             cancels: self.cancels.clone(),

@@ -210,6 +210,7 @@ impl CsvRows for BookingRows {
         "order",
         "provider_id",
         "provider_refund_id",
+        "discount",
     ];
 
     fn rows(&mut self, booking: &BookingView) -> Vec<Vec<String>> {
@@ -245,6 +246,7 @@ impl CsvRows for BookingRows {
                 order_number(&booking.order_id.to_string()),
                 text(booking.provider_id.as_deref()),
                 text(booking.provider_refund_id.as_deref()),
+                text(line.discount.as_deref()),
             ]);
         }
         rows

@@ -5,14 +5,14 @@ use holdfast_language::t;
 use holdfast_language::{Message, message};
 
 use crate::ui::money;
-use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, row_label};
+use crate::ui::views::{Card, Line, LineExt, Order, OrderExt, Show, in_one_line, row_label};
 use crate::ui::visit::Visit;
 
 /// Tickets of one kind and price in one row.
 pub struct Item {
     /// `Stalls, row C, seats 11–12`
     pub name: String,
-    /// `2 × €58.00`
+    /// `2 × €58.00`, and their discount.
     pub each: String,
     pub total: String,
 }
@@ -66,15 +66,15 @@ impl Checkout {
 fn items(order: &Order) -> Vec<Item> {
     let minor = |line: &Line| line.price.minor(order.currency).unwrap_or_default();
     let is_alike = |one: &Line, other: &Line| {
-        let [one, other] =
-            [one, other].map(|line| (line.seat.section.clone(), line.seat.row.clone(), line.kind(), minor(line)));
-        one == other
+        let key = |line: &Line| (line.seat.section.clone(), line.seat.row.clone(), line.kind(), minor(line));
+        key(one) == key(other) && one.discount == other.discount
     };
     let item = |lines: &[Line]| {
         let (first, count) = (&lines[0], lines.len() as u64);
+        let each = format!("{count} × {}", money::price(minor(first), order.currency.code()));
         Item {
             name: row_label(lines),
-            each: format!("{count} × {}", money::price(minor(first), order.currency.code())),
+            each: in_one_line(&[each, first.discount_label()]),
             total: money::of_minor(minor(first).saturating_mul(count), order.currency.code()),
         }
     };

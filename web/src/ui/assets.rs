@@ -34,6 +34,7 @@ const SCRIPT: &[&str] = &[
     include_str!("../../assets/clocks.js"),
     include_str!("../../assets/exchange.js"),
     include_str!("../../assets/live.js"),
+    include_str!("../../assets/answers.js"),
     include_str!("../../assets/forms.js"),
     include_str!("../../assets/card-form.js"),
     include_str!("../../assets/seats.js"),

@@ -143,6 +143,18 @@ fn written_link(line: &str, range: Range<usize>, kind: LinkType, target: &str) -
     Some([(range.start..range.start + 1, link(&url)?), (text_end..range.end, Event::End(TagEnd::Link))])
 }
 
+/// Returns a label with only the words of its links.
+pub fn without_links(label: &str) -> String {
+    let (mut words, mut rest) = (String::new(), label);
+    while let Some((before, (text, after))) =
+        rest.split_once('[').and_then(|(it, link)| Some((it, link.split_once("](")?)))
+    {
+        words.extend([before, text]);
+        rest = after.split_once(')').map_or("", |(_, after)| after);
+    }
+    words + rest
+}
+
 #[cfg(test)]
 mod tests {
     use super::html;

@@ -143,6 +143,14 @@ impl ClusterVersion {
         Feature::Questions.enabled(self.0)
     }
 
+    pub fn has_discounts(self) -> bool {
+        Feature::Discounts.enabled(self.0)
+    }
+
+    pub fn has_receipt_customers(self) -> bool {
+        Feature::ReceiptCustomers.enabled(self.0)
+    }
+
     pub fn has_price_rules(self) -> bool {
         Feature::PriceRules.enabled(self.0)
     }

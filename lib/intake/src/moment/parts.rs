@@ -81,7 +81,7 @@ pub(super) fn read(text: &str, order: Option<DateOrder>) -> Result<Written, Pars
     if let Some(written) = iso(&ascii) {
         return written;
     }
-    let unread = || ParseError::invalid(format!("“{text}” is no date and time. Write it as 2027-07-25 19:10"));
+    let unread = || ParseError::invalid(format!("“{text}” is not a date. Write it as 2027-07-25 19:10"));
     let no_date = |tokens: &[Token]| match date_of(tokens, None) {
         Ok(dates) if dates.is_empty() => ParseError::invalid(format!("“{text}” names a day that does not exist")),
         _ => unread(),

@@ -44,6 +44,12 @@ struct GuestsPage {
     next: Option<String>,
 }
 
+impl GuestsPage {
+    fn has_answers(&self) -> bool {
+        self.guests.iter().any(|guest| !guest.answers.is_empty())
+    }
+}
+
 async fn read(visit: &Visit, id: &str, search: &str, cursor: &str) -> Result<GuestsPage, PageError> {
     visit.signed_in()?;
     let (door, path) = (Door::read(&visit.api, id).await?, format!("/sell/shows/{}/guests", encoded(id)));

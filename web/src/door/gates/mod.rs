@@ -1,5 +1,6 @@
 //! The door's pages: a gate's page for its staff, and the seller's gates and guest list.
 
+mod answer_counts;
 pub mod files;
 mod gate;
 mod guest_list;
@@ -19,5 +20,6 @@ pub fn routes() -> PageRoutes {
         .page("/sell/shows/{id}/guests", Load::Exempt, guest_list::show)
         .form("/sell/shows/{id}/guests", "/scan", Load::Exempt, guest_list::admit)
         .form("/sell/shows/{id}/guests", "/undo", Load::Exempt, guest_list::undo)
+        .page("/sell/shows/{id}/answers", Load::Exempt, answer_counts::show)
         .page("/sell/shows/{id}/guests.csv", Load::Exempt, guest_list::file)
 }

@@ -91,6 +91,11 @@ impl Offer {
         }
     }
 
+    /// Returns whether it is a price that no discount lowers.
+    pub fn is_named(&self) -> bool {
+        price_name_of(&self.key).is_some_and(|name| !name.is_empty())
+    }
+
     pub fn count_field(&self) -> String {
         format!("{COUNT}{}", self.key)
     }
@@ -184,8 +189,8 @@ fn parts(form: &Form) -> Result<Vec<Value>, PageError> {
 /// Returns the body of the request that issues the form's tickets.
 pub fn body(form: &Form) -> Result<Value, PageError> {
     let mut body = json!({ "parts": parts(form)?, "method": form.get("method"), "name": form.get("name") });
-    if !form.get("email").is_empty() {
-        body["email"] = form.get("email").into();
+    for field in ["email", "code"].into_iter().filter(|field| !form.get(field).is_empty()) {
+        body[field] = form.get(field).into();
     }
     Ok(body)
 }

@@ -4,6 +4,7 @@ use askama::Template;
 use axum::extract::{Path, Query};
 use axum::response::Response;
 use holdfast_api::for_pages::IDEMPOTENCY_REPLAYED;
+use holdfast_api::model::prices::PriceClosed;
 use holdfast_intake::moment;
 use http::Uri;
 use serde::Deserialize;
@@ -67,6 +68,8 @@ struct CounterPage {
     /// The seats for the numbers that were sent. With them, the page only asks for the method.
     proposed: Option<Vec<Proposed>>,
     sale: Option<Sale>,
+    /// The code whose discount the total has. May be empty.
+    applied: String,
     form_state: FormState,
     key: String,
     notice: &'static str,
@@ -98,11 +101,35 @@ impl CounterPage {
             offers,
             sale,
             proposed: None,
+            applied: String::new(),
             form_state,
             key,
             notice: "",
             alert: String::new(),
         })
+    }
+
+    /// Returns the page with what a form has sent, and with the discount of its code.
+    async fn with_sent(mut self, visit: &Visit, form: &Form, mut form_state: FormState) -> Result<Self, PageError> {
+        if let Some(map) = &mut self.map {
+            map.ticked = choice::chosen_seats(form).map(|(ticket, _)| ticket.into()).collect();
+        }
+        let code = form.get("code");
+        if !code.is_empty() {
+            let show: Show =
+                visit.api.get(format!("/api{}{}", self.show.path(), query(&[("code", code)]))).json().await?;
+            let problem = match show.discount.as_ref().map(|discount| discount.closed) {
+                Some(None) => None,
+                Some(Some(PriceClosed::Limit)) => Some("This code is used up"),
+                Some(Some(_)) => Some("This discount has ended"),
+                None => Some("No discount for this event has this code"),
+            };
+            match problem {
+                Some(problem) => form_state.add_error(&PageError::field("code", "invalid", problem)),
+                None => (self.show, self.applied) = (show, code.into()),
+            }
+        }
+        Ok(CounterPage { form_state, ..self })
     }
 
     /// Returns why nothing can be issued. The period of the sale is no such reason.
@@ -169,6 +196,15 @@ async fn reason(visit: &Visit, error: &PageError) -> String {
 pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Response, PageError> {
     visit.signed_in()?;
     let path = format!("/shows/{}", encoded(&id));
+    // Staff take the money that the page shows, so they see the total of another code first.
+    if form.get("code") != form.get("applied") || !form.get("apply").is_empty() {
+        let alert = if form.get("method").is_empty() { "" } else { "Nothing was issued yet: check the new total." };
+        if !form.get("ticket").is_empty() {
+            return with_proposal(&visit, &id, &form, alert).await;
+        }
+        let shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
+        return ok(&CounterPage { alert: alert.into(), ..shown.with_sent(&visit, &form, form.form_state()).await? });
+    }
     let issued = match choice::body(&form) {
         Ok(_) if form.get("method").is_empty() && form.get("seats").is_empty() => {
             return with_proposal(&visit, &id, &form, "").await;
@@ -187,12 +223,9 @@ pub async fn issue(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
                 .await
         }
         Err(error) if error.is_correctable() => {
-            let mut shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
-            if let Some(map) = &mut shown.map {
-                map.ticked = choice::chosen_seats(&form).map(|(ticket, _)| ticket.into()).collect();
-            }
-            let (form_state, alert) = (form.refused(&error), reason(&visit, &error).await);
-            page(error.status, &CounterPage { form_state, alert, ..shown })
+            let shown = CounterPage::read(&visit, &id, staff_seats::view_of(form.fields()), "").await?;
+            let shown = shown.with_sent(&visit, &form, form.refused(&error)).await?;
+            page(error.status, &CounterPage { alert: reason(&visit, &error).await, ..shown })
         }
         Err(error) => Err(error),
     }
@@ -234,7 +267,7 @@ pub async fn admit(visit: Visit, Path(id): Path<String>, form: Form) -> Result<R
 
 /// Responds with the seats for the numbers of a form.
 async fn with_proposal(visit: &Visit, id: &str, form: &Form, alert: &str) -> Result<Response, PageError> {
-    let shown = CounterPage { form_state: form.form_state(), ..CounterPage::read(visit, id, None, "").await? };
+    let shown = CounterPage::read(visit, id, None, "").await?.with_sent(visit, form, form.form_state()).await?;
     match proposal::seats_for(visit, &shown.show, form).await {
         Ok(proposed) => ok(&CounterPage { proposed: Some(proposed), alert: alert.into(), ..shown }),
         Err(error) if error.is_correctable() => {

@@ -17,7 +17,7 @@ use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::money::AmountExt;
 use crate::ui::refusal_message::refusal_message;
-use crate::ui::views::{Category, Show};
+use crate::ui::views::{Category, Show, in_one_line};
 use crate::ui::visit::Visit;
 
 /// Empty rows for additional named prices.
@@ -76,6 +76,24 @@ impl CategoryPage {
         let is_used = |row: &PriceRow| row.members().iter().any(|(_, field)| !self.form_state.value(field).is_empty());
         let used = PriceRow::all().enumerate().filter(|(_, row)| is_used(row)).map(|(at, _)| at + 1).max();
         PriceRow::all().take(used.unwrap_or(0) + SPARE_PRICES).collect()
+    }
+
+    /// Returns whether a row has the first error.
+    fn is_open(&self, row: &PriceRow) -> bool {
+        let has_error =
+            |row: &PriceRow| row.members().iter().any(|(_, field)| !self.form_state.error(field).is_empty());
+        PriceRow::all().find(has_error).is_some_and(|first| first.name == row.name)
+    }
+
+    /// Returns the amount and the rules of a saved price, or else the amount that was typed.
+    fn summary(&self, row: &PriceRow) -> String {
+        let saved = row.saved(&self.form_state, self.category.as_ref()).filter(|_| !self.form_state.is_refused());
+        match saved.zip(self.category.as_ref()) {
+            Some((named, category)) => {
+                in_one_line(&[self.show.price(&named.price), self.show.rule_label(category, named)])
+            }
+            None => self.form_state.value(&row.price).into(),
+        }
     }
 
     fn limit_hint(&self, row: &PriceRow) -> String {

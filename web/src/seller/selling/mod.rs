@@ -7,6 +7,7 @@ mod chart;
 mod deadline;
 mod default_names;
 pub mod details;
+mod discounts;
 mod edit_show;
 mod event;
 mod kept;
@@ -82,6 +83,7 @@ pub fn show_routes() -> PageRoutes {
         .form("/sell/shows/{id}/move-seats", "", Load::Exempt, moved_seats::save)
         .page("/sell/shows/{id}/kept", Load::Exempt, kept::show)
         .form("/sell/shows/{id}/kept", "/change", Load::Exempt, kept::change)
+        .merge(discounts::routes())
         .merge(venue_map::routes())
 }
 

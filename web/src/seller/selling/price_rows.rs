@@ -28,7 +28,7 @@ pub struct PriceRow {
     pub previous: String,
 }
 
-fn zone_of(show: &Show) -> Zone {
+pub fn zone_of(show: &Show) -> Zone {
     show.time_zone.as_deref().and_then(|name| Zone::read(name).ok()).unwrap_or_else(Zone::utc)
 }
 

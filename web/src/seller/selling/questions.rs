@@ -5,6 +5,7 @@ use axum::extract::Path;
 use axum::response::Response;
 use holdfast_api::model::questions::{KindName, QuestionView, ScopeName};
 use holdfast_ledger::limits::QUESTIONS_MAX;
+use http::Uri;
 use serde_json::{Value, json};
 
 use super::all_dates::{self, AllDates};
@@ -12,15 +13,17 @@ use super::show::{own, saved_for};
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, ok, page};
 use crate::ui::form::{Form, FormState};
+use crate::ui::markdown::without_links;
 use crate::ui::refusal_message::refusal_message;
 use crate::ui::views::Show;
 use crate::ui::visit::{Visit, go};
 
+const TITLE_CHARS_MAX: usize = 40;
 /// The first of each is that of a new row.
 const KINDS: [(KindName, &str, &str); 4] = [
     (KindName::Text, "text", "A line of text"),
     (KindName::Name, "name", "A name, for the ticket and the door"),
-    (KindName::Choice, "choice", "One of some options"),
+    (KindName::Choice, "choice", "Choice from a list"),
     (KindName::Tick, "tick", "A box to tick, such as a consent"),
 ];
 const SCOPES: [(ScopeName, &str, &str); 2] =
@@ -34,6 +37,8 @@ struct QuestionsPage {
     form_state: FormState,
     alert: String,
     all_dates: AllDates,
+    /// The row that is open.
+    open: Option<usize>,
 }
 
 impl QuestionsPage {
@@ -41,7 +46,30 @@ impl QuestionsPage {
         let mut all_dates = AllDates::read(visit, &show, sent).await?;
         all_dates.is_ticked |= sent.is_none();
         let (chrome, form_state) = (Chrome::new(visit, "sell"), saved_form(&show.questions));
-        Ok(QuestionsPage { chrome, show, form_state, alert: String::new(), all_dates })
+        let open = show.questions.is_empty().then_some(0);
+        Ok(QuestionsPage { chrome, show, form_state, alert: String::new(), all_dates, open })
+    }
+
+    /// Returns the beginning of a question's words.
+    fn title(&self, question: &QuestionView) -> String {
+        let words = without_links(&question.label);
+        match words.char_indices().nth(TITLE_CHARS_MAX) {
+            Some((end, _)) => format!("{}…", words[..end].trim_end()),
+            None if words.is_empty() => "Name".into(),
+            None => words,
+        }
+    }
+
+    /// `choice · each ticket · required`
+    fn summary(&self, question: &QuestionView) -> String {
+        let parts = [
+            (true, value_of(&KINDS, &question.kind)),
+            (question.per == ScopeName::Ticket, "each ticket"),
+            (question.required, "required"),
+            (question.on_receipt, "on the receipt"),
+            (!question.categories.is_empty(), "some categories"),
+        ];
+        parts.iter().filter(|(applies, _)| *applies).map(|(_, words)| *words).collect::<Vec<_>>().join(" · ")
     }
 
     /// Returns the number of rows: the saved questions, and an empty one.
@@ -67,6 +95,7 @@ fn saved_form(questions: &[QuestionView]) -> FormState {
             ("options", &options),
             ("required", ticked(question.required)),
             ("atDoor", ticked(question.at_door)),
+            ("onReceipt", ticked(question.on_receipt)),
         ];
         let categories = question.categories.iter().map(|name| ("categories", name.as_str()));
         values.extend(fields.into_iter().chain(categories).map(|(name, value)| (format!("{name}{row}"), value.into())));
@@ -91,12 +120,15 @@ fn read_row(form: &Form, row: usize, saved: &[QuestionView]) -> Option<Value> {
         "id": saved.iter().find(is_same).map(|it| &it.id), "label": get("label"), "kind": get("kind"), "per": get("per"),
         "required": !get("required").is_empty(), "atDoor": !get("atDoor").is_empty(), "options": options.collect::<Vec<_>>(),
         "categories": form_state.all(&format!("categories{row}")).collect::<Vec<_>>(),
+        "onReceipt": !get("onReceipt").is_empty() && (get("kind"), get("per")) == ("text", "order"),
     }))
 }
 
 /// `GET /sell/shows/{id}/questions`
-pub async fn show(visit: Visit, Path(id): Path<String>) -> Result<Response, PageError> {
-    ok(&QuestionsPage::new(&visit, own(&visit, &id).await?, None).await?)
+pub async fn show(visit: Visit, Path(id): Path<String>, uri: Uri) -> Result<Response, PageError> {
+    let shown = QuestionsPage::new(&visit, own(&visit, &id).await?, None).await?;
+    let open = if uri.query() == Some("more") { Some(shown.show.questions.len()) } else { shown.open };
+    ok(&QuestionsPage { open, ..shown })
 }
 
 /// `POST /sell/shows/{id}/questions`
@@ -106,9 +138,10 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
         (0..QUESTIONS_MAX).filter_map(|row| Some((row, read_row(&form, row, &show.questions)?))).unzip();
     let path = format!("/api{}{}", show.path(), all_dates::query(&form));
     match visit.api.patch(path, json!({ "questions": questions })).send().await {
-        Ok(_) if !form.get("more").is_empty() => Ok(go(&format!("/sell{}/questions#new", show.path()))),
+        Ok(_) if !form.get("more").is_empty() => Ok(go(&format!("/sell{}/questions?more#new", show.path()))),
         Ok(response) => Ok(saved_for(&id, &form, &[response])),
         Err(mut error) if error.is_correctable() => {
+            let open = error.field_errors.iter().find_map(|it| rows.get(it.in_list("questions")?.0)).copied();
             for field_error in &mut error.field_errors {
                 let place = field_error.in_list("questions").filter(|(_, member)| !member.is_empty());
                 let field = place.and_then(|(at, member)| Some(format!("{member}{}", rows.get(at)?)));
@@ -117,7 +150,7 @@ pub async fn save(visit: Visit, Path(id): Path<String>, form: Form) -> Result<Re
             let (alert, form_state) = (refusal_message(&error), form.refused(&error));
             page(
                 error.status,
-                &QuestionsPage { alert, form_state, ..QuestionsPage::new(&visit, show, Some(&form)).await? },
+                &QuestionsPage { alert, form_state, open, ..QuestionsPage::new(&visit, show, Some(&form)).await? },
             )
         }
         Err(error) => Err(error),

@@ -1,4 +1,4 @@
-//! A show as a buyer sees it, with the prices that their code opens.
+//! A show as a buyer sees it, with the prices that their code opens or lowers.
 //!
 //! A code comes from a link, or from the field on the show's page. A cookie for the show's pages keeps a valid one, so it
 //! outlives the seat map, a sign-in and the waiting room. The links to other dates carry it.
@@ -24,7 +24,7 @@ const TOO_MANY: &str = "event-too-many-wrong-codes";
 /// The buyer's code.
 #[derive(Default)]
 pub struct Code {
-    /// Empty unless it opens a price.
+    /// Empty unless it opens a price, or gives a discount.
     pub valid: String,
     /// Why the code that was given opens nothing; empty if it does, or if none was given.
     pub problem: &'static str,
@@ -79,12 +79,18 @@ impl BuyersShow {
             let lowest = category.open_prices().min_by_key(|named| named.price.minor_in(&show.currency));
             category.price = lowest.map_or(category.price, |named| named.price);
         }
-        let is_valid = has_coded_price(&show);
+        let (is_valid, closed) = (takes_code(&show), show.discount.as_ref().and_then(|discount| discount.closed));
         let code = match (is_limited, is_valid) {
             (true, _) => {
                 return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!(TOO_MANY) } });
             }
             (false, true) => Code { valid: code, problem: "" },
+            // The cookie stays, because the buyer's own order may have the last use.
+            (false, false) if closed == Some(PriceClosed::Limit) => {
+                remember(visit, &show, &code);
+                return Ok(BuyersShow { show, code: Code { valid: String::new(), problem: t!("event-code-used-up") } });
+            }
+            (false, false) if closed.is_some() => Code { valid: String::new(), problem: t!("event-code-has-ended") },
             (false, false) => Code { valid: String::new(), problem: if code.is_empty() { "" } else { t!(WRONG) } },
         };
         remember(visit, &show, &code.valid);
@@ -92,8 +98,10 @@ impl BuyersShow {
     }
 }
 
-fn has_coded_price(show: &Show) -> bool {
-    show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
+/// Returns whether the code with which a show was read opens a price or gives a discount.
+fn takes_code(show: &Show) -> bool {
+    let has_discount = show.discount.as_ref().is_some_and(|discount| discount.closed.is_none());
+    has_discount || show.categories.iter().flat_map(|category| &category.prices).any(|named| named.needs_code)
 }
 
 /// Returns another date as a code opens it, or `None` if it opens nothing there. The code is valid for one date of the
@@ -106,7 +114,7 @@ pub async fn opened_by(visit: &Visit, date: &Show, code: &str) -> Option<Show> {
     let mut date: Show = visit.api.get(path).uncounted().json().await.ok()?;
     hide_closed(&mut date);
     open_presale(&mut date);
-    has_coded_price(&date).then_some(date)
+    takes_code(&date).then_some(date)
 }
 
 /// Removes what needs another code. The API sends that to the organiser's staff, who are to see the buyers' page.

@@ -34,6 +34,8 @@ pub struct Kind {
     /// Empty for the standard price.
     pub name: String,
     pub price: String,
+    /// The price with the buyer's code. Empty unless that lowers it.
+    pub discounted: String,
     /// The price for a form.
     pub plain: String,
     pub minor: u64,
@@ -100,6 +102,7 @@ impl Kind {
             field,
             name: String::new(),
             price: show.price(price),
+            discounted: String::new(),
             plain: price.plain(&show.currency),
             minor: minor(show, price),
             note: String::new(),
@@ -137,6 +140,9 @@ impl Kind {
                 steps: amounts(show, category),
                 ..Kind::new(show, standard_field(category), category.current_amount())
             };
+        }
+        if let Some(discounted) = category.discounted_amount() {
+            kinds[0].discounted = show.price(discounted);
         }
         kinds
     }

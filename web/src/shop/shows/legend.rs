@@ -26,6 +26,8 @@ const RESTRICTED: [&str; 6] =
 pub struct Swatch {
     pub name: String,
     pub price: String,
+    /// The price with the buyer's code. Empty unless that lowers it.
+    pub discounted: String,
     /// The outline of a seat, as an SVG path.
     pub shape: &'static str,
     pub colour: usize,
@@ -37,8 +39,10 @@ pub struct Swatch {
 pub struct PriceClass {
     /// Its position in the legend.
     pub swatch: usize,
+    /// With the buyer's discount, like `paid_minor`.
     pub price: String,
-    /// The price for a form.
+    pub paid_minor: u64,
+    /// The price for a form. It is before any discount, like `minor`.
     pub plain: String,
     pub minor: u64,
 }
@@ -67,6 +71,9 @@ impl Legend {
             let minor = category.current_amount().minor_in(&show.currency).unwrap_or_default();
             legend.add_class(category.id.clone(), minor, &show.currency);
             legend.add_swatch(&category.name, show.price(category.current_amount()));
+            if let Some(discounted) = category.discounted_amount() {
+                legend.lower(&category.id, discounted.minor_in(&show.currency).unwrap_or_default(), &show.currency);
+            }
         }
         legend
     }
@@ -94,7 +101,13 @@ impl Legend {
     /// Adds a class to the swatch that is added next.
     fn add_class(&mut self, key: String, minor: u64, currency: &str) {
         let (price, plain) = (money::price(minor, currency), money::digits(minor, currency));
-        self.classes.insert(key, PriceClass { swatch: self.swatches.len(), price, plain, minor });
+        self.classes.insert(key, PriceClass { swatch: self.swatches.len(), price, paid_minor: minor, plain, minor });
+    }
+
+    fn lower(&mut self, key: &str, paid_minor: u64, currency: &str) {
+        let Some(class) = self.classes.get_mut(key) else { return };
+        (class.price, class.paid_minor) = (money::price(paid_minor, currency), paid_minor);
+        self.swatches[class.swatch].discounted.clone_from(&class.price);
     }
 
     fn add_swatch(&mut self, name: &str, price: String) {
@@ -102,6 +115,7 @@ impl Legend {
         self.swatches.push(Swatch {
             name: name.to_string(),
             price,
+            discounted: String::new(),
             shape: SHAPES[self.swatches.len() % SHAPES.len()],
             colour: self.swatches.len() % COLOURS,
             is_wheelchair: holdfast_intake::display::names_wheelchair_spaces(name),

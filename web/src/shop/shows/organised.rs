@@ -88,7 +88,8 @@ impl OrganisedPage {
             let kinds: Vec<_> = offer.kinds.iter().map(|kind| (kind.is_open(), &kind.steps)).collect();
             format!("{} {} {:?} {kinds:?}", offer.value, offer.ticket_ids, offer.shortage)
         });
-        xxh3_64(format!("{} {}", self.is_open(), offers.collect::<String>()).as_bytes())
+        let discount = self.show.discount_json().unwrap_or_default();
+        xxh3_64(format!("{} {}{discount}", self.is_open(), offers.collect::<String>()).as_bytes())
     }
 
     fn is_chosen(&self, offer: &Offer) -> bool {
@@ -124,7 +125,8 @@ impl OrganisedPage {
 pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> OrganisedPage {
     let BuyersShow { show, code } = read;
     let largest = show.categories.iter().map(|category| category.largest_group).max();
-    let default = if largest == Some(1) { 1 } else { 2 };
+    let is_for_one = show.discount.as_ref().is_some_and(|discount| discount.left == Some(1));
+    let default = if largest == Some(1) || is_for_one { 1 } else { 2 };
     let wanted = if tickets == 0 { default } else { tickets }.min(party_max(&show));
     let stocked = show.categories.iter().filter(|category| category.capacity.0 > 0);
     let best = BestSeats::read(visit, &show, wanted, &code.valid).await;
@@ -136,7 +138,8 @@ pub async fn page_of(visit: &Visit, read: BuyersShow, tickets: usize) -> Organis
     };
     let fitting = || offers.iter().filter(|offer| offer.shortage.is_none() && !offer.by_name_only);
     // A buyer with a code has come for its price.
-    let first = fitting().find(|offer| offer.kinds.iter().any(|kind| kind.needs_code && kind.is_open()));
+    let has_code = |kind: &Kind| (kind.needs_code || !kind.discounted.is_empty()) && kind.is_open();
+    let first = fitting().find(|offer| offer.kinds.iter().any(has_code));
     let first = first.or_else(|| fitting().next());
     let has_waiting = visit.account().is_some() && show.categories.iter().any(|category| category.waiting.0 > 0);
     let mut waiting = if has_waiting { Waiting::all(&visit.api).await } else { Vec::new() };

@@ -129,13 +129,13 @@ impl Tile {
         let prices = || ordinary().map(|(_, (class, _))| *class);
         Tile {
             name: section.name.clone(),
-            price: match prices().min_by_key(|class| class.minor) {
-                Some(lowest) if prices().all(|class| class.minor == lowest.minor) => lowest.price.clone(),
+            price: match prices().min_by_key(|class| class.paid_minor) {
+                Some(lowest) if prices().all(|class| class.paid_minor == lowest.paid_minor) => lowest.price.clone(),
                 Some(lowest) => t!("from-price", price = lowest.price),
                 None if known.is_empty() => t!("event-not-on-sale").into(),
                 None => t!("sold-out").into(),
             },
-            lowest: prices().map(|class| (class.minor, class.price.clone())).min(),
+            lowest: prices().map(|class| (class.paid_minor, class.price.clone())).min(),
             free: Count(free().map(|(free, _)| *free).sum()),
             colour: free().max_by_key(|(free, _)| *free).map(|(_, (_, swatch))| swatch.colour),
         }

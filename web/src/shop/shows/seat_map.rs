@@ -137,6 +137,8 @@ pub async fn hold_ticked(visit: Visit, id: String, uri: Uri, form: Form) -> Resu
     shown.alert = if is_lost {
         shown.map.refresh(&visit, &shown.show).await?;
         shown.replace_lost(&lost)
+    } else if error.code() == "price_not_available" && !shown.code.problem.is_empty() {
+        shown.code.problem.into()
     } else if error.code() == "price_changed" {
         t!("event-price-changed-meanwhile-nothing-held").into()
     } else {

@@ -96,7 +96,7 @@ impl ChangeExt for Change {
             TicketUpdated if self.order_id.is_some() => t!("page-held-by-a-buyer"),
             TicketUpdated => t!("page-changed-released-or-sold"),
             OrderCreated => t!("page-tickets-held-for-you"),
-            OrderUpdated => t!("page-changed-more-time-payment"),
+            OrderUpdated => t!("page-order-updated"),
             OrderCancelled => t!("page-cancelled-tickets-not-yours"),
             OrderCompleted => t!("page-paid-tickets-yours"),
             OrderReinstated => t!("page-paid-just-after-time"),

@@ -26,8 +26,10 @@ pub type Unchanged = SeenTicket<'static>;
 pub trait LineExt {
     /// Returns event and venue in one line, without the words of the title.
     fn event(&self) -> String;
-    /// Returns what tells it apart from other tickets of its event: the seat and its kind.
+    /// Returns what tells it apart from other tickets of its event: its own name, the seat and its kind.
     fn short_name(&self) -> String;
+    /// `Discount: Speakers`. Empty without one.
+    fn discount_label(&self) -> String;
     /// Returns what its title adds to the event's name and the seat, such as `Reduced`.
     fn kind(&self) -> String;
     /// Returns its title, without a category that only repeats the seat.
@@ -40,7 +42,11 @@ impl LineExt for Line {
     }
 
     fn short_name(&self) -> String {
-        in_one_line(&[self.seat.place(), self.kind()])
+        in_one_line(&[self.holder_name.as_deref().unwrap_or_default().into(), self.seat.place(), self.kind()])
+    }
+
+    fn discount_label(&self) -> String {
+        self.discount.as_ref().map(|name| t!("discount-name", name)).unwrap_or_default()
     }
 
     fn kind(&self) -> String {

@@ -25,7 +25,8 @@ fn in_current_language(view: &ReceiptView) -> Receipt {
     let line = |line: &BookingLineView| {
         let starts = line.seat.starts().map(|starts| starts.text).unwrap_or_default();
         let resale = if line.resale { t!("resale") } else { "" };
-        let details = [starts, line.seat.details_beside(&line.title), resale.into()];
+        let discount = line.discount.as_ref().map(|name| t!("discount-name", name)).unwrap_or_default();
+        let details = [starts, line.seat.details_beside(&line.title), resale.into(), discount];
         let details: Vec<String> = details.into_iter().filter(|part| !part.is_empty()).collect();
         let (title, details) = (line.title.clone(), details.join(" · "));
         Line { title, details, rate: percent(&line.tax_rate), gross: shown(&line.gross) }
@@ -43,7 +44,7 @@ fn in_current_language(view: &ReceiptView) -> Receipt {
         customer: view.customer.clone().unwrap_or_default(),
         date: view.lines.first().map(|line| line.seat.at_venue(&view.issued_at).text).unwrap_or_default(),
         order_number: order_number(&view.order_id.to_string()),
-        method: name(view.method),
+        method: if view.online { "online".into() } else { name(view.method) },
         cause: view.cause.map(name).unwrap_or_default(),
         corrects: view.corrects.clone().unwrap_or_default(),
         cancels: view.cancels.clone().unwrap_or_default(),

@@ -138,8 +138,9 @@ impl OrderRefundsExt for Order {
         let short = self.shared_event().map(|_| line.short_name()).filter(|name| !name.is_empty());
         let date =
             line.seat.starts().filter(|_| !self.dates().is_empty()).map(|starts| starts.local).unwrap_or_default();
-        short
-            .unwrap_or_else(|| super::in_one_line(&[line.title.to_string(), line.seat.place_beside(&line.title), date]))
+        let holder = line.holder_name.as_deref().unwrap_or_default().into();
+        let parts = [holder, line.title.to_string(), line.seat.place_beside(&line.title), date];
+        short.unwrap_or_else(|| super::in_one_line(&parts))
     }
 
     fn is_all_refunding(&self) -> bool {

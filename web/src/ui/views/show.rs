@@ -1,7 +1,9 @@
 //! Shows, their categories and their waiting lists, as the API returns them.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
+use holdfast_api::model::discounts::ShowDiscountView;
 use holdfast_api::model::prices::CurrentPriceView;
 use holdfast_api::model::questions::QuestionView;
 use holdfast_api::model::shows::{CategoryView, OwnStock, PartyView, PicturePaths, SaleClosed, ShowView};
@@ -9,6 +11,7 @@ use holdfast_intake::display::{self, RefundDeadline, ShowNotes};
 use holdfast_language::t;
 use holdfast_ledger::entities::BUYER_NAME_ID;
 use serde::Deserialize;
+use serde_json::json;
 
 use super::named_price::NamedPrice;
 use super::seat::{Seat, SeatExt};
@@ -72,6 +75,8 @@ pub struct Category {
     pub name: String,
     pub seated: bool,
     pub price: Amount,
+    /// The standard price with the visitor's code, if that lowers it.
+    pub discounted_price: Option<Amount>,
     pub prices: Vec<NamedPrice>,
     /// The current price, and those that follow it.
     pub current: Vec<CurrentPrice>,
@@ -100,6 +105,11 @@ impl Category {
     /// Returns the amount of the next ticket.
     pub fn current_amount(&self) -> &Amount {
         self.current_prices().next().map_or(&self.price, |current| &current.price)
+    }
+
+    /// Returns the amount of the next ticket with the visitor's code, if that lowers it.
+    pub fn discounted_amount(&self) -> Option<&Amount> {
+        self.current_prices().next()?.discounted_price.as_ref()
     }
 
     /// Returns the named prices at which the visitor can buy now.
@@ -150,8 +160,10 @@ pub struct Show {
     pub closed: Option<Closed>,
     /// Orders need a pass from its waiting room.
     pub waiting_room: bool,
-    /// A code opens further prices.
+    /// A code opens further prices, or gives a discount.
     pub accepts_codes: bool,
+    /// That of the code with which the show was read.
+    pub discount: Option<ShowDiscountView>,
     pub currency: String,
     pub lowest_price: Option<Amount>,
     pub counts: Counts,
@@ -182,6 +194,7 @@ impl From<CategoryView<'static>> for Category {
             name: view.name.into_owned(),
             seated: view.seated,
             price: view.price,
+            discounted_price: view.discounted_price,
             prices: view.prices.into_iter().map(NamedPrice::from).collect(),
             current: view.current_price.into_iter().chain(view.next_prices).collect(),
             capacity: view.capacity.grouped(),
@@ -229,6 +242,7 @@ impl From<ShowView<'static>> for Show {
             closed: view.closed,
             waiting_room: view.waiting_room,
             accepts_codes: view.accepts_codes,
+            discount: view.discount,
             currency: view.currency.to_string(),
             lowest_price: view.lowest_price,
             counts: Counts::of(view.free, view.locked, view.sold),
@@ -393,6 +407,20 @@ impl Show {
     /// Formats a price of this show: `€58.00`, or `Free`.
     pub fn price(&self, price: &Amount) -> String {
         if price.minor_in(&self.currency) == Some(0) { t!("free").into() } else { price.shown(&self.currency) }
+    }
+
+    /// Returns what the visitor's code takes off, as `picker.js` reads it. `None` without a discount that can be used.
+    pub fn discount_json(&self) -> Option<String> {
+        let discount = self.discount.as_ref().filter(|discount| discount.closed.is_none())?;
+        let mut lowered = BTreeMap::new();
+        for category in self.categories.iter().filter(|category| category.sells_standard) {
+            let current = category.current.iter().map(|current| (current.price, current.discounted_price));
+            for (before, after) in current.chain([(category.price, category.discounted_price)]) {
+                let minor = |price: Amount| price.minor_in(&self.currency).unwrap_or_default();
+                lowered.extend(after.map(|after| (format!("{} {}", category.id, minor(before)), minor(after))));
+            }
+        }
+        Some(json!({ "name": discount.name, "left": discount.left, "lowered": lowered }).to_string())
     }
 
     /// Returns the rules of a named price for its organiser: `until Sun 1 Dec, 18:00 · 12 of 50 left · code FANS`.

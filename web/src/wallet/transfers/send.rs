@@ -8,14 +8,14 @@ use holdfast_language::t;
 use http::{StatusCode, Uri};
 use serde_json::json;
 
-use super::views::{HeldTransfersExt, Named, NamedExt, Transfer, TransferExt};
+use super::views::{HeldTransfersExt, NamedExt, Transfer, TransferExt};
 use crate::client::api::encoded;
 use crate::client::error::PageError;
 use crate::ui::chrome::{Chrome, page};
 use crate::ui::form::{Form, FormState, fresh_key};
 use crate::ui::held::Held;
 use crate::ui::ticket_actions::HeldActionsExt;
-use crate::ui::views::SeatExt;
+use crate::ui::views::{SeatExt, in_one_line};
 use crate::ui::visit::{Visit, go};
 
 /// The query of the transfer's page after an offer whose email was withheld.
@@ -27,13 +27,17 @@ struct SendPage {
     chrome: Chrome,
     held: Held,
     /// The tickets that can be sent together.
-    companions: Vec<Named>,
+    companions: Vec<Held>,
     form_state: FormState,
     key: String,
 }
 
 impl SendPage {
-    fn is_chosen(&self, ticket: &Named) -> bool {
+    fn label(&self, ticket: &Held) -> String {
+        in_one_line(&[ticket.holder_name.as_deref().unwrap_or_default().into(), ticket.named().place()])
+    }
+
+    fn is_chosen(&self, ticket: &Held) -> bool {
         self.form_state.all("ticket").any(|id| id.parse() == Ok(ticket.ticket_id))
     }
 }

@@ -48,7 +48,7 @@ pub trait HeldTransfersExt {
     /// Reads one ticket; `None` if the visitor does not hold it.
     async fn read(visit: &Visit, id: &str) -> Result<Option<Held>, PageError>;
     /// Reads the visitor's tickets of the same order and event that can be sent, with this one.
-    async fn companions(&self, visit: &Visit) -> Result<Vec<Named>, PageError>;
+    async fn companions(&self, visit: &Visit) -> Result<Vec<Held>, PageError>;
 }
 
 impl HeldTransfersExt for Held {
@@ -65,10 +65,10 @@ impl HeldTransfersExt for Held {
         }
     }
 
-    async fn companions(&self, visit: &Visit) -> Result<Vec<Named>, PageError> {
+    async fn companions(&self, visit: &Visit) -> Result<Vec<Held>, PageError> {
         let held: Vec<Held> = visit.api.get(format!("/api/orders/{}/tickets", self.order_id)).json().await?;
         let fits = |other: &Held| other.why_not_send().is_none() && other.named().shares_event(&self.named());
-        Ok(held.into_iter().filter(fits).map(|other| other.named()).collect())
+        Ok(held.into_iter().filter(fits).collect())
     }
 }
 

@@ -3,6 +3,7 @@
 mod buying;
 mod change_of_mind;
 mod derived;
+mod discounts;
 pub mod events;
 mod guests;
 mod home;

@@ -71,10 +71,51 @@ async fn answers_go_from_the_checkout_to_the_guest_list() {
     buyer.submit(&answers, &answers, &[]).await.is(409).has("Tick this to continue");
     Browser::signed_up().await.0.get(&answers).await.has_not("Bobby");
     office.submit(&answers, &answers, &[(&first, "Ada King"), (&rules, "yes")]).await.is(303);
+    let counts = office.get(&format!("/sell{}/answers", page(&show))).await.is(200);
+    counts.has("<td>Fish</td><td>1</td>").has("Vegan &#60;b&#62;</td><td>0</td>").has(">I accept the rules<");
     // A removed question keeps its column.
     office.submit(&editor, &editor, &[&rows.concat()[..], &[("remove1", "yes")]].concat()).await.is(303);
     let file = office.get(&format!("/sell{}/guests.csv", page(&show))).await.is(200);
     file.has(",name,ticket_name,I accept the [rules](https://example.org/r),'=Meal\r\n")
         .has(",Ada King,Ada King,yes,Fish\r\n");
     office.get(&format!("/sell{}/guests?q=bobby", page(&show))).await.has("<strong>Bobby").has_not("Ada King");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_has_its_name_wherever_one_is_chosen_and_the_receipt_has_the_firm() {
+    let (office, mut organiser) = Browser::with_client().await;
+    organiser.put("/api/organisers/me", json!({"name": "SysConf"})).await.is(200);
+    let questions = json!([
+        {"id": "who", "kind": "name", "per": "ticket"}, {"id": "firm", "label": "Firm", "kind": "text", "onReceipt": true},
+    ]);
+    let mut show = Show::draft(&organiser, json!({ "questions": questions })).await;
+    show.category(json!({"name": "Pass", "price": 20, "capacity": 9})).await;
+    show.publish().await;
+    let (buyer, mut client) = Browser::with_client().await;
+    let order = buyer.hold(&page(&show), "best").await;
+    let tickets = client.get(&format!("/api{order}")).await.body["tickets"].clone();
+    let [first, second] = [0, 1].map(|at| tickets[at]["id"].as_str().unwrap());
+    let [ada, ben] = [first, second].map(|ticket| format!("answer.who.{ticket}"));
+    let typed = [("token", "tok_visa"), (&ada, "Ada"), (&ben, "Ben"), ("answer.firm", "Acme BV, Utrecht")];
+    buyer.submit(&order, &format!("{order}/pay"), &typed).await.is(303);
+    client.until(&format!("/api{order}/receipts"), |list| list.body[0].is_object()).await;
+
+    let staff = format!("/sell{}{order}", page(&show));
+    let send = format!("/my/tickets/{second}/send");
+    for (browser, path) in
+        [(&office, &staff), (&office, &format!("{staff}/exchange")), (&buyer, &order), (&buyer, &send)]
+    {
+        browser.get(path).await.is(200).has("Ada · ").has("Ben · ");
+    }
+    buyer.get(&format!("{order}/receipts")).await.has("Acme BV, Utrecht").has("Online").has_not("Card");
+    Browser::new().get(&format!("/auth/signin?next={order}")).await.has("Please do not pay again").has_not("Acme");
+
+    // The name that a friend gives is for the staff, and not for the buyer.
+    let offer = client.post("/api/transfers", json!({"ticketIds": [second]})).await.is(201).body;
+    let (_, mut friend) = Browser::with_client().await;
+    friend.post("/api/transfers/accept", json!({"token": offer["token"]})).await.is(200);
+    let answer = json!([{"questionId": "who", "ticketId": second, "value": "Cleo"}]);
+    friend.put(&format!("/api{order}/answers"), answer).await.is(200);
+    office.get(&staff).await.has("Cleo · ").has_not("Ben · ");
+    buyer.get(&order).await.has_not("Cleo");
 }

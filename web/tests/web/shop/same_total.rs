@@ -1,4 +1,4 @@
-//! A party pays the same for random prices, limits and periods, however it orders.
+//! A party pays the same for random prices, limits, periods and discounts, however it orders.
 
 use std::fmt::Write;
 
@@ -31,12 +31,14 @@ enum Way {
 struct Case {
     prices: Vec<Value>,
     quantity: usize,
-    /// In dollars.
+    /// The percentage and the limit of the party's code.
+    discount: Option<(u64, Option<usize>)>,
+    /// In cents.
     total: u64,
 }
 
 impl Case {
-    fn from_seed(seed: u64) -> Case {
+    fn from_seed(seed: u64, has_discounts: bool) -> Case {
         let mut draws = 0u64;
         let mut below = |bound: u64| {
             draws += 1;
@@ -65,7 +67,12 @@ impl Case {
             prices.push(price);
         }
         amounts.sort_unstable();
-        Case { prices, quantity, total: amounts[..quantity].iter().sum() }
+        let (percent, limit) = (25 * below(5), below(4) as usize);
+        let discount = (has_discounts && percent > 0).then_some((percent, (limit > 0).then_some(limit)));
+        let lowered = discount.map_or(0, |(_, limit)| limit.unwrap_or(quantity));
+        let dearest_first = amounts[..quantity].iter().rev().enumerate();
+        let total = dearest_first.map(|(at, amount)| amount * if at < lowered { 100 - percent } else { 100 }).sum();
+        Case { prices, quantity, discount, total }
     }
 
     /// Orders in a new show, and returns the order's total.
@@ -74,6 +81,12 @@ impl Case {
         let stalls = show.category(json!({"name": "Stalls", "price": STANDARD, "prices": self.prices})).await;
         show.send("POST", "/seats", json!({"segments": [segment(&stalls, "Front", "A", 6)]})).await.is(200);
         show.publish().await;
+        // Each show has its own code, so that each order has the whole limit.
+        let code = if self.discount.is_some() { show.id.clone() } else { String::new() };
+        if let Some((percent, limit)) = self.discount {
+            let discount = json!({"name": "Friends", "percent": percent, "limit": limit, "codes": [code]});
+            show.organiser.post("/api/organisers/me/discounts", discount).await.is(201);
+        }
         let plan = show.send("GET", "/seats", Value::Null).await.is(200).body;
         let seats: Vec<&str> =
             each(&plan[0]["seats"], "ticketId")[..self.quantity].iter().map(|id| id.as_str().unwrap()).collect();
@@ -81,18 +94,24 @@ impl Case {
         let (here, counter) = (page(&show), format!("/sell/shows/{}/box-office", show.id));
         let quantity = self.quantity.to_string();
         let placed = match way {
-            Way::Api => show.order(&client, json!({"quantity": self.quantity})).await.is(201).id(),
+            Way::Api => show.order(&client, json!({"quantity": self.quantity, "code": code})).await.is(201).id(),
             Way::ApiWithSeats => {
                 let tickets: Vec<Value> = seats.iter().map(|seat| json!({"ticketId": seat})).collect();
-                client.post("/api/orders", json!({"tickets": tickets})).await.is(201).id()
+                client.post("/api/orders", json!({"tickets": tickets, "code": code})).await.is(201).id()
             }
             Way::Page => {
                 let fields = [(&*format!("standard-{stalls}"), &*quantity)];
-                order_in(&browser.submit(&here, &format!("{here}/best"), &fields).await.is(303).location)
+                order_in(
+                    &browser
+                        .submit(&format!("{here}?code={code}"), &format!("{here}/best"), &fields)
+                        .await
+                        .is(303)
+                        .location,
+                )
             }
             Way::Map => {
                 let map = format!("{here}/seats");
-                let open = browser.get(&map).await.is(200);
+                let open = browser.get(&format!("{map}?code={code}")).await.is(200);
                 let amount = open.after(&format!("name=\"seat\" value=\"{}=", seats[0]));
                 let mut fields = Vec::new();
                 for seat in &seats {
@@ -105,7 +124,9 @@ impl Case {
                 order_in(&browser.answer(open, &map, &fields).await.is(303).location)
             }
             Way::Issue => {
-                let issued = show.send("POST", "/issue", json!({"quantity": self.quantity, "method": "cash"})).await;
+                let issued = show
+                    .send("POST", "/issue", json!({"quantity": self.quantity, "method": "cash", "code": code}))
+                    .await;
                 return issued.is(201).body["total"].clone();
             }
             Way::Counter | Way::CounterWithSeats => {
@@ -115,14 +136,17 @@ impl Case {
                     Way::Counter => (counter.clone(), vec![(&*count, &*quantity)]),
                     _ => (format!("{counter}?section=Front"), ticked.iter().map(|seat| ("seat", &**seat)).collect()),
                 };
-                fields.push(("method", "cash"));
+                fields.extend([("method", "cash"), ("code", &code), ("applied", &code)]);
                 staff.submit(&form, &format!("{counter}/issue"), &fields).await.is(303);
                 return show.send("GET", "/orders", Value::Null).await.is(200).body[0]["total"].clone();
             }
         };
         let path = format!("/api/orders/{placed}");
         let total = client.get(&path).await.is(200).body["total"].clone();
-        client.delete(&path).await.is(204);
+        // A free order is complete at once.
+        if total != 0 {
+            client.delete(&path).await.is(204);
+        }
         total
     }
 }
@@ -131,16 +155,17 @@ fn order_in(location: &str) -> String {
     location.trim_start_matches("/orders/").split('?').next().unwrap().to_string()
 }
 
-async fn check(url: &str, seeds: u64, ways: &[Way]) {
+async fn check(url: &str, seeds: u64, has_discounts: bool, ways: &[Way]) {
     let (staff, buyer) = (Browser::with_client_at(url).await, Browser::with_client_at(url).await);
     let (mut wrong, mut reduced) = (String::new(), 0);
     for seed in 0..seeds {
-        let case = Case::from_seed(seed);
-        reduced += u64::from(case.total < STANDARD * case.quantity as u64);
+        let case = Case::from_seed(seed, has_discounts);
+        reduced += u64::from(case.total < 100 * STANDARD * case.quantity as u64);
         for way in ways {
             let total = case.total_by(*way, &staff, &buyer).await;
-            if total != case.total {
-                writeln!(wrong, "seed {seed}, {way:?}: {total}, not {}, for {:?}", case.total, case.prices).unwrap();
+            if total.as_f64() != Some(case.total as f64 / 100.0) {
+                writeln!(wrong, "seed {seed}, {way:?}: {total}, not {} cents, for {:?}", case.total, case.prices)
+                    .unwrap();
             }
         }
     }
@@ -150,12 +175,18 @@ async fn check(url: &str, seeds: u64, ways: &[Way]) {
 #[tokio::test(start_paused = true)]
 async fn the_page_the_api_and_the_box_office_charge_the_same() {
     use Way::*;
-    check(SHARED_URL, 40, &[Page, Map, Counter, CounterWithSeats, Api, ApiWithSeats, Issue]).await;
+    check(SHARED_URL, 40, false, &[Page, Map, Counter, CounterWithSeats, Api, ApiWithSeats, Issue]).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn they_charge_the_same_with_a_discount() {
+    use Way::*;
+    check(SHARED_URL, 20, true, &[Page, Map, Counter, CounterWithSeats, Api, ApiWithSeats, Issue]).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_pages_charge_the_current_price_before_the_raise_to_version_9() {
     let (node, url) = at_version(8).await;
-    check(&url, 10, &[Way::Page, Way::Map, Way::Counter]).await;
+    check(&url, 10, false, &[Way::Page, Way::Map, Way::Counter]).await;
     node.shutdown().await;
 }
