@@ -17,7 +17,7 @@ use crate::node;
 use crate::node::event_broker::EventBroker;
 use crate::node::notifications::MAIL;
 use crate::node::settings::{Resolved, Settings};
-use crate::testbed::showcase::PRODUCTIONS;
+use crate::testbed::showcase;
 
 /// Run a single node; no other program is needed, data stays in the directory
 #[derive(Debug, Args)]
@@ -117,8 +117,6 @@ async fn publish_samples(url: String) -> Result<Option<(String, String)>, Failur
     let email = format!("organiser-{:04x}@samples.example", rand::random::<u16>());
     let password = format!("{:016x}", rand::random::<u64>());
     let organiser = client.account(&email, &password, 0).await?;
-    for sample in PRODUCTIONS {
-        sample.publish(&client, &organiser).await?;
-    }
+    showcase::open_shop(&client, &organiser).await?;
     Ok(Some((email, password)))
 }

@@ -177,6 +177,25 @@ pub const PRODUCTIONS: [&Production; 6] = [
     },
 ];
 
+/// Publishes all productions for an organiser with a profile. The concert has a question, and all have a discount.
+pub async fn open_shop(client: &Client, organiser: &Account) -> Result<(), Failure> {
+    let profile =
+        json!({ "name": "Sample Events", "legalName": "Sample Events Ltd", "address": "1 Quay Street\nLondon" });
+    client.send(ApiRequest::put("/api/organisers/me", profile).by(organiser)).await?.expect(200, "the profile")?;
+    for production in PRODUCTIONS {
+        let shows = production.publish(client, organiser).await?;
+        if production.name == CONCERT.name {
+            let options = ["From friends", "From a poster", "Online"];
+            let body =
+                json!({ "questions": [{ "label": "How did you hear of it?", "kind": "choice", "options": options }] });
+            let request = ApiRequest::patch(format!("/api/shows/{}", shows[0]), body);
+            client.send(request.by(organiser)).await?.expect(200, "the question")?;
+        }
+    }
+    let discount = json!({ "name": "Welcome", "percent": 20, "codes": ["WELCOME"] });
+    post(client, organiser, "/api/organisers/me/discounts", Some(discount)).await.map(drop)
+}
+
 /// The size of a party that buys tickets without seats.
 const STANDING_PARTY: u32 = 7;
 
