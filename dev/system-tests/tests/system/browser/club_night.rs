@@ -98,7 +98,7 @@ async fn a_club_night_runs_from_the_presale_to_the_totals() {
     office.wait_until("the search", |output| output.contains("Chidi Okafor") && !output.contains("Fay Fan")).await;
     assert_accessible(&office).await;
     taps.press("Chidi Okafor", "Online").await;
-    taps.press("Refund tickets", "The money goes back to the buyer’s card").await;
+    taps.press("Refund tickets", "The money goes back the way it was paid").await;
     assert_accessible(&office).await;
     taps.press("Refund 1 ticket · £12.00", "The tickets are no longer valid").await;
 

@@ -7,6 +7,7 @@ mod card;
 mod changes;
 mod checkout;
 mod club_night;
+mod conference;
 mod devices;
 mod example;
 pub mod gates;

@@ -37,7 +37,7 @@ fn directory(picture: &str) -> PathBuf {
     }
 }
 
-async fn take(browser: &Browser, name: &str, shape: &str) {
+pub(super) async fn take(browser: &Browser, name: &str, shape: &str) {
     // A ticket's code may still be loading.
     for _ in 0..50 {
         if browser.run("return [...document.images].every((image) => image.complete)").await == true {
