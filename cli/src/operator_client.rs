@@ -147,7 +147,8 @@ impl Operators {
         path: &str,
         body: Option<&impl Serialize>,
     ) -> Result<T, Failure> {
-        self.response_at(address, path, body, body.is_some()).await
+        let method = if body.is_some() { Method::POST } else { Method::GET };
+        self.response_at(method, address, path, body, body.is_some()).await
     }
 
     /// Does the same for a POST that changes nothing.
@@ -157,17 +158,27 @@ impl Operators {
         path: &str,
         body: &impl Serialize,
     ) -> Result<T, Failure> {
-        self.response_at(address, path, Some(body), false).await
+        self.response_at(Method::POST, address, path, Some(body), false).await
+    }
+
+    /// Does the same for a PUT.
+    pub async fn put_at<T: DeserializeOwned>(
+        &self,
+        address: &str,
+        path: &str,
+        body: &impl Serialize,
+    ) -> Result<T, Failure> {
+        self.response_at(Method::PUT, address, path, Some(body), true).await
     }
 
     async fn response_at<T: DeserializeOwned>(
         &self,
+        method: Method,
         address: &str,
         path: &str,
         body: Option<&impl Serialize>,
         changes: bool,
     ) -> Result<T, Failure> {
-        let method = if body.is_some() { Method::POST } else { Method::GET };
         let (status, response) = self.send(method, address, path, body, changes).await?;
         if status.is_success() {
             let strange = |error| Failure::unreachable(format!("--operator {address}: {error}"));
@@ -260,7 +271,7 @@ impl Operators {
         loop {
             let mut last: Option<Failure> = None;
             for address in &self.addresses {
-                match self.response_at(address, path, Some(body), changes).await {
+                match self.response_at(Method::POST, address, path, Some(body), changes).await {
                     // A response is more important than another node's absence.
                     Err(error) if is_retryable(&error) => {
                         last = last.filter(|last| last.code != ErrorCode::Unreachable).or(Some(error));

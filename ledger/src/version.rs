@@ -252,6 +252,8 @@ features! {
     Discounts = 10,
     /// A receipt keeps its customer, whom a question can ask for, and names no card for a payment online.
     ReceiptCustomers = 10,
+    /// The cluster can offer the administrator's role although it has an administrator.
+    ForcedClaims = 10,
 }
 
 impl Feature {

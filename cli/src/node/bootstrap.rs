@@ -9,6 +9,7 @@ use holdfast_api::new_operator_token;
 use holdfast_ledger::command::{Actor, Command, Submitted};
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::query;
+use holdfast_ledger::secret::Secret;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
 
 /// Interval between two attempts while there is no quorum.
@@ -35,8 +36,21 @@ pub async fn token(node: &Node) -> Option<String> {
 
 /// Makes a new token for the first operator, and invalidates the one before. `None` while there is an administrator.
 pub async fn offer(node: &Node) -> Result<Option<String>, Unavailable> {
+    propose_token(node, |token_hash| Command::SetBootstrapToken { token_hash }).await
+}
+
+/// Makes a token for one more administrator. `None` if the cluster's version is too low.
+pub async fn force(node: &Node) -> Result<Option<String>, Unavailable> {
+    let command = |token_hash| Command::ForceClaimToken { token_hash, tagged: Default::default() };
+    if command(Vec::new().into()).properties().needs > node.cluster_version() {
+        return Ok(None);
+    }
+    propose_token(node, command).await
+}
+
+async fn propose_token(node: &Node, command: fn(Secret<Vec<u8>>) -> Command) -> Result<Option<String>, Unavailable> {
     let (token, token_hash) = new_operator_token();
-    let command = Command::SetBootstrapToken { token_hash: token_hash.into() };
+    let command = command(token_hash.into());
     let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
     Ok(match response.outcome.settled {
         Ok(_) => Some(token),

@@ -1237,6 +1237,12 @@ pub enum Command {
         change: DiscountChange,
         tagged: NoFields,
     },
+    /// Sets the hash of a token that appoints one more administrator within an hour. Actor: the system.
+    ForceClaimToken {
+        /// SHA-256 of the token.
+        token_hash: Secret<Vec<u8>>,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

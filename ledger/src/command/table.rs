@@ -370,6 +370,9 @@ impl Command {
             UndoImport { .. } => since(Feature::ImportFiles).begins(),
             CreateDiscount { .. } => since(Feature::Discounts).begins(),
             ChangeDiscount { .. } => since(Feature::Discounts),
+            ForceClaimToken { .. } => {
+                since(Feature::ForcedClaims).audited_as(Action::SetBootstrapToken, Subject::Cluster)
+            }
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -148,6 +148,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::AckOutbox { upto, losses } => cluster::ack_outbox::run(entry, caller, *upto, *losses),
         Command::SetBootstrapToken { token_hash } => cluster::set_bootstrap_token::run(entry, caller, token_hash),
+        Command::ForceClaimToken { token_hash, .. } => cluster::force_claim_token::run(entry, caller, token_hash),
         Command::RaiseLineage { lineage } => cluster::raise_lineage::run(entry, caller, *lineage),
         Command::NoteOperation { .. } => cluster::note_operation::run(caller),
         Command::RaiseVersion { to, .. } => cluster::raise_version::run(entry, caller, *to),

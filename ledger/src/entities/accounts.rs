@@ -219,6 +219,11 @@ pub struct Bootstrap {
     pub claimed_by: Option<UserId>,
 }
 
+impl Bootstrap {
+    /// The key of an unused token of `ForceClaimToken`. The first operator's token has the empty key.
+    pub(crate) const FORCED_KEY: &[u8] = &[1];
+}
+
 /// A session and its user, as the actor of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedIn {

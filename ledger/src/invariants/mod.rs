@@ -529,9 +529,10 @@ impl<S: Read> Scan<'_, S> {
         self.index(Table::RequestsByEnd, &keys::aged(request.expires_ms, key), &())
     }
 
-    /// Checks that the first operator is a user, and that there is at most one token for that role.
+    /// Checks that the first operator is a user, and that there is at most one token for that role, and one forced.
     fn check_bootstrap(&mut self, key: &[u8], bootstrap: &Bootstrap) -> Result<(), StoreError> {
-        let well_formed = key.is_empty() && bootstrap.token_hash.len() == TOKEN_HASH_BYTES;
+        let is_forced = key == Bootstrap::FORCED_KEY && bootstrap.claimed_by.is_none();
+        let well_formed = (key.is_empty() || is_forced) && bootstrap.token_hash.len() == TOKEN_HASH_BYTES;
         self.holds(well_formed, || corrupt(Table::Bootstrap, key, "not the bootstrap token").to_string());
         match bootstrap.claimed_by {
             Some(user) => self.state.row_required::<User>(Table::Users, user.as_bytes()).map(drop),

@@ -16,6 +16,7 @@ mod leader;
 mod leaderless;
 mod meet;
 mod node_name;
+mod policy;
 mod prefer;
 mod raise;
 mod recover;
@@ -59,11 +60,13 @@ pub enum ClusterCommand {
     Transfer(OneArgs),
     /// Name the voters that should lead; leadership returns to them after a failure or a restart
     Prefer(prefer::PreferArgs),
+    /// Show or change the rules of the sale, such as the lifetime of a lock
+    Policy(policy::PolicyArgs),
     /// Show the cluster version, and the versions that each member supports
     Version(raise::VersionArgs),
     /// Raise the cluster version, once every member runs a build that supports it; this cannot be undone
     Raise(raise::RaiseArgs),
-    /// Show a new token for the first operator, while nobody has claimed that role
+    /// Show a new token for the first operator, or with --force for one more administrator
     ClaimToken(claim_token::ClaimTokenArgs),
     /// Tell nodes the new addresses of the others, after all have moved
     Meet(meet::MeetArgs),
@@ -153,6 +156,7 @@ pub async fn run(command: ClusterCommand) -> Result<(), Failure> {
         ClusterCommand::Raise(args) => (args.reach.json, raise::raise(&args).await),
         ClusterCommand::ClaimToken(args) => (args.reach.json, claim_token::run(&args).await),
         ClusterCommand::Prefer(args) => (args.reach.json, prefer::run(&args).await),
+        ClusterCommand::Policy(args) => (args.reach.json, policy::run(&args).await),
         ClusterCommand::Meet(args) => (args.reach.json, meet::run(&args).await),
         ClusterCommand::Token(args) => (args.reach.json, token::run(&args).await),
         ClusterCommand::Rejoin(args) => (args.reach.json, rejoin::run(&args).await),

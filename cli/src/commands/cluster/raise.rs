@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::refused;
 use crate::failure::Failure;
-use crate::node::operator::Raise;
+use crate::node::operator::{Raise, Raised};
 use crate::operator_client::{OperatorArgs, Operators};
 
 #[derive(Debug, Args)]
@@ -57,14 +57,17 @@ pub async fn raise(args: &RaiseArgs) -> Result<(), Failure> {
     if let Some(refusal) = &plan.refusal {
         return Err(refused(refusal));
     }
-    let (plan, done) = match args.dry_run {
-        true => (plan, false),
-        false => (operators.request("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?, true),
+    let Raised { plan, last_old_entry } = match args.dry_run {
+        true => Raised { plan, last_old_entry: None },
+        false => operators.request("/cluster/raise", &Raise { to: Some(plan.to), dry_run: false }).await?,
     };
-    match (args.reach.json, done) {
-        (true, _) => say!("{}", json!({ "plan": plan, "done": done })),
-        (false, true) => say!("done: the cluster is at version {}", plan.version),
-        (false, false) => say!("Nothing was done: this was --dry-run."),
+    match (args.reach.json, args.dry_run) {
+        (true, _) => say!("{}", json!({ "plan": plan, "done": !args.dry_run, "last_old_entry": last_old_entry })),
+        (false, false) => say!("done: the cluster is at version {}", plan.version),
+        (false, true) => say!("Nothing was done: this was --dry-run."),
+    }
+    if let Some(index) = last_old_entry.filter(|_| !args.reach.json) {
+        say!("The old version ends with log entry {index}. `holdfast backup restore --until {index}` has that state.");
     }
     Ok(())
 }

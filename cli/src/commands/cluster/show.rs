@@ -77,13 +77,16 @@ pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
     let (live, voters) = voters(plan);
     let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
     let mut stopped: BTreeSet<u64> = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
+    let successors: Vec<_> =
+        stopped.iter().filter_map(|old| Some((*old, learner_at_address_of(plan, *old)?))).collect();
     stopped.retain(|node_id| !emptied.contains_key(node_id) && !cut_off.contains_key(node_id));
+    stopped.retain(|node_id| successors.iter().all(|(old, _)| old != node_id));
     let links: String = cut_off.iter().map(|(node_id, via)| link_advice(*node_id, *via)).collect();
     let (away, of) = (nodes(&stopped), format!("{live} of {voters} {}", if voters == 1 { "voter" } else { "voters" }));
     if !has_quorum(plan) && stopped.is_empty() && !cut_off.is_empty() {
         return format!("NO QUORUM: {of} respond, and nothing can be changed.{links}");
     }
-    if !has_quorum(plan) && stopped.is_empty() && !emptied.is_empty() {
+    if !has_quorum(plan) && stopped.is_empty() && !(emptied.is_empty() && successors.is_empty()) {
         return format!(
             "NO QUORUM: {of} respond, and the others have lost their data: see `holdfast cluster recover`."
         );
@@ -113,7 +116,19 @@ pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
              `holdfast cluster add {address} --in-place-of {node_id}`."
         );
     }
+    for (old, new) in successors {
+        sentence += &format!(
+            " Node {new} has joined at the address of node {old}: `holdfast cluster replace {old} --by {new}`."
+        );
+    }
     sentence + &links
+}
+
+/// Returns the live learner that has a member's address, as after a node with `--join` has lost its disk.
+fn learner_at_address_of(plan: &Plan, node_id: u64) -> Option<u64> {
+    let address = &plan.members.iter().find(|member| member.node_id == node_id)?.peer_addr;
+    let learner = plan.members.iter().find(|member| member.live && !member.voter && member.peer_addr == *address)?;
+    Some(learner.node_id)
 }
 
 /// Returns the advice for a voter that runs, and that the leader does not reach. The voter `via` does.
@@ -205,6 +220,16 @@ mod tests {
             assert!(sentence.contains(words), "{live} of {voters}: {sentence}");
             assert!(!sentence.contains('9'), "a learner does not count: {sentence}");
         }
+    }
+
+    #[test]
+    fn a_learner_at_a_silent_voters_address_is_named_as_its_replacement() {
+        let mut plan = cluster(3, 2);
+        plan.members.iter_mut().for_each(|member| member.peer_addr = format!("host-{}", member.node_id.min(3)));
+        plan.members.last_mut().unwrap().live = true;
+        let sentence = outlook(&plan, &Emptied::new(), &CutOff::new());
+        let advice = "respond. Node 9 has joined at the address of node 3: `holdfast cluster replace 3 --by 9`.";
+        assert!(sentence.ends_with(advice), "{sentence}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! `holdfast keys list`: shows each signing key with the node that has it.
+//! `holdfast keys list`: shows each signing key with the node that has it, and the keys of the services.
 //!
 //! The ledger does not record whose a key is, so every address is queried for its own keys. A key belongs to no member
 //! only if all members have responded, and none has named it.
@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comfy_table::{Table, presets};
 use futures_util::future::join_all;
+use holdfast_events::wire::time::rfc3339;
 use serde_json::{Value, json};
 
 use super::RESPONSE_TIMEOUT;
@@ -101,6 +102,10 @@ fn print(view: &KeysView, owners: &Owners) {
     for key in &view.keys {
         table.add_row([key.key_id.clone(), owners.describe(key)]);
     }
+    for key in &view.service_keys {
+        let state = format!("of the {} service, since {}", key.service, rfc3339(key.registered_ms).as_str());
+        table.add_row([key.key_id.clone(), state]);
+    }
     say!("{table}");
     if !owners.missing.is_empty() {
         say!(
@@ -121,7 +126,13 @@ mod tests {
     use crate::node::keys::views::{NextView, ReplacedView};
 
     fn signing(key_id: &str) -> KeysView {
-        KeysView { signing: key_id.into(), next: None, replaced: Vec::new(), keys: Vec::new() }
+        KeysView {
+            signing: key_id.into(),
+            next: None,
+            replaced: Vec::new(),
+            keys: Vec::new(),
+            service_keys: Vec::new(),
+        }
     }
 
     fn key(key_id: &str) -> KeyView {

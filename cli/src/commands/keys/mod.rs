@@ -16,20 +16,20 @@ use crate::operator_client::{OperatorArgs, Operators};
 /// Timeout for a response of the operator listener, which waits for a change with --now.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The keys that nodes sign sessions and tickets with
+/// The keys that nodes sign sessions and tickets with, and those of the services
 #[derive(Debug, Subcommand)]
 pub enum KeysCommand {
-    /// Show the keys of all nodes, and which belong to no member; name every member in --operator
+    /// Show the keys of all nodes and services, and which belong to no member; name every member in --operator
     List(ListArgs),
     /// Replace the signing key of one node: the first reachable address
     ///
     /// The next key is published first and signs a little later. The old key stays published until none of its sessions
     /// can be refreshed any more, and then is retired. Tickets that it has signed stay valid.
     Rotate(RotateArgs),
-    /// Reject all sessions signed with a key; their users must sign in again
+    /// Reject all that a node's or a service's key has signed; a node's users must sign in again
     ///
     /// Use this for a key that may have leaked. If its node still signs with it, rotate that node with --now
-    /// instead.
+    /// instead. A service that still uses it stops working until it gets a new one from `keys service`.
     Retire(RetireArgs),
     /// Create a service's key and register its public key, or register that of an existing one
     Service(ServiceArgs),

@@ -18,12 +18,13 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::SigningKey;
 use holdfast_ledger::command::{Actor, Command, Submitted};
-use holdfast_ledger::entities::NodeKey;
+use holdfast_ledger::entities::{NodeKey, ServiceKey};
 use holdfast_ledger::query;
 use holdfast_raft::node::{Consistency, Node, Unavailable};
+use holdfast_services::key::service_name;
 use tokio::sync::{Mutex, Notify, watch};
 
-use super::views::{KeyView, KeysView, NextView, ReplacedView};
+use super::views::{KeyView, KeysView, NextView, ReplacedView, ServiceKeyView};
 use crate::data_dir::{DataDir, Replaced};
 use crate::failure::Failure;
 
@@ -114,7 +115,12 @@ impl Rotation {
         if *self.signing.borrow() == key_id {
             return Err(RotationError::Signs);
         }
-        self.propose(Command::RetireNodeKey { key_id: key_id.into() }).await
+        let service_keys = self.node.read(Consistency::Linearizable, query::service_keys).await?;
+        let key_id = key_id.to_string();
+        match service_keys.iter().any(|(id, _)| *id == key_id) {
+            true => self.propose(Command::RevokeServiceKey { key_id }).await,
+            false => self.propose(Command::RetireNodeKey { key_id }).await,
+        }
     }
 
     pub async fn view(&self) -> Result<KeysView, RotationError> {
@@ -128,9 +134,10 @@ impl Rotation {
     }
 
     async fn read(&self, consistency: Consistency) -> Result<KeysView, RotationError> {
-        let read =
-            |state: &holdfast_api::app::Ledger| Ok((query::node_keys(state)?, state.meta().policy.session_ttl_ms));
-        let (keys, session_ttl_ms) = self.node.read(consistency, read).await?;
+        let read = |state: &holdfast_api::app::Ledger| {
+            Ok((query::node_keys(state)?, query::service_keys(state)?, state.meta().policy.session_ttl_ms))
+        };
+        let (keys, service_keys, session_ttl_ms) = self.node.read(consistency, read).await?;
         let now_ms = now_ms();
         let next = self.data_dir.next_seed()?.map(|seed| {
             let key_id = SigningKey::from_seed(&seed).key_id().to_string();
@@ -146,6 +153,7 @@ impl Rotation {
             next,
             replaced: replaced.collect(),
             keys: keys.into_iter().map(|(key_id, key)| view_of(key_id, &key)).collect(),
+            service_keys: service_keys.into_iter().map(service_view_of).collect(),
         })
     }
 
@@ -241,6 +249,10 @@ fn registered_ms(keys: &[(String, NodeKey)], key_id: &str) -> Option<u64> {
 
 fn view_of(key_id: String, key: &NodeKey) -> KeyView {
     KeyView { key_id, registered_ms: key.registered_ms, retired_ms: key.retired_ms }
+}
+
+fn service_view_of((key_id, key): (String, ServiceKey)) -> ServiceKeyView {
+    ServiceKeyView { key_id, service: service_name(key.service).into(), registered_ms: key.registered_ms }
 }
 
 fn now_ms() -> u64 {

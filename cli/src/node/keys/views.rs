@@ -12,6 +12,18 @@ pub struct KeysView {
     /// Keys that signed on this node before and are not retired yet.
     pub replaced: Vec<ReplacedView>,
     pub keys: Vec<KeyView>,
+    /// The valid keys of the services. Release 0.5.0 sends none.
+    #[serde(default)]
+    pub service_keys: Vec<ServiceKeyView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServiceKeyView {
+    pub key_id: String,
+    /// `payments` or `notifications`.
+    pub service: String,
+    /// In milliseconds since the Unix epoch.
+    pub registered_ms: u64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,4 +1,4 @@
-//! Makes a new token for the first operator, or for a cluster that has no administrator left.
+//! Makes a new token for the first operator, or for a cluster whose administrators are gone.
 
 use axum::Json;
 use axum::extract::State;
@@ -17,10 +17,20 @@ pub struct ClaimTokenView {
 /// `POST /cluster/claim-token`: makes a token that replaces earlier ones. Returns 409 while there is an administrator.
 pub async fn give(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Rejected> {
     let claimed = || {
-        let message =
-            "the first operator's role was claimed already: its holder gives roles to others, at /operator/users";
+        let message = "the first operator's role was claimed already: its holder gives roles to others, at \
+                       /operator/users. If no administrator can sign in, use --force";
         Rejected::for_good(message)
     };
     let token = bootstrap::offer(&node).await?.ok_or_else(claimed)?;
     Ok(Json(ClaimTokenView { token }))
+}
+
+/// `POST /cluster/claim-token/force`: makes a token, also while there is an administrator.
+pub async fn force(State(node): State<Node>) -> Result<Json<ClaimTokenView>, Rejected> {
+    let token = match bootstrap::offer(&node).await? {
+        None => bootstrap::force(&node).await?,
+        first => first,
+    };
+    let too_low = || Rejected::for_good("--force needs cluster version 10: run `holdfast cluster raise` first");
+    Ok(Json(ClaimTokenView { token: token.ok_or_else(too_low)? }))
 }

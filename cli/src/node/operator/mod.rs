@@ -41,7 +41,7 @@ pub use preference::Preferred;
 pub use service_keys::service_named;
 pub use stall::stall_routes;
 pub use tokens::{JoinTokens, TokenView};
-pub use version::Raise;
+pub use version::{Raise, Raised};
 pub use views::{Join, Joined, MemberView, NewServiceKey, StatusView, member_id};
 pub use waiting::{NOT_READY, Order, WaitingView, wait};
 
@@ -82,6 +82,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
         .route("/cluster/join", post(join))
         .route("/cluster/addresses", post(addresses::learn))
         .route("/cluster/claim-token", post(claim::give))
+        .route("/cluster/claim-token/force", post(claim::force))
         .route("/cluster/plan", post(members::plan))
         .route("/cluster/change", post(members::change))
         .route("/cluster/drain", post(members::drain))

@@ -3,6 +3,7 @@
 pub(super) mod ack_outbox;
 pub(super) mod disable_webhook;
 pub(super) mod enable_webhook;
+pub(super) mod force_claim_token;
 pub(super) mod note_operation;
 pub(crate) mod organiser_webhooks;
 pub(super) mod prefer_leaders;

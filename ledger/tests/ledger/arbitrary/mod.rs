@@ -455,6 +455,7 @@ fn cluster() -> BoxedStrategy<Command> {
             .prop_map(|(key_id, public_key)| Command::RegisterNodeKey { key_id, public_key }),
         (number(), 0..3_u32).prop_map(|(upto, losses)| Command::AckOutbox { upto, losses }),
         token_hash().prop_map(|token_hash| Command::SetBootstrapToken { token_hash }),
+        token_hash().prop_map(|token_hash| Command::ForceClaimToken { token_hash, tagged: Default::default() }),
         text().prop_map(|key_id| Command::RetireNodeKey { key_id }),
         any::<u16>().prop_map(|lineage| Command::RaiseLineage { lineage }),
         (maybe(any::<u64>()), maybe(any::<[u8; 32]>())).prop_map(|(node, certificate)| {

@@ -7,7 +7,7 @@
 //! | `bob: email bob@example.org`, `bob: password [hash=…]`, `bob: verify` | change an account, request an email that verifies its address |
 //! | `nobody: forgot bob` | requests an email for a lost password |
 //! | `nobody: reset bob r1 [hash=…]`, `nobody: verified bob r2` | use the emailed links |
-//! | `bootstrap 7`, `bob: claim 7` | the token of the first operator, with one byte for its hash |
+//! | `bootstrap 7`, `force_token 7`, `bob: claim 7` | the token of an operator, with one byte for its hash |
 //! | `ban bob`, `unban bob`, `erase bob`, `roles bob seller operator_admin`, `release o1` | commands of operators |
 //! | `operation remove\|removed\|not_removed\|token [node=2] [certificate=7]` | an operation on the cluster |
 //! | `service_key payments k1 [byte=7]`, `revoke_key k1`, `retire_key k1` | keys of services and nodes |
@@ -70,7 +70,7 @@ pub fn parse<S: Write>(line: &goldenscript::Command, who: Option<&str>, story: &
             user(line, who, &mut arguments, story)?
         }
         "refresh" | "revoke" | "email" | "password" | "verify" | "forgot" | "reset" | "verified" | "bootstrap"
-        | "claim" | "correct_email" | "api_key" | "revoke_api_key" | "pin_api_key" => {
+        | "force_token" | "claim" | "correct_email" | "api_key" | "revoke_api_key" | "pin_api_key" => {
             account(line, &mut arguments, story)?
         }
         "service_key" | "revoke_key" | "retire_key" | "operation" | "webhook" | "remove_webhook"
@@ -214,6 +214,7 @@ fn account<S: Write>(line: &goldenscript::Command, arguments: &mut Arguments, st
             Command::PinApiKey { key, version, tagged: Default::default() }
         }
         "bootstrap" => Command::SetBootstrapToken { token_hash: byte(arguments)?.into() },
+        "force_token" => Command::ForceClaimToken { token_hash: byte(arguments)?.into(), tagged: Default::default() },
         _ => Command::ClaimOperator { token_hash: byte(arguments)?.into() },
     })
 }

@@ -108,4 +108,9 @@ async fn the_first_operators_token_is_given_until_it_was_used() {
     assert_eq!(claim(&printed).await, 400, "the one before it counts no more");
     assert_eq!(claim(&given).await, 200);
     refused(&cluster, 0, &["claim-token"], "refused");
+
+    let forced = done(&cluster, 0, &["claim-token", "--force"]);
+    let successor = client.account("second@operator.example", "password", 1).await.expect("an account");
+    let request = ApiRequest::post("/api/users/claim-operator", json!({ "token": forced["token"] })).by(&successor);
+    assert_eq!(client.send(request).await.expect("a response").status, 200);
 }

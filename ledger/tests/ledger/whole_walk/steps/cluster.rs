@@ -47,6 +47,10 @@ pub const CLUSTER: Topic = Topic {
             }
             _ => Some((Actor::System, SetBootstrapToken { token_hash: vec![7; 32].into() })),
         }),
+        step("ForceClaimToken ClaimOperator", 1, |w| match w.one_in(2) {
+            true => Some((Actor::System, ForceClaimToken { token_hash: vec![8; 32].into(), tagged: none() })),
+            false => Some((w.account()?, ClaimOperator { token_hash: vec![8; 32].into() })),
+        }),
         step("PutWebhook", 1, |w| {
             let webhook = w.key(Table::Webhooks).map(|key| WebhookId(key.last())).filter(|_| w.one_in(2));
             Some((
