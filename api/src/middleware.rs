@@ -15,7 +15,7 @@ use crate::app::fair_share::{self, Work};
 use crate::app::limits::{Budget, Client, Peer};
 use crate::app::metering::Meter;
 use crate::app::route_rules::RouteRules;
-use crate::app::{App, proposed};
+use crate::app::{App, proposed, traced_order};
 use crate::cors;
 use crate::extract::csrf;
 use crate::extract::session::credential::Credential;
@@ -155,7 +155,8 @@ pub async fn outermost(State(app): State<App>, request: Request, next: Next) -> 
     let method = known(request.method());
     let is_safe = request.method().is_safe();
     let caller = request.headers().get(TRACEPARENT).cloned();
-    let response = admit_and_run(&app, request, next).await;
+    let handler = std::pin::pin!(admit_and_run(&app, request, next));
+    let (response, order) = traced_order::watch(handler).await;
     let (status, taken) = (response.status().as_u16(), begun.elapsed());
     app.request_metrics.count(method, route, status, taken);
     // The values are computed only if spans are collected.
@@ -166,6 +167,8 @@ pub async fn outermost(State(app): State<App>, request: Request, next: Next) -> 
         route,
         index = decided_at(&response, is_safe),
         status = u64::from(status),
+        order = order.map(tracing::field::display),
+        request_id = response.headers().get(REQUEST_ID).and_then(|id| id.to_str().ok()),
         traceparent = caller.as_ref().and_then(|caller| caller.to_str().ok()).unwrap_or_default(),
         duration_us = taken.as_micros() as u64
     );

@@ -276,6 +276,7 @@ impl Work<'_> {
             span = "consume",
             consumer = self.consumer.settings.durable.as_str(),
             event = envelope.event_type.name(),
+            order = received.message.body.order().map(tracing::field::display),
             traceparent = envelope.traceparent.as_str(),
             duration_us = begun.elapsed().as_micros() as u64
         );

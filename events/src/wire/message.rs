@@ -6,7 +6,7 @@
 use std::str::FromStr;
 
 use holdfast_ledger::event::EventType;
-use holdfast_ledger::id::Id;
+use holdfast_ledger::id::{Id, OrderId};
 use serde::{Deserialize, Serialize};
 
 use super::time::parse_rfc3339;
@@ -50,6 +50,19 @@ pub enum Body {
     Transfer(super::types::Transfer),
     Resale(super::types::Resale),
     Notice(super::types::Notice),
+}
+
+impl Body {
+    /// Returns the order of an event that is about an order, its payment or its refund.
+    pub fn order(&self) -> Option<OrderId> {
+        match self {
+            Body::Order(order) => Some(order.id),
+            Body::Expiration(expiration) => Some(expiration.order_id),
+            Body::Payment(payment) => Some(payment.order_id),
+            Body::Refund(refund) => Some(refund.order_id),
+            _ => None,
+        }
+    }
 }
 
 /// One event as a consumer sees it.

@@ -35,6 +35,7 @@ mod step_error;
 #[cfg(not(madsim))]
 pub mod stripe;
 mod tokens;
+mod traced_call;
 mod unfunded;
 #[cfg(not(madsim))]
 pub mod webhook;

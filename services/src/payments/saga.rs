@@ -29,6 +29,7 @@ use super::row::{PaymentRow, Revision, read_new_payment, read_payment};
 use super::slots::{Slot, Slots};
 use super::step::{advance, report_fault, unknown_tokens};
 use super::step_error::StepError;
+use super::traced_call;
 use crate::client::{RequestError, Signed};
 
 /// Steps of one payment, retries included, before it is left to the next sweep.
@@ -385,7 +386,8 @@ impl Saga {
                 Ok(Clearance::Withheld) => return PaymentProgress::Waits,
                 Err(error) => return self.back_off(&row, step, StepError::Unavailable(error.to_string())).await,
             };
-            let advanced = advance(&self.0.api, &*self.0.provider, &row, step, just_seen, ledger_name).await;
+            let advancing = Box::pin(advance(&self.0.api, &*self.0.provider, &row, step, just_seen, ledger_name));
+            let advanced = traced_call::of_order(row.order_id, advancing).await;
             steps(step, outcome_name(&advanced)).increment(1);
             just_seen = advanced.is_ok();
             let error = match advanced {

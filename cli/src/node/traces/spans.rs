@@ -20,6 +20,9 @@ const STAGES: [(&str, &str); 5] = [
     ("apply", "apply_us"),
 ];
 
+/// The attributes by which operators search for spans, with their fields.
+const IDS: [(&str, &str); 2] = [("holdfast.order_id", "order"), ("holdfast.request_id", "request_id")];
+
 /// Describes this process to a collector. `instance` distinguishes it from others of its kind. The variables
 /// `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` take precedence.
 pub fn resource(instance: Option<String>) -> Resource {
@@ -41,12 +44,18 @@ pub fn resource(instance: Option<String>) -> Resource {
 
 /// Returns the spans of finished work, or none if its trace is unknown. `entry` returns the root of an entry's trace.
 pub fn spans(happened: &FinishedWork, entry: impl Fn(u64) -> Option<Context>) -> Vec<SpanData> {
-    match happened.text("span") {
+    let mut spans = match happened.text("span") {
         "entry" => entry(happened.number("index")).map(|root| of_entry(happened, root)).unwrap_or_default(),
         "http" => vec![of_request(happened, entry)],
         "consume" => of_event(happened).into_iter().collect(),
+        "provider" => vec![of_provider_call(happened)],
         _ => Vec::new(),
+    };
+    for (attribute, field) in IDS.into_iter().filter(|(_, field)| !happened.text(field).is_empty()) {
+        let id = KeyValue::new(attribute, happened.text(field).to_string());
+        spans.iter_mut().for_each(|span| span.attributes.push(id.clone()));
     }
+    spans
 }
 
 fn of_entry(happened: &FinishedWork, root: Context) -> Vec<SpanData> {
@@ -74,10 +83,7 @@ fn of_request(happened: &FinishedWork, entry: impl Fn(u64) -> Option<Context>) -
     let caller = Context::parse(happened.text("traceparent"));
     let root = happened.numbers.get("index").and_then(|index| entry(*index));
     let parent = root.or(caller);
-    let context = match parent {
-        Some(parent) => new_in(parent),
-        None => Context { trace_id: rand::random::<u128>().max(1), span_id: rand::random::<u64>().max(1) },
-    };
+    let context = parent.map_or_else(new_trace, new_in);
     let took = micros(happened, "duration_us");
     let (method, route) = (happened.text("method"), happened.text("route"));
     let attributes = vec![
@@ -109,12 +115,30 @@ fn of_event(happened: &FinishedWork) -> Option<SpanData> {
     Some(span.named(&format!("{consumer} {event}"), attributes))
 }
 
+/// Returns the span of a call to the payment provider. No log entry carries it, so it has its own trace.
+fn of_provider_call(happened: &FinishedWork) -> SpanData {
+    let took = micros(happened, "duration_us");
+    let status = happened.numbers.get("status").copied();
+    let mut attributes = vec![number("holdfast.rate_limit_wait_us", happened.number("waited_us"))];
+    attributes.extend(status.map(|status| number("http.response.status_code", status)));
+    let call = Span { context: new_trace(), parent: None, kind: SpanKind::Client, begun: happened.at - took, took };
+    let mut span = call.named(&format!("provider {}", happened.text("endpoint").to_lowercase()), attributes);
+    if status.is_none_or(|status| status >= 500) {
+        span.status = Status::error("");
+    }
+    span
+}
+
 fn micros(happened: &FinishedWork, name: &str) -> Duration {
     Duration::from_micros(happened.number(name))
 }
 
 fn number(name: &'static str, value: u64) -> KeyValue {
     KeyValue::new(name, i64::try_from(value).unwrap_or(i64::MAX))
+}
+
+fn new_trace() -> Context {
+    Context { trace_id: rand::random::<u128>().max(1), span_id: rand::random::<u64>().max(1) }
 }
 
 /// Returns a new span in the trace of another.

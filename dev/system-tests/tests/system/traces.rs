@@ -1,4 +1,4 @@
-//! Tests of traces: a purchase is one trace, from the request through the log entry and the broker to the services.
+//! Tests of traces: they lead from the request through the log entry and the broker to the services.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -74,7 +74,7 @@ impl Collector {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
+async fn the_orders_id_finds_a_purchase_from_the_request_to_the_services() {
     let dir = TestDir::new();
     let (collector, url) = Collector::start().await;
     let otlp = vec!["--otlp".to_string(), url];
@@ -114,6 +114,18 @@ async fn a_purchase_is_one_trace_from_the_request_to_the_services() {
     collector.trace(&["log entry", "POST /api/payments"]).await;
     let asked = collector.trace(&["log entry", "payments payment:requested"]).await;
     assert!(asked.iter().all(|span| span.start_time_unix_nano <= span.end_time_unix_nano));
+
+    let attribute =
+        |span: &Span, key: &str| match span.attributes.iter().find(|it| it.key == key)?.value.clone()?.value? {
+            any_value::Value::StringValue(value) => Some(value),
+            _ => None,
+        };
+    for name in ["POST /api/orders", "POST /api/payments", "payments payment:requested", "provider confirm"] {
+        let trace = collector.trace(&[name]).await;
+        let span = trace.iter().find(|span| span.name == name).expect("the span");
+        assert_eq!(attribute(span, "holdfast.order_id").as_deref(), order["id"].as_str(), "{name}");
+        assert_eq!(attribute(span, "holdfast.request_id").is_some(), name.starts_with("POST"), "{name}");
+    }
     deployment.stop();
 }
 

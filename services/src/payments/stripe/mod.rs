@@ -273,9 +273,17 @@ impl Stripe {
     }
 
     async fn send(&self, endpoint: Endpoint, request: reqwest::RequestBuilder) -> Result<Response, ProviderError> {
+        let begun = tokio::time::Instant::now();
         let in_progress = self.pace.enter(endpoint).await;
+        let waited = begun.elapsed();
         let unreachable = |error: reqwest::Error| ProviderError::Unreachable(innermost(&error));
         let response = request.send().await;
+        super::traced_call::report(
+            endpoint,
+            response.as_ref().ok().map(|it| it.status().as_u16()),
+            waited,
+            begun.elapsed(),
+        );
         let works =
             response.as_ref().is_ok_and(|it| !it.status().is_server_error() && it.status() != StatusCode::UNAUTHORIZED);
         self.is_failing.store(!works, Ordering::Relaxed);
