@@ -236,6 +236,16 @@ groups:
         annotations:
           summary: Stripe accepts none of the buyers' card tokens.
           action: Check that the nodes' publishable key and the service's secret key belong to one account, and the options of a storefront's form.
+      - alert: HoldfastStripeWebhooksRejected
+        # Anybody can send one with a wrong signature, so it counts only while payments succeed and none is accepted.
+        expr: >-
+          sum(increase(holdfast_payments_webhooks_total{status="400"}[15m])) > 5
+          and sum(increase(holdfast_payments_steps_total{step="capture", outcome="recorded"}[15m])) > 0
+          unless sum(increase(holdfast_payments_webhooks_total{status="200"}[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The payments service rejects all of Stripe's webhooks, so it notices refunds and disputes late.
+          action: Give it the signing secret of the webhook in Stripe's dashboard, and check the clock of its machine.
       - alert: HoldfastCaptureFailed
         # A new node counts from 0 while it catches up, so only the highest number counts.
         expr: delta(max by (job) (holdfast_payments_by_status{status="capture_failed"})[15m:1m]) > 0

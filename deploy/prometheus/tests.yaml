@@ -238,6 +238,22 @@ tests:
           - { labels: '{alertname="HoldfastUnknownTokens"}', value: 1 }
           - { labels: '{alertname="HoldfastMailsRejected"}', value: 1 }
 
+  - name: the signing secret of Stripe's webhook is wrong, and is corrected
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x40' }
+      - { series: 'holdfast_payments_steps_total{job="holdfast-services", step="capture", outcome="recorded"}', values: '0+1x40' }
+      - { series: 'holdfast_payments_webhooks_total{job="holdfast-services", status="400"}', values: '0+2x40' }
+      - { series: 'holdfast_payments_webhooks_total{job="holdfast-services", status="200"}', values: '0x20 1+2x19' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="HoldfastStripeWebhooksRejected"}', value: 1 }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples: []
+
   - name: some buyers mistype their address or send unknown tokens, and the others buy
     interval: 1m
     input_series:
