@@ -42,6 +42,7 @@ fn sellers(facts: &GoLiveView) -> (bool, String) {
     let state = match (facts.sellers, &*facts.provider) {
         (SellersName::Approved, _) => "Only approved accounts.",
         _ if facts.pays_out => "Anybody with an account, and they are paid out.",
+        _ if facts.payments_off => "Anybody with an account.",
         (_, "sandbox") => "Anybody with an account.",
         // The ledger learns of a live key only with its first charge, which is too late for this warning.
         _ => "Anybody with an account. Payouts are off: all money goes to your Stripe account.",
@@ -51,6 +52,7 @@ fn sellers(facts: &GoLiveView) -> (bool, String) {
 
 fn provider(facts: &GoLiveView) -> (bool, String) {
     match &*facts.provider {
+        _ if facts.payments_off => (true, "None. Customers pay in another system.".into()),
         "stripe_live" => (true, "Stripe, with a live key.".into()),
         "stripe_test" => (false, "Stripe. It has made no charge with a live key yet.".into()),
         _ => (false, "The sandbox. Nobody is charged.".into()),
@@ -161,6 +163,12 @@ mod tests {
         assert!(sellers(&facts(json!({"provider": "stripe_test"}))).1.contains("Payouts are off"));
         assert!(!sellers(&facts(json!({}))).1.contains("Payouts are off"));
         assert!(sellers(&facts(json!({"provider": "stripe_live", "sellers": "approved"}))).0);
+    }
+
+    #[test]
+    fn a_shop_without_payments_needs_no_provider() {
+        assert!(!provider(&facts(json!({}))).0);
+        assert!(provider(&facts(json!({"paymentsOff": true}))).0);
     }
 
     #[test]

@@ -31,7 +31,8 @@ impl TestCards {
         self.is_real_shop.then(|| {
             format!(
                 "Anybody can get real tickets with a test card at node {}: the shop has orders from another system, \
-                 but its payments go to the sandbox. {remedy} To keep the sandbox, pass --payments beside.",
+                 but its payments go to the sandbox. {remedy} Then refund the orders that were paid by card. To keep \
+                 the sandbox, pass --payments beside.",
                 app.node.status().node_id
             )
         })

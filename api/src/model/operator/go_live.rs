@@ -32,6 +32,9 @@ pub struct GoLiveView {
     /// Whether sellers are paid out.
     #[serde(default)]
     pub pays_out: bool,
+    /// Whether the node runs with `--payments none`, for a shop whose customers pay in another system.
+    #[serde(default)]
+    pub payments_off: bool,
 }
 
 /// A test of the mail server.

@@ -26,6 +26,8 @@ use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
 use crate::wire::headers::{marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
+const ERASED_BUYER: &str = "The buyer's personal data was erased, so this order cannot get a name";
+
 /// The name of an order's buyer.
 #[derive(Deserialize, ToSchema)]
 #[schema(as = BuyerName)]
@@ -83,11 +85,15 @@ pub async fn set_buyer_name(
         let principal = caller.principal();
         let seen = app.read(Consistency::Linearizable, |state| finds_erased_buyer(state, principal, order)).await?;
         if seen.value {
-            return Err(refused(&Refusal::UserNotFound, seen.now_ms).log_index(seen.index));
+            return Err(refused(&Refusal::UserNotFound, seen.now_ms).message(ERASED_BUYER).log_index(seen.index));
         }
     }
     let command = Command::SetBuyerName { order, name };
-    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    let done = idempotency::once(&app, &caller, &headers, command).await?.map_err(|rejected| {
+        let is_erased = rejected.refusal == Refusal::UserNotFound;
+        let error = ApiError::from(rejected);
+        if is_erased { error.message(ERASED_BUYER) } else { error }
+    })?;
     Ok(marked(no_content(done.index), done.replayed))
 }
 

@@ -216,6 +216,12 @@ impl ApiError {
         )
     }
 
+    /// Replaces the message of the first error, and keeps its code.
+    pub fn message(mut self, message: &'static str) -> ApiError {
+        self.0.field_errors[0].message = message.into();
+        self
+    }
+
     pub fn detail(mut self, detail: impl Into<Cow<'static, str>>) -> ApiError {
         self.0.detail = Some(detail.into());
         self
