@@ -423,6 +423,15 @@ pub fn query(pairs: &[(&str, &str)]) -> String {
 mod tests {
     use super::*;
 
+    #[tokio::test]
+    async fn a_client_whose_reads_may_be_stale_sends_no_write() {
+        let api = Api::anonymous(Router::new().route("/api/thing", axum::routing::post(async || StatusCode::OK)));
+        assert!(api.post("/api/thing", Value::Null).send().await.is_ok());
+        api.pause();
+        let error = api.post("/api/thing", Value::Null).send().await.unwrap_err();
+        assert_eq!(error.status, StatusCode::SERVICE_UNAVAILABLE);
+    }
+
     #[test]
     fn a_query_omits_empty_values_and_escapes_others() {
         assert_eq!(query(&[("q", "a b&c"), ("cursor", ""), ("x", "ü")]), "?q=a%20b%26c&x=%C3%BC");
