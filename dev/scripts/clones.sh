@@ -7,6 +7,7 @@
 #   source        the clone's path, written at each use
 #   units/        an empty file for each crate that compile.sh has compiled, named by the hash in cargo's file names
 #   incremental/  rustc's incremental cache
+#   walk/         the target directory of `make walk`
 set -euo pipefail
 
 target=$1
@@ -28,7 +29,7 @@ artefacts() {
 # Prints what may be removed of a clone. This clone keeps its build.
 removable() {
     if [[ $1 == "$HOLDFAST_CLONE" ]]; then
-        printf '%s\0' "$1/incremental"
+        printf '%s\0' "$1/incremental" "$1/walk"
     else
         artefacts "$1"
         printf '%s\0' "$1"
