@@ -49,6 +49,13 @@ pub struct SenderError {
     why: String,
 }
 
+impl Sender {
+    pub(super) fn envelope_to_itself(&self) -> Envelope {
+        let address = &self.mailbox.email;
+        Envelope::new(Some(address.clone()), vec![address.clone()]).expect("it has a recipient")
+    }
+}
+
 impl std::str::FromStr for Sender {
     type Err = SenderError;
 

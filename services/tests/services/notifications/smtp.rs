@@ -183,6 +183,16 @@ async fn a_misconfigured_server_loses_no_email() {
 }
 
 #[tokio::test]
+async fn a_check_finds_a_wrong_login_and_sends_nothing() {
+    let (server, url) = Server::start(&[]).await;
+    let sender = "tickets@example.org".parse().expect("an address");
+    let check = async |url: &str| Smtp::new(url).expect("a URL").check(&sender).await;
+    assert_eq!(check(&url).await, Ok(()));
+    assert!(check(&url.replace("//", "//user:password@")).await.is_err());
+    assert_eq!(server.tries(), []);
+}
+
+#[tokio::test]
 async fn the_rejection_of_one_email_keeps_it_and_blocks_no_other() {
     let (server, url) = Server::start(&[Says::InvalidDomain; 8]).await;
     let smtp = Arc::new(Smtp::new(&url).expect("a URL"));

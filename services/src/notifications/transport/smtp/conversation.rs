@@ -98,6 +98,15 @@ impl Server {
         self.connect(envelope).map(|connection| self.idle().push((Instant::now(), connection))).is_ok()
     }
 
+    /// Logs in and names the sender, and sends no email.
+    pub(super) fn check(&self, envelope: &Envelope) -> Result<(), DeliveryError> {
+        let mut connection = self.connect(envelope).map_err(|error| rejection::of(&error, Step::Login))?;
+        begin(&mut connection, envelope, &[])?;
+        // The server has said everything that matters.
+        let _ = connection.quit();
+        Ok(())
+    }
+
     fn idle(&self) -> MutexGuard<'_, Vec<(Instant, SmtpConnection)>> {
         self.idle.lock().expect("nothing panics while it holds the connections")
     }

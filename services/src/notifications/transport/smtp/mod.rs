@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 use self::conversation::Server;
 use self::places::{Place, Places};
 use super::{DeliveryError, EmailTransport};
-use crate::notifications::mime::Email;
+use crate::notifications::mime::{Email, Sender};
 
 /// The longest timeout that the RFC gives any step: the reply to the final dot.
 const STEP_TIMEOUT: Duration = Duration::from_secs(600);
@@ -103,6 +103,16 @@ impl Smtp {
         if greets.unwrap_or(false) && self.unconnected().take().is_some() {
             self.note(&Ok(()));
         }
+    }
+
+    /// Checks that the server accepts the login and the sender, without sending an email.
+    ///
+    /// # Errors
+    /// The reason for which an email would wait.
+    pub async fn check(&self, sender: &Sender) -> Result<(), DeliveryError> {
+        let (server, envelope) = (self.server.clone(), sender.envelope_to_itself());
+        let checked = THREADS.spawn_blocking(move || server.check(&envelope)).await;
+        checked.unwrap_or_else(|_| Err(DeliveryError::Later("the check was interrupted".into())))
     }
 
     fn unconnected(&self) -> MutexGuard<'_, Option<Envelope>> {
