@@ -31,6 +31,7 @@ fn configuration(file: &str, cluster: &Cluster, listen: &str, dir: &Path) -> Str
     text.replace("payments.internal:6000", &cluster.members[0].http.to_string())
         .replace("192.0.2.0/24", CDN)
         .replace("/var/cache", &dir.display().to_string())
+        .replace("/var/log/nginx", &dir.display().to_string())
         .replace(":443 ssl crt /etc/haproxy/public.pem", listen)
         .replace("listen 443 ssl", &format!("listen {listen}"))
 }
