@@ -32,8 +32,11 @@ cp -r "$here/../sim/scenarios" "$root/usr/share/holdfast"
 for unit in "$here"/systemd/*.service; do
     sed 's|/usr/local/bin/|/usr/bin/|' "$unit" >"$root/usr/lib/systemd/system/$(basename "$unit")"
 done
-install -m 644 "$here/systemd/node.toml" "$here/systemd/payments.env" "$here/systemd/notifications.env" "$root/etc/holdfast"
-echo 'u holdfast - "Holdfast, a ledger for tickets" /var/lib/holdfast' >"$root/usr/lib/sysusers.d/holdfast.conf"
+cat >"$root/usr/lib/sysusers.d/holdfast.conf" <<USERS
+u holdfast - "Holdfast, a ledger for tickets" /var/lib/holdfast
+u holdfast-payments - "Holdfast payments service" /var/lib/holdfast-payments
+u holdfast-notifications - "Holdfast notifications service" /var/lib/holdfast-notifications
+USERS
 cat "$here/../LICENSE-MIT" "$here/../LICENSE-APACHE" >"$root/usr/share/doc/holdfast/copyright"
 cp -r "$here/../README.md" "$here/../CHANGELOG.md" "$here/../SECURITY.md" "$here/../docs" "$root/usr/share/doc/holdfast"
 # The site is for browsers. The Markdown above is for terminals, and messages refer to it.
@@ -42,14 +45,14 @@ mkdir "$root/usr/share/doc/holdfast/deploy" "$root/usr/share/doc/holdfast/langua
 cp -r "$here/../lib/language/catalogues" "$root/usr/share/doc/holdfast/language"
 sed 's|\.\./lib/language/|../language/|' "$here/../docs/selling/LANGUAGES.md" >"$root/usr/share/doc/holdfast/docs/selling/LANGUAGES.md"
 cp -r "$here/README.md" "$here/balancers" "$here/grafana" "$here/prometheus" "$root/usr/share/doc/holdfast/deploy"
+# The settings are examples. As files in /etc, they would make an upgrade ask which version to keep.
+install -D -t "$root/usr/share/doc/holdfast/deploy/systemd" "$here/systemd/node.toml" "$here"/systemd/*.env -m 644
 "$program" completions bash >"$root/usr/share/bash-completion/completions/holdfast"
 "$program" completions zsh >"$root/usr/share/zsh/vendor-completions/_holdfast"
 "$program" completions fish >"$root/usr/share/fish/vendor_completions.d/holdfast.fish"
 "$program" man --out "$root/usr/share/man/man1"
 gzip -9 -n "$root"/usr/share/man/man1/*.1
 find "$root" -type f ! -perm -u+x -exec chmod 644 {} +
-# Operators write passwords into these files.
-chmod 600 "$root"/etc/holdfast/*.env
 
 name="holdfast-$version-linux-$machine"
 cp -a "$root" "$work/$name"
@@ -62,7 +65,6 @@ architecture=$(dpkg --print-architecture)
 libc=$(objdump -T "$program" "$simulator" | sed -n 's/.*GLIBC_\([0-9.]*\).*/\1/p' | sort -V | tail -n 1)
 libstdcxx=$(objdump -T "$program" | grep -q GLIBCXX && echo ", libstdc++6, libgcc-s1" || true)
 mkdir "$root/DEBIAN"
-(cd "$root" && printf '/%s\n' etc/holdfast/*) >"$root/DEBIAN/conffiles"
 cat >"$root/DEBIAN/control" <<CONTROL
 Package: holdfast
 Version: $version
@@ -77,6 +79,8 @@ Description: distributed ledger for tickets
  A buyer locks a ticket for 15 minutes while they pay. Nobody else can buy it,
  its price cannot change, and nobody is charged for a ticket they do not get.
 CONTROL
-install -m 755 "$here/postinst.sh" "$root/DEBIAN/postinst"
+for script in postinst prerm postrm; do
+    install -m 755 "$here/$script.sh" "$root/DEBIAN/$script"
+done
 dpkg-deb -Zgzip --build --root-owner-group "$root" "$out/holdfast_${version}_$architecture.deb" >/dev/null
 echo "$out/holdfast_${version}_$architecture.deb"

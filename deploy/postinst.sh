@@ -1,13 +1,16 @@
 #!/bin/sh
-# Makes the account of the units. It starts nothing, because a node first needs its settings.
+# Makes the accounts of the units. It starts nothing, because a node first needs its settings.
 # An upgrade restarts the units that are running, the node first.
 set -e
 
-if [ "$1" = configure ] && ! getent passwd holdfast >/dev/null; then
+if [ "$1" = configure ]; then
     if command -v systemd-sysusers >/dev/null; then
         systemd-sysusers holdfast.conf
     else
-        useradd --system --user-group --home-dir /var/lib/holdfast --shell /usr/sbin/nologin holdfast
+        for user in holdfast holdfast-payments holdfast-notifications; do
+            getent passwd "$user" >/dev/null ||
+                useradd --system --user-group --home-dir "/var/lib/$user" --shell /usr/sbin/nologin "$user"
+        done
     fi
 fi
 if [ -d /run/systemd/system ]; then

@@ -111,7 +111,7 @@ async fn a_ticket_is_bought_from_each_package() {
             run(Command::new("tar").args(["--strip-components=1", "-xzf"]).arg(package).arg("-C").arg(&root));
         }
         for file in [
-            "etc/holdfast/node.toml",
+            "usr/share/doc/holdfast/deploy/systemd/node.toml",
             "usr/bin/holdfast-sim",
             "usr/share/holdfast/scenarios/all-lose-their-power.toml",
             "usr/share/doc/holdfast/manual/index.html",
