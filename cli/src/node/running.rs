@@ -109,6 +109,7 @@ impl Running {
         let (node, tokens) = (self.node.clone(), JoinTokens::new(self.settings.require_join_token));
         let routes = operator::router(node.clone(), self.serving.clone(), self.sandbox.clone(), tokens)
             .merge(operator::relay_routes(relay_task.watch()))
+            .merge(operator::setup_routes(node.clone(), self.settings.digest_file.clone()))
             .merge(operator::stall_routes(node.clone()))
             .merge(operator::backup_routes(node))
             .merge(keys::routes(self.rotation.clone()))

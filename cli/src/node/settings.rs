@@ -233,7 +233,11 @@ pub struct Settings {
     #[arg(long, env = "HOLDFAST_STRIPE_PUBLISHABLE_KEY", value_name = "pk_…")]
     pub stripe_publishable_key: Option<String>,
 
-    /// URL of the script of that form
+    /// File with the digest of the shop.toml that this machine runs with, which `holdfast cluster status` compares
+    #[arg(long, env = "HOLDFAST_DIGEST_FILE", hide = true, value_name = "FILE")]
+    pub digest_file: Option<PathBuf>,
+
+    /// URL of the script of Stripe's card form
     #[arg(long, env = "HOLDFAST_STRIPE_SCRIPT", hide = true, value_name = "URL")]
     pub stripe_script: Option<String>,
 }
@@ -316,6 +320,7 @@ impl Settings {
             nats_ca: self.nats_ca.or(below.nats_ca),
             payments: self.payments.or(below.payments),
             stripe_publishable_key: self.stripe_publishable_key.or(below.stripe_publishable_key),
+            digest_file: self.digest_file.or(below.digest_file),
             stripe_script: self.stripe_script.or(below.stripe_script),
             tls_cert: self.tls_cert.or(below.tls_cert),
             tls_key: self.tls_key.or(below.tls_key),
@@ -384,6 +389,7 @@ impl Settings {
                 archive_interval: archive_ms.map(|ms| Duration::from_millis(ms.into())),
             }),
             bus,
+            digest_file: self.digest_file,
             card_script: self.stripe_script.unwrap_or(STRIPE_SCRIPT.into()),
             password_cost: PasswordCost {
                 memory_kib: self.password_memory_kib.unwrap_or(cost.memory_kib),

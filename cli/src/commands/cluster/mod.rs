@@ -9,6 +9,7 @@
 mod catch_up;
 mod claim_token;
 mod cut_off;
+mod digests;
 mod emptied;
 mod follow;
 mod init;

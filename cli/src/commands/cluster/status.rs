@@ -8,7 +8,7 @@ use holdfast_raft::node::{Health, Problem, ProblemKind};
 use serde_json::{Value, json};
 
 use super::leader::planned;
-use super::{cut_off, emptied, leaderless, prefer, show};
+use super::{cut_off, digests, emptied, leaderless, prefer, show};
 use crate::data_dir::offline::ENTRY_ADVICE;
 use crate::failure::{ErrorCode, Exit, Failure};
 use crate::node::operator::{HealthView, StatusView};
@@ -20,7 +20,8 @@ const HEALTH_WAIT: Duration = Duration::from_secs(5);
 /// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
 /// the one object.
 pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
-    let (standing, problems, preferred) = tokio::join!(standing(reach), problems(reach), prefer::read(reach));
+    let (standing, problems, preferred, digests) =
+        tokio::join!(standing(reach), problems(reach), prefer::read(reach), digests::read(reach));
     let outlook = outlook(reach, &standing).await;
     let (plan, failure) = match standing {
         Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
@@ -35,6 +36,9 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         all["problems"] = json!(problems);
         if let Some(preferred) = preferred {
             all["preferred"] = json!(preferred);
+        }
+        if !digests.is_empty() {
+            all["digests"] = json!(digests);
         }
         if plan.is_some() {
             all["outlook"] = outlook.into();
@@ -52,6 +56,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         prefer::describe(&preferred.unwrap_or_default(), plan).into_iter().for_each(|sentences| say!("{sentences}"));
         show::plan(plan);
     }
+    digests::describe(&digests).into_iter().for_each(|sentences| say!("{sentences}"));
     problems.iter().for_each(|problem| say!("{}", show::problem(problem)));
     if failure.is_none() {
         say!("{outlook}");

@@ -1,0 +1,52 @@
+//! The routes for `holdfast setup`: the digest of a machine's `shop.toml`, and the settings that it seeds.
+
+use std::path::PathBuf;
+
+use axum::extract::State;
+use axum::extract::rejection::JsonRejection;
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use holdfast_ledger::command::{Actor, Command, Submitted};
+use holdfast_ledger::entities::{ShopSetting, ShopSettings};
+use holdfast_raft::node::{Consistency, Node};
+use serde::{Deserialize, Serialize};
+
+use super::members::Rejected;
+
+/// The settings that a shop needs before its first operator can sign in and sell.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Seeds {
+    pub public_url: String,
+    pub publishable_key: String,
+}
+
+pub fn setup_routes(node: Node, digest_file: Option<PathBuf>) -> Router {
+    Router::new()
+        .route("/cluster/digest", get(digest).with_state(digest_file))
+        .route("/cluster/seeds", post(seed).with_state(node))
+}
+
+/// `GET /cluster/digest`: `null` without a file. It is read each time, because not every change restarts the node.
+async fn digest(State(file): State<Option<PathBuf>>) -> Json<Option<String>> {
+    Json(file.and_then(|file| std::fs::read_to_string(file).ok()))
+}
+
+/// `POST /cluster/seeds`: fills the settings that were never set, as a node's flags do, and returns those that apply.
+async fn seed(State(node): State<Node>, body: Result<Json<Seeds>, JsonRejection>) -> Result<Json<Seeds>, Rejected> {
+    let Json(Seeds { public_url, publishable_key }) = body?;
+    let changes =
+        ShopSettings([(ShopSetting::PublicUrl, public_url), (ShopSetting::PublishableKey, publishable_key)].into());
+    let command = Command::SetShopSettings { changes, tagged: Default::default() };
+    let needed = command.properties().needs;
+    if needed > node.status().version {
+        return Err(Rejected::for_good(&format!("this needs cluster version {needed}: `holdfast cluster raise`")));
+    }
+    let response = node.propose(Submitted { actor: Actor::System, idempotency: None, command }).await?;
+    if let Err(refusal) = response.outcome.settled {
+        return Err(Rejected::malformed(&format!("the ledger rejects this: {}", refusal.code())));
+    }
+    let stored = node.read(Consistency::Linearizable, |state| state.shop_settings()).await?;
+    let value = |setting| stored.get(setting).unwrap_or_default().to_string();
+    Ok(Json(Seeds { public_url: value(ShopSetting::PublicUrl), publishable_key: value(ShopSetting::PublishableKey) }))
+}
