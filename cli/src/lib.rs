@@ -40,9 +40,10 @@ use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
+use commands::setup::variables::{Needs, supply};
 use commands::{
     audit, backup as backups, bench, certs, cluster, demo, dev, doctor, events, health, import, keys, log, manuals,
-    notifications, payments, profile, serve, top, verify, version,
+    notifications, payments, profile, serve, setup, top, verify, version,
 };
 use data_dir::ownership;
 use failure::Failure;
@@ -83,6 +84,7 @@ enum LogFormat {
 #[derive(Debug, Subcommand)]
 enum Command {
     Dev(dev::DevArgs),
+    Setup(setup::SetupArgs),
     Serve(serve::ServeArgs),
     Payments(payments::PaymentsArgs),
     Notifications(notifications::NotificationsArgs),
@@ -120,6 +122,20 @@ enum Command {
     Man(manuals::ManArgs),
 }
 
+impl Command {
+    /// Returns which settings of a shop on this machine the command gets without variables.
+    fn needs(&self) -> Option<Needs> {
+        match self {
+            Command::Backup(backups::BackupCommand::Worker) => None,
+            Command::Cluster(_) | Command::Audit(_) | Command::Backup(_) | Command::Keys(_) => Some(Needs::Operator),
+            Command::Events(_) | Command::Verify(_) | Command::Top(_) | Command::Profile(_) => Some(Needs::Operator),
+            Command::Doctor(_) => Some(Needs::Node),
+            Command::Payments(args) if args.reconciles() => Some(Needs::Payments),
+            _ => None,
+        }
+    }
+}
+
 /// Returns whether the binary accepts these arguments; `args` begins with the command. Tests check the commands in
 /// `deploy/` with it.
 pub fn understands(args: &[String]) -> Result<(), String> {
@@ -145,6 +161,9 @@ pub fn variables() -> BTreeSet<String> {
 /// Runs the command that the process's arguments name.
 pub fn run() -> ExitCode {
     let CommandLine { command, log_format, otlp, tls } = CommandLine::parse();
+    if let Some(Err(failure)) = command.needs().map(supply) {
+        return report(failure, log_format);
+    }
     tls::give(tls);
     out::IS_JSON.store(log_format == LogFormat::Json, std::sync::atomic::Ordering::Relaxed);
     let log = match LogQueue::start(std::io::stderr()) {
@@ -183,6 +202,7 @@ fn execute(command: Command, log_format: LogFormat, otlp: Option<&str>, log: &Lo
         }
         match command {
             Command::Dev(args) => dev::run(args).await,
+            Command::Setup(args) => setup::run(args).await,
             Command::Serve(args) => serve::run(args).await,
             Command::Payments(args) => payments::run(args).await,
             Command::Notifications(args) => notifications::run(args).await,

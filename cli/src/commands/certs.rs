@@ -2,8 +2,8 @@
 //!
 //! A CA is a directory with its certificate, its key, and the id of its cluster. The id is chosen here, before the
 //! cluster exists, and the node that bootstraps the cluster takes it from its certificate. An existing cluster keeps
-//! its id: one that was restored or recovered, or whose CA is replaced. No node needs the directory, and its key must
-//! not be stored on one.
+//! its id: one that was restored or recovered, or whose CA is replaced. No node needs the directory, and its user must
+//! not be able to read the key.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -21,6 +21,7 @@ pub(crate) mod profile;
 pub(crate) mod room;
 pub(crate) mod serve;
 pub(crate) mod service;
+pub(crate) mod setup;
 pub(crate) mod top;
 pub(crate) mod verify;
 pub(crate) mod version;

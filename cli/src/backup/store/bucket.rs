@@ -1,5 +1,6 @@
 //! A store in a bucket with the S3 protocol: its client, and its errors in one line.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -30,6 +31,15 @@ fn parts(place: &str) -> (&str, &str) {
 
 pub(super) fn from_env(place: &str) -> Result<Arc<dyn ObjectStore>, Failure> {
     open(AmazonS3Builder::from_env(), place)
+}
+
+/// Opens a bucket with these `AWS_*` variables in place of the process's own.
+pub(super) fn from_variables(
+    place: &str,
+    variables: &BTreeMap<String, String>,
+) -> Result<Arc<dyn ObjectStore>, Failure> {
+    let known = variables.iter().filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value)));
+    open(known.fold(AmazonS3Builder::new(), |server, (key, value)| server.with_config(key, value)), place)
 }
 
 /// Opens `s3://bucket/prefix`; `server` has the endpoint and the credentials.

@@ -4,6 +4,7 @@
 //! last, so that its files are there. Objects are written atomically. Every request has a timeout, because a network
 //! file system may hang without an error.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -91,6 +92,11 @@ impl Store {
             }
         };
         Ok(Store { objects, name: place.into(), timeout })
+    }
+
+    /// Opens a bucket with these `AWS_*` variables in place of the process's own.
+    pub fn open_bucket(place: &str, variables: &BTreeMap<String, String>, timeout: Duration) -> Result<Store, Failure> {
+        Ok(Store { objects: bucket::from_variables(place, variables)?, name: place.into(), timeout })
     }
 
     /// Returns the location, as typed.

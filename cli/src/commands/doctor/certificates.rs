@@ -5,6 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use holdfast_api::server::Certificate;
 
 use super::finding::Finding;
+use crate::commands::setup::certificates::is_public_borrowed;
 use crate::failure::{Exit, Failure};
 use crate::node::settings::Resolved;
 use crate::tls;
@@ -36,6 +37,13 @@ pub fn check(settings: &Resolved) -> Vec<Finding> {
             }
             Ok(certificate) => days("--http-tls-cert", certificate.not_after_s()),
         });
+    }
+    if settings.digest_file.is_some() && is_public_borrowed() {
+        findings.push(Finding::warning(
+            "nginx",
+            "it has a copy of another machine's certificate, which nothing renews",
+            "a timer gets this machine its own; `holdfast setup renew` tries now, and says why it fails",
+        ));
     }
     findings
 }

@@ -33,6 +33,12 @@ enum PaymentsCommand {
     Sandbox(sandbox::SandboxArgs),
 }
 
+impl PaymentsArgs {
+    pub fn reconciles(&self) -> bool {
+        matches!(self.command, Some(PaymentsCommand::Reconcile(_)))
+    }
+}
+
 pub async fn run(args: PaymentsArgs) -> Result<(), Failure> {
     match args.command {
         None => worker::run(args.worker).await,

@@ -1,51 +1,34 @@
 //! The organiser's page on one machine, from the Debian package to a paid ticket with its receipt. `first_sale.sh` has
-//! the steps that the page takes in a browser.
+//! the steps that the page takes in a browser, and the checks of the machine.
 
-use super::hosting::{Hosting, read};
-use super::inside;
-use crate::operating::blocks;
+use super::servers::{FIRST, Guides, SECOND, Servers};
 
-const MACHINE: &str = "shop";
-
-/// The commands of the page.
-pub struct FirstSale {
-    /// The page's settings, followed by those for the test doubles.
-    pub settings: String,
-    pub install: String,
-    /// The commands from the installed programs to the open shop.
-    pub open: String,
-    pub checks: String,
-    upgrade: String,
-}
-
-impl FirstSale {
-    pub fn read(hosting: &Hosting) -> FirstSale {
-        let blocks = blocks(&read("../../docs/selling/FIRST-SALE.md"));
-        let [settings, install, open @ .., checks, upgrade] = blocks.as_slice() else { panic!("too few commands") };
-        FirstSale {
-            settings: format!("{settings}{}", hosting.settings()),
-            install: install.clone(),
-            open: open.concat(),
-            checks: checks.clone(),
-            upgrade: upgrade.clone(),
-        }
-    }
-
-    /// Returns the commands from an empty machine to a paid ticket.
-    pub fn up_to_a_sale(&self) -> String {
-        format!("{}{}{}sell_a_ticket\n", self.settings, self.install, self.open)
-    }
+/// Returns the commands from an empty machine to a paid ticket.
+pub fn up_to_a_sale(Guides { install, open, .. }: &Guides) -> String {
+    format!("{install}ANSWERS=$(cat /desk/answers) {open}sell_a_ticket\n")
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_organisers_page_leads_to_a_paid_ticket() {
     let test = "namespaces::first_sale::the_organisers_page_leads_to_a_paid_ticket";
-    let Some(directory) = inside::directory(test) else { return };
-    let Some(mut hosting) = Hosting::start(directory).await else { return };
-    let address = hosting.add_machine(MACHINE);
-    hosting.add_record(address);
-    let page = FirstSale::read(&hosting);
-    let FirstSale { checks, upgrade, .. } = &page;
-    hosting.run(MACHINE, &format!("{}{checks}before_upgrade\n{upgrade}after_upgrade", page.up_to_a_sale()));
-    assert_eq!(hosting.provider.charges().await.len(), 1);
+    let Some((mut servers, guides)) = Servers::start(test).await else { return };
+    let Guides { install, checks, upgrade, .. } = &guides;
+    servers.on(FIRST, &format!("{}{checks}", up_to_a_sale(&guides)));
+    servers.on(
+        FIRST,
+        "keeps_its_secrets; logs_no_link; rejects_wrong_settings; asks_about_edits; renews_its_certificates",
+    );
+    servers.on(FIRST, &format!("upgrade() {{\n{upgrade}}}\nrestarts 3 upgrade; eventually checklist_has stripe_live"));
+    assert_eq!(servers.hosting.provider.charges().await.len(), 1);
+
+    servers.rent(SECOND);
+    let again = "fails_with 'has the backups of a shop' holdfast setup --from /desk/shop.toml --new";
+    servers.on(SECOND, &format!("{install}{again}"));
+    // Another store makes it another shop, but the domain does not lead there.
+    let another = "sed s,/holdfast,/another, /desk/shop.toml >shop.toml
+        ANSWERS=no fails_with 'not yes' holdfast setup --from shop.toml
+        fails_with 'A record' holdfast setup --from shop.toml --new
+        [ ! -e /var/log/certbot-attempts ]";
+    servers.on(SECOND, another);
+    servers.on(FIRST, "is_removed_and_purged");
 }

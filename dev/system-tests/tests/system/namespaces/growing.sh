@@ -1,14 +1,7 @@
 # shellcheck shell=bash
 # What surrounds the commands of docs/operating/GROWING.md: buyers, and the checks of what they get. It follows first_sale.sh.
 # /desk/accepted has a line for each payment that the shop has accepted: the order, the buyer's name, and the payment.
-
-# Prepares root's shell on a server, as a login does. The package is in the home directory.
-log_in() {
-    cd /root || return
-    ln -sf /desk/holdfast_*.deb .
-    # shellcheck source=/dev/null
-    [ ! -e /etc/profile.d/holdfast.sh ] || . /etc/profile.d/holdfast.sh
-}
+# /desk/refunded has the orders of which the shop has agreed to refund one pound.
 
 # lock WHO: locks a ticket for a new guest, and prints the order.
 lock() {
@@ -24,13 +17,20 @@ buy() {
         echo "$order $1 $(member id <<<"$payment")" >>/desk/accepted
 }
 
+# The money of the last order may not be captured yet.
+refund_an_order() {
+    local order
+    order=$(tail -n 2 accepted | head -n 1 | cut -d ' ' -f 1)
+    sign_in clerk && request clerk POST "/operator/orders/$order/refund" '{"amount":"1.00"}' && echo "$order" >>refunded
+}
+
 # Starts one purchase after the other in the background, within the limit on new guests from one address.
 start_buyers() {
-    touch accepted buying
+    touch accepted refunded buying
     {
         local number=0
         while [ -e buying ]; do
-            buy "guest-$((++number))" || true
+            if buy "guest-$((++number))" && ((number % 3 == 2)); then refund_an_order || true; fi
             sleep 2
         done
         touch bought
@@ -52,7 +52,7 @@ sales_go_on() {
 }
 
 sign_in() {
-    request owner POST /users/signin '{"email":"owner@example.org","password":"correct horse"}' >/dev/null
+    request "$1" POST /users/signin '{"email":"owner@example.org","password":"correct horse"}' >/dev/null
 }
 
 is_complete() {
@@ -64,6 +64,10 @@ is_captured() {
     request "$1" GET "/payments/$2" | grep '"status":"captured"' >/dev/null
 }
 
+is_refunded() {
+    request owner GET "/operator/orders/$1" | grep '"refunds":\[{.*"status":"done"' >/dev/null
+}
+
 # emails_with_tickets WHO: lists them, and fails if there is none.
 emails_with_tickets() {
     grep -l "^To: .*\b$1@example.net" mails/*.eml | xargs -r grep -l tickets.pdf | grep .
@@ -73,39 +77,46 @@ emails_with_tickets() {
 nothing_is_lost() {
     local order who payment
     cp accepted checked
-    eventually sign_in
+    eventually sign_in owner
     while read -r order who payment; do
         eventually is_complete "$order"
         eventually is_captured "$who" "$payment"
         eventually emails_with_tickets "$who"
     done <checked
+    while read -r order; do
+        eventually is_refunded "$order"
+    done < <(cat refunded 2>/dev/null)
     # The first sale's event is published again to each new broker.
     [ "$(emails_with_tickets buyer | wc -l)" = 1 ]
 }
 
-# Restores from the bucket, starts the restored node alone, and looks there for the orders in `checked`.
-restore_is_complete() {
-    local data node order missing=0 SHOP=http://localhost:3000
-    data=$(mktemp -d)
-    /usr/local/bin/holdfast backup restore --from "$BACKUPS" --data "$data" || return
-    /usr/local/bin/holdfast serve --data "$data" --public-url "$SHOP" --payments elsewhere >/var/log/holdfast-restored.log 2>&1 &
-    node=$!
-    eventually curl -fs "$SHOP/readyz" && eventually sign_in || missing=1
-    while read -r order _; do
-        is_complete "$order" || missing=1
-    done <checked
-    kill "$node"
-    wait "$node"
-    return "$missing"
-}
-
-# The log archive is some seconds behind the ledger.
-a_restore_has_the_orders() {
-    eventually restore_is_complete
-}
-
 take_leadership() {
-    holdfast cluster transfer "$ME:4000" || holdfast cluster status | grep "leader.* $ME:4000"
+    holdfast cluster transfer "$1:4000" || holdfast cluster status | grep "leader.* $1:4000"
+}
+
+is_degraded() {
+    holdfast cluster status | grep '2 of 3 voters respond'
+}
+
+members() {
+    holdfast cluster status --json | grep -o '"peer_addr":"[^"]*"\|"voters":[^]]*'
+}
+
+# Checks that a machine that has joined warns of its copied certificate, until the timer has got it its own.
+gets_its_own_certificate() {
+    holdfast doctor --json | grep "another machine's certificate"
+    holdfast setup renew
+    holdfast doctor --json | fails_with '' grep "another machine's certificate"
+}
+
+# Gives this machine other secrets, all at once. The brokers' password has the characters that files give a meaning.
+change_each_secret() {
+    sed -i -e 's/sk_live_of_yours/sk_live_second/; s/whsec_of_yours/whsec_second/' \
+        -e "s/^secret-access-key = .*/secret-access-key = '\$econd \"secret\" %41 #'/" \
+        -e "/^\[broker/,\$s/^password = .*/password = 'the \$econd \"password\" %41 #'/" /etc/holdfast/shop.toml
+    rm /etc/holdfast/{payments,notifications}-key
+    restarts 4 holdfast setup
+    grep -zx HOLDFAST_STRIPE_KEY=sk_live_second "/proc/$(cat /run/holdfast-payments.pid)/environ"
 }
 
 # here PATH [FLAG…]: requests a path from this machine's nginx.
@@ -117,11 +128,11 @@ here() {
 serves_the_whole_shop() {
     local who=reader-$RANDOM order
     order=$(eventually lock "$who")
-    eventually here "/orders/$order" --fail -b "$who.cookies" -o checkout.html
+    eventually here "/orders/$order" --fail -b "/desk/$who.cookies" -o checkout.html
     grep -q pk_live_of_yours checkout.html
     grep -q https://example.org/terms checkout.html
     [ "$(here /webhooks/stripe -d '{}' -o /dev/null -w '%{http_code}')" = 400 ]
-    passes_challenge "$DOMAIN" /var/www/html
+    passes_challenge
     eventually here /healthz --fail
 }
 

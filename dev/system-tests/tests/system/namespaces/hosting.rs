@@ -15,7 +15,7 @@ use super::network::Network;
 use super::units::{has_overlays, make_root, on_machine, succeeds};
 use crate::packages::make_packages;
 use crate::support::s3::S3;
-use crate::support::{TestDir, WAIT, program, skip};
+use crate::support::{TestDir, WAIT, program, skip, text};
 
 pub const DOMAIN: &str = "tickets.example.org";
 /// Makes a script fail with any command of a pipeline, and name the command that has failed.
@@ -54,6 +54,7 @@ impl Hosting {
         fs::create_dir(&desk).expect("a directory");
         let tool = |name: &str| tools::find(name, &program()).expect("the test tools");
         succeeds(Command::new("cp").arg(package).args([tool("nginx"), tool("nats-server")]).arg(&desk));
+        fs::write(desk.join("certbot.sh"), read("tests/system/namespaces/certbot.sh")).expect("written");
         fs::write(desk.join("public.pem"), trusted_pair(DOMAIN, &trust)).expect("written");
 
         let mut network = Network::new(directory);
@@ -71,13 +72,27 @@ impl Hosting {
         let mut mail = Guarded::start(&program(), &python, args, &[], &directory.join("mail")).expect("it starts");
         mail.wait_for_line("ready:", WAIT).await.expect("the mail server is ready");
         let _servers = (store, front, mail);
-        Some(Hosting { network, provider, desk, directory, store_address, roots: Vec::new(), _servers })
+        let hosting = Hosting { network, provider, desk, directory, store_address, roots: Vec::new(), _servers };
+        hosting.write_settings();
+        Some(hosting)
     }
 
-    /// Returns the settings that replace the examples of the manual. This mail server has no TLS, and this store would
-    /// take the first part of a host's name for the bucket.
-    pub fn settings(&self) -> String {
-        format!("SMTP=smtp://mail.example.org:25 AWS_ENDPOINT=https://{}\n", self.store_address)
+    /// Returns the URLs of the mail server and the store. This mail server has neither TLS nor a login, and this store
+    /// would take the first part of a host's name for the bucket.
+    pub fn servers(&self) -> (&'static str, String) {
+        ("smtp://mail.example.org:25", format!("https://{}", self.store_address))
+    }
+
+    /// Writes the manual's `shop.toml` for the test doubles, and its values as the answers to the questions of `setup`.
+    fn write_settings(&self) {
+        let page = read("../../docs/operating/SETUP.md");
+        let example = page.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
+        let (mail, store) = self.servers();
+        let file = example.replace("smtps://mail.example.org", mail).replace("https://s3.example.org", &store);
+        let file = file.replace("'tickets@example.org'", "''").replace("'your password'", "''");
+        let values: String = file.lines().filter_map(|line| Some(format!("{}\n", line.split('\'').nth(1)?))).collect();
+        fs::write(self.desk.join("answers"), values + "yes\n").expect("written");
+        fs::write(self.desk.join("shop.toml"), file).expect("written");
     }
 
     /// Makes a machine, and returns its public address.
@@ -86,6 +101,8 @@ impl Hosting {
         let trusted = self.directory.join("trust/ca-certificates.crt");
         fs::copy(trusted, root.join("etc/ssl/certs/ca-certificates.crt")).expect("copied");
         fs::write(root.join("etc/host.conf"), "multi on\n").expect("written");
+        fs::create_dir_all(root.join("run/systemd/system")).expect("a directory");
+        fs::copy(root.join("usr/local/bin/systemctl"), root.join("usr/bin/systemctl")).expect("copied");
         self.roots.push(root);
         self.network.attach(machine)
     }
@@ -110,12 +127,20 @@ impl Hosting {
         self.publish_names();
     }
 
+    /// Takes the addresses of running machines from the shop's domain.
+    pub fn withdraw_records(&mut self, machines: &[&str]) {
+        machines.iter().for_each(|machine| self.network.forget_names(machine));
+        self.publish_names();
+    }
+
     /// Runs commands on a machine, in a new shell in `/desk`. All of them must succeed.
     pub fn run(&self, machine: &str, commands: &str) {
-        let script = format!("{STRICT}{}{commands}", read("tests/system/namespaces/first_sale.sh"));
+        let functions = ["first_sale", "growing"].map(|name| read(&format!("tests/system/namespaces/{name}.sh")));
+        let script = format!("{STRICT}{}{commands}", functions.concat());
         let mut command = on_machine(machine, &self.directory.join(machine).join("root"), &script);
         // `holdfast` is the package's, not the one in /usr/local.
-        succeeds(command.env_clear().env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin"));
+        let ended = command.env_clear().env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin").output().expect("it starts");
+        assert!(ended.status.success(), "{machine}: {commands}\n{}{}", text(&ended.stdout), text(&ended.stderr));
     }
 
     fn publish_names(&self) {
@@ -130,7 +155,7 @@ impl Drop for Hosting {
     /// Shows the logs of all machines if the test fails.
     fn drop(&mut self) {
         if std::thread::panicking() {
-            let tail = r#"for root; do tail -n 30 "$root"/var/log/{holdfast*,responses,nats,nginx/error}.log; done"#;
+            let tail = r#"for root; do tail -n 30 "$root"/var/log/{holdfast*,responses,nats-server,nginx,nginx/error}.log; done"#;
             let _ = Command::new("bash").args(["-c", tail, "logs"]).args(&self.roots).status();
         }
     }

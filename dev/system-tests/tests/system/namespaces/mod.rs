@@ -14,14 +14,17 @@ mod front;
 mod growing;
 mod hosting;
 mod inside;
+mod killed_setup;
 mod kubectl;
 mod machines;
 mod network;
 mod plan;
 mod pod;
 mod recovery;
+mod servers;
 mod shop;
 mod site;
+mod take_over;
 mod units;
 mod update;
 

@@ -68,11 +68,16 @@ impl Network {
 
     /// Removes the namespace of a pod whose processes have ended.
     pub fn detach(&mut self, pod: &str) {
+        self.forget_names(pod);
         let address = self.pods.remove(pod).expect("it was attached");
         ip(&format!("link delete {}", link(address)));
         ip(&format!("netns delete {pod}"));
-        self.known.retain(|(of, _)| *of != address);
         self.admitted.remove(pod);
+    }
+
+    pub fn forget_names(&mut self, pod: &str) {
+        let address = self.pods[pod];
+        self.known.retain(|(of, _)| *of != address);
         self.write_names();
     }
 

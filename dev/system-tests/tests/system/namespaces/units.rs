@@ -25,7 +25,9 @@ set -e
 mkdir -p "$1/upper" "$1/work" "$1/root" "$2/deploy"
 mount -t overlay overlay -o "lowerdir=/,upperdir=$1/upper,workdir=$1/work" "$1/root"
 cd "$1/root"
-mount --bind /dev dev
+mount -t tmpfs -o mode=755 tmpfs dev
+cp -a /dev/null /dev/zero /dev/random /dev/urandom /dev/fd /dev/stdin /dev/stdout /dev/stderr dev
+chmod 666 dev/null
 mount -t proc proc proc
 # The account is there if this machine has ever had the package.
 if grep -q '^holdfast:' etc/passwd; then chroot . /usr/sbin/userdel holdfast; fi

@@ -1,0 +1,281 @@
+//! Makes this machine run with `shop.toml` and its recorded machines. It changes no member of a cluster that exists.
+//!
+//! A part is restarted if it does not run, or was started with other files. So a run that is killed between writing a
+//! file and the restart loses nothing.
+
+use std::collections::btree_map::Entry;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::time::Duration;
+
+use holdfast_ledger::command::Service;
+use holdfast_ledger::version::Version;
+use holdfast_services::key::{ServiceKey, service_name};
+
+use super::host::{self, refused};
+use super::machines::{self, Machines};
+use super::render::{self, File, Part, Readers};
+use super::shop_file::{Shop, digest};
+use super::state::{Run, State, Task};
+use super::{brokers, certificates, checks, files, members, paths};
+use crate::commands::service;
+use crate::data_dir;
+use crate::failure::Failure;
+use crate::node::operator::{Seeds, StatusView};
+use crate::tls;
+
+/// The time for a part to start, in seconds. systemd has waited for a node's replay before.
+const START_WAIT_S: u64 = 120;
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// Below this cluster version, instances of the payments service with different keys may pay a refund twice.
+const SEVERAL_KEYS_VERSION: Version = 10;
+pub const LAST_STEP: &str = "Starting payments and notifications";
+const SERVICES: [(Service, Part, &str, u16); 2] = [
+    (Service::Payments, Part::Payments, paths::PAYMENTS_KEY, machines::PAYMENTS),
+    (Service::Notifications, Part::Notifications, paths::NOTIFICATIONS_KEY, machines::NOTIFICATIONS),
+];
+
+/// Returns a digest of everything with which a part starts.
+fn inputs(files: &[File], part: Part) -> String {
+    let texts = files.iter().filter(|file| file.part == part).flat_map(|file| file.text.bytes());
+    let keys = SERVICES.iter().filter(|service| service.1 == part).flat_map(|service| std::fs::read(service.2));
+    digest(&texts.chain(keys.flatten()).collect::<Vec<u8>>())
+}
+
+fn is_stale(run: &Run, files: &[File], part: Part) -> bool {
+    run.state.running.get(&part) != Some(&inputs(files, part)) || !host::is_active(part.unit())
+}
+
+fn refresh(run: &mut Run, files: &[File], part: Part) -> Result<(), Failure> {
+    if is_stale(run, files, part) {
+        // If this run ends here, the part runs with either files, and the settings may be changed back.
+        run.state.running.remove(&part);
+        run.save()?;
+        let verb = if part == Part::NginxConfig { "reload" } else { "restart" };
+        host::systemctl(&[verb, part.unit()]).map_err(|failure| see_journal(part, &failure))?;
+        say!("  {verb}ed {}", part.unit());
+        run.state.running.insert(part, inputs(files, part));
+    }
+    run.save()
+}
+
+fn see_journal(part: Part, failure: &Failure) -> Failure {
+    Failure::new(failure.exit, format!("{failure}. See `journalctl -u {}`, and run this again", part.unit()))
+}
+
+/// Fails if applying these settings now would stop sales, or could pay a refund twice.
+pub async fn check_safe(run: &Run, shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    if is_stale(run, &render::files(shop, machines, run.state.is_open)?, Part::Node) {
+        members::check_may_restart(machines).await?;
+    }
+    let has_new_key = key_id(Service::Payments, paths::PAYMENTS_KEY)?.as_ref() != run.state.registered.get("payments");
+    if has_new_key
+        && !machines.is_lone()
+        && members::plan(machines.nearest_first()).await?.version < SEVERAL_KEYS_VERSION
+    {
+        return Err(refused(
+            "a new key for payments needs a newer cluster version: run `holdfast cluster raise` first",
+        ));
+    }
+    Ok(())
+}
+
+/// Writes the files, and starts all parts with them.
+pub async fn all(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
+    let machines = run.machines()?;
+    let files = render::files(shop, &machines, run.state.is_open)?;
+    run.step("Writing the configuration", async |run| configure(run, shop)).await?;
+    run.step("Starting the broker", async |run| {
+        refresh(run, &files, Part::Broker)?;
+        let greets = host::until(START_WAIT_S, async || brokers::name_at(machines.me).await).await;
+        greets.map(drop).map_err(|failure| see_journal(Part::Broker, &failure))
+    })
+    .await?;
+    run.step("Starting the node", async |run| start_node(run, shop, &machines, &files).await).await?;
+    run.step("Starting nginx", async |run| start_nginx(run, &files)).await?;
+    run.step(LAST_STEP, async |run| start_services(run, &machines, &files).await).await?;
+    host::write(paths::DIGEST, shop.digest().as_bytes(), Readers::Group("holdfast"))
+}
+
+/// Writes the files, and enables the units.
+pub fn configure(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
+    let machines = run.machines()?;
+    certificates::renew()?;
+    let directories =
+        [(paths::BROKER_DATA, "nats"), (machines.broker_data.as_str(), "nats"), (paths::DATA, "holdfast")];
+    for (directory, user) in directories {
+        host::make_directory(Path::new(directory), 0o700)?;
+        host::give(directory, user)?;
+    }
+    files::write(run, &render::files(shop, &machines, run.state.is_open)?)?;
+    for (_, part, key, _) in SERVICES.into_iter().filter(|service| host::exists(service.2)) {
+        host::give(key, part.unit())?;
+    }
+    host::systemctl(&["daemon-reload"])?;
+    let units = [Part::Broker, Part::Node, Part::Payments, Part::Notifications, Part::Nginx].map(Part::unit);
+    host::systemctl(&[&["enable", "systemd-time-wait-sync"], &units[..]].concat())?;
+    host::systemctl(&["enable", "--now", Part::Other.unit()])
+}
+
+async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[File]) -> Result<(), Failure> {
+    if is_stale(run, files, Part::Node) {
+        members::check_may_restart(machines).await?;
+    }
+    refresh(run, files, Part::Node)?;
+    let started = async || {
+        if members::is_waiting(machines.me).await {
+            return Ok(false);
+        }
+        match members::get::<StatusView>(machines.me, "/cluster/status").await?.ready {
+            true => Ok(true),
+            false => Err(Failure::unreachable("the node does not become ready: see `holdfast cluster status`")),
+        }
+    };
+    let is_member = host::until(START_WAIT_S, started).await.map_err(|failure| see_journal(Part::Node, &failure))?;
+    if !is_member && run.state.task == Some(Task::Found) {
+        check_store_is_empty(shop).await?;
+        host::run(&mut host::holdfast(&["cluster", "init"], &render::operator(shop, machines)))?;
+    }
+    if matches!(run.state.task, Some(Task::Found | Task::Restore | Task::TakeOver)) {
+        let seeds = Seeds { public_url: shop.public_url(), publishable_key: shop.stripe.publishable_key.clone() };
+        let operators = members::operators([machines.me])?;
+        // A new cluster reaches its version a moment after it has a leader.
+        let wait_s = if run.state.task == Some(Task::Found) { START_WAIT_S } else { 0 };
+        let stored: Seeds = host::until(wait_s, async || operators.request("/cluster/seeds", &seeds).await).await?;
+        if stored != seeds {
+            say!("  The ledger has another public URL or publishable key, which applies: see /operator/settings.");
+        }
+    }
+    Ok(())
+}
+
+/// Fails if the store has a shop's ledger. A second cluster would sell its tickets again.
+pub async fn check_store_is_empty(shop: &Shop) -> Result<(), Failure> {
+    match checks::catalog(shop).await?.entries.is_empty() {
+        true => Ok(()),
+        false => Err(refused(format!(
+            "{} has the backups of a shop. Bring that one back with --restore, add this machine to it with `holdfast \
+             setup invite` there, or give a new shop another store",
+            shop.backups.store
+        ))),
+    }
+}
+
+fn start_nginx(run: &mut Run, files: &[File]) -> Result<(), Failure> {
+    if is_stale(run, files, Part::Nginx) {
+        run.state.running.remove(&Part::Nginx);
+        run.state.running.insert(Part::NginxConfig, inputs(files, Part::NginxConfig));
+    }
+    refresh(run, files, Part::Nginx)?;
+    refresh(run, files, Part::NginxConfig)
+}
+
+fn key_id(service: Service, path: &str) -> Result<Option<String>, Failure> {
+    let seed = data_dir::existing_seed(Path::new(path))?;
+    Ok(seed.map(|seed| ServiceKey::from_seed(service, &seed).key_id().to_string()))
+}
+
+/// Records that the cluster knows the services' keys on this machine.
+pub fn trust_keys(state: &mut State) -> Result<(), Failure> {
+    for (service, _, path, _) in SERVICES {
+        state.registered.extend(key_id(service, path)?.map(|id| (service_name(service).to_string(), id)));
+    }
+    Ok(())
+}
+
+async fn start_services(run: &mut Run, machines: &Machines, files: &[File]) -> Result<(), Failure> {
+    for (service, part, path, _) in SERVICES {
+        let name = service_name(service);
+        if !host::exists(path) || key_id(service, path)?.as_ref() != run.state.registered.get(name) {
+            let operators = members::operators(machines.nearest_first())?;
+            let register = async || service::register(name, Path::new(path), &operators).await;
+            let id = host::until(START_WAIT_S, register).await?;
+            host::checkpoint(path);
+            if let Some(old) = run.state.registered.insert(name.into(), id) {
+                say!("  {name} has a new key. Once no machine uses the old one: holdfast keys retire -- {old}");
+            }
+        }
+        host::give(path, part.unit())?;
+        refresh(run, files, part)?;
+    }
+    if members::is_waiting(machines.me).await {
+        return Ok(());
+    }
+    let http = tls::client(None, TIMEOUT)?.http;
+    for (_, part, _, port) in SERVICES {
+        let url = format!("http://{}:{port}/readyz", machines.me);
+        let is_ready = async || {
+            let report = async { http.get(&url).send().await?.text().await }.await;
+            let report = report.unwrap_or_else(|_| "no response".into());
+            // Brokers disagree while their password changes, and an outage of the mail server is not this machine's.
+            let is_excused = |need| need == "mail" || need == service::NATS && !machines.is_lone();
+            match report == "ok" || report.strip_prefix("missing: ").is_some_and(|it| it.split(", ").all(is_excused)) {
+                true => Ok(()),
+                false => Err(Failure::unreachable(format!("{} is not ready: {report}", part.unit()))),
+            }
+        };
+        host::until(START_WAIT_S, is_ready).await.map_err(|failure| see_journal(part, &failure))?;
+    }
+    Ok(())
+}
+
+/// Opens port 443 once the store has a backup of this cluster.
+pub async fn open(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
+    let machines = run.machines()?;
+    run.once("Getting the public certificate", async |_| certificates::get_public(shop).await).await?;
+    run.once("Waiting for the first backup", async |_| {
+        let cluster = members::get::<StatusView>(machines.me, "/cluster/status").await?.cluster_id;
+        let has_backup = async || match checks::catalog(shop).await?.of(&cluster).next() {
+            Some(_) => Ok(()),
+            None => Err(Failure::unreachable("the node makes no backup: `holdfast cluster status` says why")),
+        };
+        host::until(START_WAIT_S, has_backup).await
+    })
+    .await?;
+    run.step("Opening the shop", async |run| {
+        run.state.is_open = true;
+        let files = render::files(shop, &machines, true)?;
+        files::write(run, &files)?;
+        start_nginx(run, &files)?;
+        check_serves(shop).await
+    })
+    .await
+}
+
+/// Checks that this machine's nginx leads to a ready node.
+async fn check_serves(shop: &Shop) -> Result<(), Failure> {
+    let here = SocketAddr::from(([127, 0, 0, 1], 443));
+    // Nothing secret is sent, and the certificate is certbot's.
+    let http = reqwest::Client::builder().tls_certs_only([]).tls_danger_accept_invalid_certs(true);
+    let http = http.resolve(&shop.domain, here).timeout(TIMEOUT).no_proxy().build().map_err(Failure::cannot_start)?;
+    let fetch = async || {
+        let response = http.get(format!("{}/readyz", shop.public_url())).send().await;
+        response.and_then(reqwest::Response::error_for_status).map(drop).map_err(Failure::unreachable)
+    };
+    host::until(START_WAIT_S, fetch).await.map_err(|failure| see_journal(Part::Nginx, &failure))
+}
+
+/// Gets a machine that serves with another certificate its own, and makes nginx use it.
+pub async fn own_public_certificate(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
+    let target = std::fs::read_link(paths::PUBLIC_CERT).ok();
+    if target.is_none_or(|target| !target.parent().is_some_and(|live| live.ends_with(&shop.domain))) {
+        run.state.running.remove(&Part::NginxConfig);
+        run.save()?;
+        certificates::get_public(shop).await?;
+    }
+    if let Entry::Vacant(running) = run.state.running.entry(Part::NginxConfig) {
+        host::systemctl(&["reload", Part::Nginx.unit()])?;
+        running.insert(digest(&std::fs::read(paths::NGINX_CONFIG).map_err(host::failed(paths::NGINX_CONFIG))?));
+    }
+    run.save()
+}
+
+/// Stops the parts that use the ledger and the keys of an earlier cluster, and moves those aside.
+pub fn set_cluster_aside(run: &mut Run) -> Result<(), Failure> {
+    let units = [Part::Payments, Part::Notifications, Part::Node].map(Part::unit);
+    // A reboot must not start them before they have their new files.
+    host::systemctl(&[&["disable", "--now"], &units[..]].concat())?;
+    host::set_ledger_aside()?;
+    run.state.registered.clear();
+    certificates::set_credentials_aside()
+}

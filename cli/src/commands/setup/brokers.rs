@@ -1,0 +1,124 @@
+//! The brokers of the machines: their names, their replicas, and what emptying them would lose.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_events::broker::{Broker, BrokerError, Connection, ConsumerState, ledger_stream};
+use holdfast_events::dead;
+use holdfast_events::nats::Nats;
+use holdfast_relay::check::RowPage;
+use serde_json::Value;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
+use tokio::net::TcpStream;
+
+use super::host::{self, refused};
+use super::machines::{self, Machines};
+use super::shop_file::Shop;
+use super::{members, render};
+use crate::failure::Failure;
+use crate::tls;
+
+const TIMEOUT: Duration = Duration::from_secs(5);
+const GREETING_BYTES_MAX: u64 = 1 << 16;
+/// The time for consumers to finish events, and for a new broker to copy all streams, in seconds.
+const CONSUMERS_WAIT_S: u64 = 15;
+const REPLICAS_WAIT_S: u64 = 600;
+
+/// Returns the name of the broker at an address. It greets with it before any login.
+pub async fn name_at(address: Ipv4Addr) -> Result<String, Failure> {
+    let greeting = async {
+        let stream = TcpStream::connect((address, machines::BROKER)).await.ok()?;
+        let mut line = String::new();
+        BufReader::new(stream.take(GREETING_BYTES_MAX)).read_line(&mut line).await.ok()?;
+        let info: Value = serde_json::from_str(line.strip_prefix("INFO ")?).ok()?;
+        info["server_name"].as_str().map(String::from)
+    };
+    let name = tokio::time::timeout(TIMEOUT, greeting).await.ok().flatten();
+    name.ok_or_else(|| Failure::unreachable(format!("no broker responds at {address}:{}", machines::BROKER)))
+}
+
+fn unavailable(error: BrokerError) -> Failure {
+    Failure::unreachable(error)
+}
+
+async fn connect(shop: &Shop, machines: &Machines) -> Result<Arc<dyn Connection>, Failure> {
+    Nats::new(&render::nats_urls(shop, machines), None).map_err(unavailable)?.connect().await.map_err(unavailable)
+}
+
+/// Fails if the brokers have work that the ledger could not publish again.
+pub async fn check_may_empty(shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    let check = async || {
+        let connection = connect(shop, machines).await?;
+        let letters: u64 = dead::counts(&*connection).await.map_err(unavailable)?.values().sum();
+        if letters > 0 {
+            return Err(refused(format!("it has {letters} dead letters: see `holdfast events dead list`")));
+        }
+        let outbox: RowPage = members::get(machines.me, "/events/rows?after=0").await?;
+        let consumers = connection.consumers(&ledger_stream(outbox.lineage)).await.map_err(unavailable)?;
+        match consumers.iter().find(|consumer| waits_before(consumer, outbox.first)) {
+            Some(it) => Err(refused(format!("events that only it has still wait for the consumer {}", it.name))),
+            None => Ok(()),
+        }
+    };
+    host::until(CONSUMERS_WAIT_S, check).await.map_err(|failure| {
+        let remedy = "Deal with that first, or give its events up with --abandon-events";
+        Failure::new(failure.exit, format!("the broker has to begin empty, but {failure}. {remedy}"))
+    })
+}
+
+/// Returns whether a consumer may have work left among the events before `first`.
+fn waits_before(consumer: &ConsumerState, first: u64) -> bool {
+    consumer.pending + consumer.ack_pending > 0 && consumer.ack_floor + 1 < first
+}
+
+/// Waits until each stream has an up-to-date replica on all three machines.
+pub async fn wait_for_replicas(shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    let http = tls::client(None, TIMEOUT)?.http;
+    let url = format!("http://127.0.0.1:{}/jsz?accounts=true&streams=true&config=true", machines::BROKER_MONITOR);
+    let check = async || {
+        let connection = connect(shop, machines).await?;
+        let outbox: RowPage = members::get(machines.me, "/events/rows?after=0").await?;
+        let mut streams = connection.streams().await.map_err(unavailable)?;
+        streams.push(ledger_stream(outbox.lineage));
+        let report = async { http.get(&url).send().await?.json::<Value>().await };
+        let report = report.await.map_err(Failure::unreachable)?;
+        for stream in &streams {
+            // A stream that was made before the third broker came has one replica.
+            connection.spread(stream).await.map_err(unavailable)?;
+            let down = connection.servers_down(stream).await.map_err(unavailable)?;
+            if replicas(&report, stream) < Some(3) || !down.is_empty() {
+                let remedy = format!("allow ports {} and {} between the machines", machines::BROKER, machines::ROUTES);
+                return Err(Failure::unreachable(format!("the stream {stream} lacks a replica: {remedy}")));
+            }
+        }
+        Ok(())
+    };
+    host::until(REPLICAS_WAIT_S, check).await
+}
+
+/// Returns the number of a stream's replicas, if the broker that has made this report holds one.
+fn replicas(report: &Value, stream: &str) -> Option<u64> {
+    let accounts = report["account_details"].as_array()?.iter();
+    let mut streams = accounts.filter_map(|account| account["stream_detail"].as_array()).flatten();
+    streams.find(|detail| detail["name"] == stream)?["config"]["num_replicas"].as_u64()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_unfinished_events_before_the_outbox_would_be_lost() {
+        let consumer = |ack_floor, pending, ack_pending| ConsumerState {
+            name: String::new(),
+            pending,
+            ack_pending,
+            redelivered: 0,
+            delivered: ack_floor + ack_pending,
+            ack_floor,
+        };
+        assert!(waits_before(&consumer(8, 1, 0), 10) && waits_before(&consumer(8, 0, 1), 10));
+        assert!(!waits_before(&consumer(9, 5, 1), 10) && !waits_before(&consumer(3, 0, 0), 10));
+    }
+}

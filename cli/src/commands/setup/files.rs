@@ -1,0 +1,96 @@
+//! Writes the generated files, and replaces an operator's edits only with their consent.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use super::machines::Machines;
+use super::render::{self, File, Readers};
+use super::shop_file::{Shop, ShopFile, digest};
+use super::state::Run;
+use super::{host, paths};
+use crate::failure::Failure;
+
+/// Shows the generated files that somebody has edited, asks, and keeps copies. Changes none of them.
+pub fn review(run: &mut Run, shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    let mut edited = Vec::new();
+    for file in render::files(shop, machines, run.state.is_open)? {
+        let Ok(found) = fs::read(&file.path) else { continue };
+        let is_ours = run.state.written.get(&file.path).is_some_and(|known| known.contains(&digest(&found)));
+        if !is_ours && found != file.text.as_bytes() {
+            say!("{} was edited. `holdfast setup` would change it like this:", file.path);
+            differences(&String::from_utf8_lossy(&found), &file).iter().for_each(|line| say!("  {line}"));
+            edited.push((file, digest(&found)));
+        }
+    }
+    if edited.is_empty() {
+        return Ok(());
+    }
+    run.confirm(&format!("Only the settings in {} last. Replace these edits?", paths::SHOP_FILE))?;
+    for (file, found) in edited {
+        say!("  a copy of {} is in {}", file.path, host::keep_copy(&file.path)?);
+        run.state.running.remove(&file.part);
+        run.state.written.entry(file.path).or_default().insert(found);
+    }
+    run.save()
+}
+
+/// Returns the lines that would go and come. Of a private file it shows only the names of the settings.
+fn differences(found: &str, file: &File) -> Vec<String> {
+    let shown = |sign: char, line: &str| match (file.readers, line.split_once(['=', ':'])) {
+        (Readers::All, _) => format!("{sign} {line}"),
+        (_, Some((name, _))) => format!("{sign} {} (hidden)", name.trim_end()),
+        (_, None) => format!("{sign} (hidden)"),
+    };
+    let gone = only_in(found, &file.text).map(|line| shown('-', line));
+    gone.chain(only_in(&file.text, found).map(|line| shown('+', line))).collect()
+}
+
+/// Returns the lines of a text that another one lacks.
+pub fn only_in<'a>(text: &'a str, other: &'a str) -> impl Iterator<Item = &'a str> {
+    text.lines().map(str::trim).filter(|line| !other.lines().any(|known| known.trim() == *line))
+}
+
+/// Writes the files that have changed.
+pub fn write(run: &mut Run, files: &[File]) -> Result<(), Failure> {
+    // Until all are written, a file may have its old content or its new one.
+    for file in files {
+        run.state.written.entry(file.path.clone()).or_default().insert(digest(file.text.as_bytes()));
+    }
+    run.save()?;
+    for file in files {
+        if !fs::read(&file.path).is_ok_and(|found| found == file.text.as_bytes()) {
+            host::write(&file.path, file.text.as_bytes(), file.readers)?;
+            host::checkpoint(&file.path);
+        }
+        run.state.written.insert(file.path.clone(), [digest(file.text.as_bytes())].into());
+    }
+    Ok(())
+}
+
+pub fn write_shop_file(file: &ShopFile) -> Result<(), Failure> {
+    host::write(paths::SHOP_FILE, file.text.as_bytes(), Readers::Nobody)
+}
+
+/// Writes a machine's files below a directory, which needs neither root nor the machine's users.
+pub fn write_below(directory: &Path, file: &ShopFile, machines: &Machines) -> Result<(), Failure> {
+    let below = |path: &str| -> PathBuf { directory.join(path.trim_start_matches('/')) };
+    for File { path, text, readers, .. } in render::files(&file.shop, machines, true)? {
+        host::write(below(&path), text.as_bytes(), if readers == Readers::All { readers } else { Readers::Nobody })?;
+        say!("{}", below(&path).display());
+    }
+    host::write(below(paths::SHOP_FILE), file.text.as_bytes(), Readers::Nobody)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::commands::setup::render::Part;
+
+    #[test]
+    fn the_edits_of_a_private_file_are_shown_without_values() {
+        let file = |readers| File { path: String::new(), text: "A=1\nB=old\n".into(), readers, part: Part::Node };
+        let found = "A=1\nB=hunter2\nhunter3\n";
+        assert_eq!(differences(found, &file(Readers::All)), ["- B=hunter2", "- hunter3", "+ B=old"]);
+        assert_eq!(differences(found, &file(Readers::Group("nats"))), ["- B (hidden)", "- (hidden)", "+ B (hidden)"]);
+    }
+}
