@@ -31,7 +31,8 @@ pub(super) async fn watch(app: &App) {
         app.observe(ProblemKind::BrokerDiffers, DIFFERS_DELAY, differs);
         let degraded = (leads && !servers_down.is_empty()).then(|| {
             format!(
-                "A further failure may stop emails, because a server of the broker is down: {}. Start it again.",
+                "A further failure may stop emails, because a server of the broker is down: {}. Start it again. \
+                 If it is gone for good, give a successor its name, or stop all servers, empty them, and start them.",
                 servers_down.join(", ")
             )
         });
