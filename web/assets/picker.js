@@ -142,6 +142,8 @@ function totalWords(form) {
     return Array.from({ length }, (_, at) => ({ category, isNamed, minor: amounts[Math.min(at, amounts.length - 1)] }));
   });
   const minor = priced.reduce((sum, ticket) => sum + ticket.minor, 0) - reduction(form, priced.filter((ticket) => !ticket.isNamed));
+  // The box office issues no other total than the one that staff see.
+  form.querySelector("[name=total]")?.setAttribute("value", String(minor));
   return `${t("count-tickets", { count: tickets })}${minor > 0 ? ` · ${formatSum(form, minor)}` : ""}`;
 }
 

@@ -59,6 +59,8 @@ tagged_fields! {
         1 => external_id: String, since Feature::Holds.since();
         /// The code of a discount. A confirmation ignores it, because its order has locked its prices.
         2 => code: Secret, since Feature::Discounts.since();
+        /// The total as the member of staff saw it. A confirmation and complimentary tickets ignore it.
+        3 => total: Decimal, since Feature::Discounts.since();
     }
 }
 

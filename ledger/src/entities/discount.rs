@@ -109,7 +109,7 @@ pub struct CodeId {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiscountCode {
-    /// As the organiser typed it.
+    /// As the organiser typed it. Empty if it has moved to another discount.
     pub code: Secret,
     /// The number of tickets that are locked or sold with it.
     pub taken: u32,

@@ -59,7 +59,9 @@ impl<S: Read> Scan<'_, S> {
         for (number, code) in (0..).zip(query::discount_codes(self.state, id)?) {
             let code_id = CodeId { discount: id, number };
             self.index(Table::DiscountCodes, &keys::discount_code(code_id), &code)?;
-            self.index(Table::DiscountsByCode, &keys::code_of_organiser(organiser, &code.code), &code_id)?;
+            if !code.code.is_empty() {
+                self.index(Table::DiscountsByCode, &keys::code_of_organiser(organiser, &code.code), &code_id)?;
+            }
             *self.discounts.codes.entry(organiser).or_default() += 1;
             let uses = self.discounts.uses.remove(&(organiser, code_id)).unwrap_or(0);
             self.holds(uses == code.taken, || format!("{code_id:?} counts {} tickets, and {uses} have it", code.taken));

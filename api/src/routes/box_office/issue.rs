@@ -55,6 +55,9 @@ pub struct IssueBody<'a> {
     /// The code of a discount. `price` is compared before it. Requires cluster version 10.
     #[schema(value_type = Option<String>)]
     code: Raw<'a>,
+    /// The total after the discount, as the member of staff saw it. Another one is rejected. Requires cluster version 10.
+    #[schema(value_type = Option<Amount>)]
+    total: Raw<'a>,
     /// How the buyer pays; a hold has none yet. Complimentary tickets cost 0, and `external` is the organiser's own
     /// payment provider.
     #[schema(value_type = Option<choices::IssueMethod>)]
@@ -134,7 +137,8 @@ impl IssueBody<'_> {
         let name = self.name.and_then(|_| read_name(self.name, &mut errors)).unwrap_or_default();
         let email = self.email.and_then(|_| new_email(self.email, &mut errors));
         let code = read_code(self.code, &mut errors).map(|code| code.as_str().into());
-        let tagged = IssueFields { external_id: self.external_id(&mut errors), code };
+        let total = errors.optional(self.total, fields::decimal, "total", "Must be an amount such as 10.50");
+        let tagged = IssueFields { external_id: self.external_id(&mut errors), code, total };
         if self.order_id.is_some() {
             let order = self.order_to_confirm(&mut errors);
             let (order, method) = errors.settle(order.zip(method))?;

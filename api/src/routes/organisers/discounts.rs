@@ -155,7 +155,7 @@ fn view(state: &Ledger, id: DiscountId, discount: Discount) -> Result<DiscountVi
         Reduction::Percent { thousandths } => (Some(TaxRate(thousandths).to_string()), None, None),
         Reduction::Amount { minor, currency } => (None, Some(Price::new(minor, currency)), Some(currency)),
     };
-    let codes = query::discount_codes(state, id)?.into_iter();
+    let codes = query::discount_codes(state, id)?.into_iter().filter(|row| !row.code.is_empty());
     Ok(DiscountView {
         id,
         name: discount.name,

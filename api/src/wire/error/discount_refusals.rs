@@ -16,7 +16,9 @@ pub(super) fn status_and_message(refusal: &DiscountRefusal) -> (StatusCode, &'st
         DiscountRefusal::InvalidCodes => (invalid, "A discount has 1 to 1,000 codes"),
         DiscountRefusal::InvalidCode { .. } => (invalid, "A code is blank or too long, or has hidden characters"),
         DiscountRefusal::InvalidUntil => (invalid, "The end is too far ahead"),
-        DiscountRefusal::CodeExists { .. } => (conflict, "You already have this code; each can be given only once"),
+        DiscountRefusal::CodeExists { .. } => {
+            (conflict, "You already have this code; it is free again if its discount has ended and no ticket has it")
+        }
         DiscountRefusal::LimitTooLow { .. } => (conflict, "The limit is below the tickets held and sold with a code"),
         DiscountRefusal::TotalTooSmall { .. } => {
             (invalid, "With this discount, the total is below the minimum that cards can be charged")

@@ -107,7 +107,7 @@ fn check_show<S: Write>(entry: &mut Entry<S>, id: ShowId, show: &Show, notify: b
 fn new_orders<S: Write>(entry: &Entry<S>, show: ShowId, orders: &[ImportedOrder]) -> Result<Vec<ImportedOrder>, Stop> {
     let mut new = Vec::new();
     for order in orders {
-        let fields = IssueFields { external_id: order.external_id.clone(), code: None };
+        let fields = IssueFields { external_id: order.external_id.clone(), ..IssueFields::default() };
         let name = checked_buyer(&order.name, order.email.as_deref(), &fields)?;
         let mut tickets = Vec::new();
         for ticket in &order.tickets {

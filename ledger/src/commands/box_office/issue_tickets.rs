@@ -6,7 +6,8 @@
 //! - The stock does: a seat that is locked, offered or sold is rejected, and so is stock that a waiting party fits.
 //! - A named price keeps its period and its limit, but needs no code. Since version 9, the other tickets get the current
 //!   price. Complimentary tickets cost 0, and use no limit unless they name its price.
-//! - Since version 10, the code of a discount lowers the prices as for a buyer. An unknown one is rejected.
+//! - Since version 10, the code of a discount lowers the prices as for a buyer. An unknown one is rejected,
+//!   and so is another total than the one that staff saw.
 //! - The buyer is a new guest, so the tickets are ordinary ones. They join whoever proves the guest's address.
 //! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
 //! - Since version 9, a seat also stays kept back while it is sold, and the order has the organiser's language.
@@ -54,10 +55,8 @@ pub(crate) fn run<S: Write>(
     for (category, items) in &plan {
         price_names.extend(checked_prices(entry, *category, items, &show, is_free)?);
     }
-    let quotes = match tagged.code.as_deref().filter(|_| !is_free) {
-        Some(code) => discounted(entry, issue.show, &plan, &price_names, code)?,
-        None => Vec::new(),
-    };
+    let is_quoted = !is_free && (tagged.code.is_some() || tagged.total.is_some());
+    let quotes = if is_quoted { checked_quotes(entry, issue.show, &plan, &price_names, tagged)? } else { Vec::new() };
 
     let mut picks = picks(entry, &plan, &price_names, issue.method.is_none())?;
     picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
@@ -244,21 +243,22 @@ fn checked_prices<S: Write>(
     Ok(names)
 }
 
-/// Returns the quote of each item with a code. The code must be that of a discount, or of a price in the plan.
-fn discounted<S: Write>(
+/// Returns the quote of each item. A code must be that of a discount, or of a price in the plan.
+fn checked_quotes<S: Write>(
     entry: &mut Entry<S>,
     show: ShowId,
     plan: &Plan,
     price_names: &[Option<String>],
-    code: &str,
+    tagged: &IssueFields,
 ) -> Result<Vec<Quote>, Stop> {
-    let known = entry.known_code(show, code)?;
-    let mut is_known = false;
+    let code = tagged.code.as_deref();
+    let known = code.map(|code| entry.known_code(show, code)).transpose()?.flatten();
+    let mut is_known = code.is_none();
     let mut quotes = Vec::new();
     for (id, items) in plan {
         let category = entry.category_required(*id)?;
         is_known |= known.as_ref().is_some_and(|known| known.discount.is_for_category(category))
-            || category.prices.iter().any(|price| price.has_code(Some(code)));
+            || category.prices.iter().any(|price| price.has_code(code));
         for _ in items {
             quotes.push(entry.quote(*id, price_names[quotes.len()].clone())?);
         }
@@ -266,7 +266,12 @@ fn discounted<S: Write>(
     if !is_known {
         return Err(Refusal::from(Unavailable::Code).into());
     }
-    entry.apply_code(Some(code), &mut quotes)?;
+    entry.apply_code(code, &mut quotes)?;
+    let price_minor = quotes.iter().map(|quote| quote.price_minor).sum();
+    let currency = entry.show_required(show)?.currency;
+    if tagged.total.is_some_and(|seen| seen.compared_with(price_minor, currency).is_ne()) {
+        return Err(Refusal::CounterPriceChanged { price_minor, currency }.into());
+    }
     Ok(quotes)
 }
 

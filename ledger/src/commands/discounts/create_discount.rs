@@ -2,7 +2,8 @@
 //! the cluster.
 //!
 //! - It takes a percentage or an amount off each ticket, in all of the organiser's shows or in one production.
-//! - A code belongs to one of the organiser's discounts for good. Letter case, accents and surrounding spaces are ignored.
+//! - A code belongs to one of the organiser's discounts. Letter case, accents and surrounding spaces are ignored.
+//! - A code that no ticket has moves here from a discount that has ended, so that a mistake can be corrected.
 //!
 //! Story: "a discount has codes".
 
@@ -10,16 +11,17 @@ use std::collections::BTreeSet;
 
 use crate::entities::{CodeId, Discount, DiscountCode, Permission, Reduction};
 use crate::entry::{Caller, Decided, Entry};
-use crate::id::DiscountId;
+use crate::id::{DiscountId, UserId};
 use crate::limits::{
     CATEGORIES_PER_SHOW_MAX, CATEGORY_NAME_CHARS_MAX, CODES_PER_DISCOUNT_MAX, CODES_PER_ORGANISER_MAX,
     DISCOUNT_NAME_CHARS_MAX, PRICE_CODE_CHARS_MAX, TIME_MS_MAX,
 };
 use crate::money::PRICE_MINOR_MAX;
 use crate::outcome::{Bound, DiscountRefusal, Field, Refusal, Reply};
+use crate::query::KnownCode;
 use crate::secret::Secret;
 use crate::storage::keys;
-use crate::storage::store::Write;
+use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validate::is_name;
 
@@ -33,11 +35,15 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
         entry.check_production(production, Some(organiser))?;
     }
     let mut seen = BTreeSet::new();
+    let mut moved = Vec::new();
     for (at, code) in (0..).zip(codes) {
         let key = keys::code_of_organiser(organiser, code);
-        if entry.state.store.get(Table::DiscountsByCode, &key)?.is_some() || !seen.insert(key) {
+        let earlier: Option<CodeId> = entry.state.row(Table::DiscountsByCode, &key)?;
+        let is_free = earlier.map_or(Ok(true), |id| can_move(entry, organiser, id))?;
+        if !is_free || !seen.insert(key) {
             return Err(Refusal::from(DiscountRefusal::CodeExists { at }).into());
         }
+        moved.extend(earlier);
     }
     let earlier: u32 = entry.state.row(Table::DiscountCodeCounts, organiser.as_bytes())?.unwrap_or(0);
     let count = earlier + codes.len() as u32;
@@ -46,6 +52,11 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
     }
 
     let id = DiscountId(entry.mint());
+    for earlier in moved {
+        // The row stays, because the late payment of an expired order still counts against it.
+        let row = DiscountCode { code: Secret::default(), taken: 0 };
+        entry.state.put(Table::DiscountCodes, &keys::discount_code(earlier), &row)?;
+    }
     entry.state.insert(Table::Discounts, &keys::pair(organiser.0, id.0), discount)?;
     entry.state.mark(Table::DiscountsByProduction, &keys::discount_by_production(organiser, id, discount))?;
     entry.state.put(Table::DiscountCodeCounts, organiser.as_bytes(), &count)?;
@@ -53,9 +64,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, discount: &Di
         let code_id = CodeId { discount: id, number };
         let row = DiscountCode { code: code.trim().into(), taken: 0 };
         entry.state.insert(Table::DiscountCodes, &keys::discount_code(code_id), &row)?;
-        entry.state.insert(Table::DiscountsByCode, &keys::code_of_organiser(organiser, code), &code_id)?;
+        entry.state.put(Table::DiscountsByCode, &keys::code_of_organiser(organiser, code), &code_id)?;
     }
     Ok(Reply::Discount { organiser, discount: id })
+}
+
+fn can_move<S: Write>(entry: &Entry<S>, organiser: UserId, id: CodeId) -> Result<bool, StoreError> {
+    let KnownCode { discount, taken, .. } = entry.state.code_required(organiser, id)?;
+    Ok(taken == 0 && discount.until_ms.is_some_and(|until_ms| until_ms <= entry.now_ms()))
 }
 
 pub(super) fn check_discount(discount: &Discount) -> Result<(), Refusal> {

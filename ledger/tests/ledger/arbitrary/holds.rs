@@ -17,7 +17,11 @@ pub fn commands() -> BoxedStrategy<Command> {
     let method = || prop::sample::select(IssueMethod::ALL.to_vec());
     let fields = || {
         let code = weighted(0.2, secret(name()));
-        (maybe(name()), code).prop_map(|(external_id, code)| IssueFields { external_id, code })
+        (maybe(name()), code, weighted(0.1, decimal())).prop_map(|(external_id, code, total)| IssueFields {
+            external_id,
+            code,
+            total,
+        })
     };
     let buyer = || (name(), weighted(0.3, text()), fields());
     let stock = prop_oneof![

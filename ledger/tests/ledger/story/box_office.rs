@@ -114,7 +114,9 @@ fn method(arguments: &mut Arguments) -> Fallible<IssueMethod> {
 /// Reads the name, the address and the external id of an order.
 fn buyer(arguments: &mut Arguments) -> (String, Option<String>, IssueFields) {
     let [name, email, external_id] = ["name", "email", "external"].map(|key| arguments.take_key(key).map(String::from));
-    (name.unwrap_or_default(), email, IssueFields { external_id, code: arguments.take_key("code").map(Into::into) })
+    let code = arguments.take_key("code").map(Into::into);
+    let total = arguments.take_key("total").map(|total| total.parse().expect("an amount"));
+    (name.unwrap_or_default(), email, IssueFields { external_id, code, total })
 }
 
 fn issue<S: Write>(

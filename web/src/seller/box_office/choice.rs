@@ -192,5 +192,9 @@ pub fn body(form: &Form) -> Result<Value, PageError> {
     for field in ["email", "code"].into_iter().filter(|field| !form.get(field).is_empty()) {
         body[field] = form.get(field).into();
     }
+    // The page's script sends the total that it shows, in minor units.
+    if let (Ok(minor), Ok(currency)) = (form.get("total").parse(), form.get("currency").parse()) {
+        body["total"] = json!(Amount::new(minor, currency));
+    }
     Ok(body)
 }

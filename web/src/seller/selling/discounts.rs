@@ -6,6 +6,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::model::discounts::{CodeView, DiscountView};
 use holdfast_intake::moment;
 use holdfast_intake::text::guard_formula;
+use holdfast_ledger::identity::normalised;
 use http::{Uri, header};
 use serde_json::{Value, json};
 
@@ -103,8 +104,16 @@ impl DiscountsPage {
         let events = if discount.production_id.is_some() { "all dates of this event" } else { "all your events" };
         match discount.categories.as_slice() {
             [] => format!("For {events}."),
-            names => format!("For {events}, only in: {}.", names.join(", ")),
+            names if self.has_category_among(names) => format!("For {events}, only in: {}.", names.join(", ")),
+            names => format!("For {events}, only in: {}. This event has no such category.", names.join(", ")),
         }
+    }
+
+    fn has_category_among(&self, names: &[String]) -> bool {
+        self.show
+            .categories
+            .iter()
+            .any(|category| names.iter().any(|name| normalised(name) == normalised(&category.name)))
     }
 
     fn link(&self, code: &CodeView) -> String {
@@ -147,7 +156,7 @@ fn rules(form: &Form, show: &Show, id: &str, saved_ms: Option<u64>) -> Result<Va
 }
 
 fn typed_codes(form: &Form) -> Vec<&str> {
-    form.get("codes").lines().map(str::trim).filter(|code| !code.is_empty()).collect()
+    form.get("codes").split(['\n', ',', ';']).map(str::trim).filter(|code| !code.is_empty()).collect()
 }
 
 fn new_discount(form: &Form, show: &Show) -> Result<Value, PageError> {

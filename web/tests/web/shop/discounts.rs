@@ -55,6 +55,8 @@ async fn the_counter_shows_the_total_of_a_code_before_it_issues() {
     office.submit(&counter, &issue, &typed("lark")).await.is(200).has("No discount for this event has this code");
     let applied = office.submit(&counter, &issue, &typed("owl")).await.is(200).has("data-discount");
     assert_eq!(show.stock().await, [9, 0, 0]);
-    let issued = office.answer(applied, &issue, &typed("owl")).await.is(303);
+    let with_total = |total| [&typed("owl")[..], &[("total", total)]].concat();
+    let rejected = office.answer(applied, &issue, &with_total("2000")).await.is(409).has("check the new total");
+    let issued = office.answer(rejected, &issue, &with_total("3000")).await.is(303);
     office.get(&issued.location).await.has("$30.00");
 }

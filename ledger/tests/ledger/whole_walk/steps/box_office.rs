@@ -134,7 +134,7 @@ fn buyer(w: &World) -> (String, Option<String>) {
 }
 
 fn external_id(w: &World) -> IssueFields {
-    IssueFields { external_id: w.maybe(format!("cart-{}", w.below(4))), code: None }
+    IssueFields { external_id: w.maybe(format!("cart-{}", w.below(4))), ..none() }
 }
 
 /// Returns the fields of a new order, which often has the code of a discount if there is one.
