@@ -55,6 +55,10 @@ pub struct RefundView {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(value_type = Option<bool>)]
     pub unpaid: bool,
+    /// Present and true if it undoes an import, so that no money has moved.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(value_type = Option<bool>)]
+    pub undoes_import: bool,
     /// The version of the order whose event reported it as done.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub order_version: Option<u64>,

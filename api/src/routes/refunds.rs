@@ -36,6 +36,7 @@ impl RefundView {
                 .withdrawal
                 .map(|it| WithdrawalView { amount_minor: it.amount_minor, reason: it.reason }),
             unpaid: refund.tagged.unpaid.is_some(),
+            undoes_import: refund.tagged.undoes_import.is_some(),
             order_version: refund.order_version,
             created_at: rfc3339(refund.created_ms),
         }

@@ -129,6 +129,8 @@ tagged_fields! {
         3 => unpaid: (), since Feature::Journal.since();
         /// Part of the provider's idempotency keys: see `entry/key_scope.rs`.
         4 => key_scope: String, since Feature::KeyScopes.since();
+        /// Present if the refund undoes an import, so that no money has moved.
+        5 => undoes_import: (), since Feature::ImportFiles.since();
     }
 }
 

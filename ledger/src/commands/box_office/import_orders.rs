@@ -161,12 +161,7 @@ fn check_stock<S: Write>(
 }
 
 /// Refunds a ticket whose money the other system has returned, and puts its seat on sale unless that is kept back.
-pub(super) fn void<S: Write>(
-    entry: &mut Entry<S>,
-    id: TicketId,
-    order: OrderId,
-    staff: UserId,
-) -> Result<(), StoreError> {
+fn void<S: Write>(entry: &mut Entry<S>, id: TicketId, order: OrderId, staff: UserId) -> Result<(), StoreError> {
     let refund = entry.owe_refund(order, &[(id, u64::MAX)], RefundReason::Operator)?;
     let Some((refund, show)) = refund.zip(entry.ticket_required(id)?.show) else { return Ok(()) };
     entry.repay((show, order), Some(refund), staff)?;

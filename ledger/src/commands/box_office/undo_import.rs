@@ -1,15 +1,14 @@
 //! `UndoImport`: takes back tickets that a file has created. By staff who may refund. Since version 10 of the cluster.
 //!
 //! - A ticket that another file has created stays, and so does one that was admitted, exchanged, sent on or refunded.
-//! - The others become void without an email, and their places go on sale.
+//! - The others become void without an email, and their places go on sale. Nothing counts as repaid.
 //! - The show forgets their keys and barcodes, so they can be imported again.
 //!
 //! Story: "an import is undone".
 
 use std::collections::BTreeSet;
 
-use super::import_orders::void;
-use crate::entities::{ImportFile, ImportKey, Permission};
+use crate::entities::{ImportFile, ImportKey, Permission, RefundReason, RefundStatus};
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::ShowId;
 use crate::limits::BULK_TICKETS_MAX;
@@ -19,6 +18,7 @@ use crate::secret::Secret;
 use crate::storage::keys;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
+use crate::validity::Code;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -27,7 +27,7 @@ pub(crate) fn run<S: Write>(
     file: ImportFile,
     named: &[ImportKey],
 ) -> Decided {
-    let staff = caller.user()?;
+    caller.user()?;
     entry.permitted_show(caller, show, Permission::Refunds)?;
     if named.len() > BULK_TICKETS_MAX {
         return Err(Refusal::TooManyTickets { max: BULK_TICKETS_MAX as u32 }.into());
@@ -43,11 +43,23 @@ pub(crate) fn run<S: Write>(
 
     entry.is_silent = true;
     for ticket in &unused {
-        void(entry, ticket.code.ticket, ticket.code.order, staff)?;
+        void(entry, ticket.code)?;
         forget(entry, show, file, ticket)?;
     }
     entry.is_silent = false;
     Ok(Reply::Seats { added: unused.len() as u32, existing: (named.len() - unused.len()) as u32 })
+}
+
+fn void<S: Write>(entry: &mut Entry<S>, Code { ticket, order, .. }: Code) -> Result<(), StoreError> {
+    let Some(added) = entry.owe_refund(order, &[(ticket, u64::MAX)], RefundReason::Operator)? else { return Ok(()) };
+    let mut refunding = entry.open_refunds(order, entry.order_required(order)?)?;
+    for (_, claim) in refunding.book.refunds.iter_mut().filter(|(id, _)| *id == added) {
+        (claim.status, claim.tagged.undoes_import) = (RefundStatus::Done, Some(()));
+    }
+    entry.save_refunds(refunding)?;
+    let mut row = entry.order_required(order)?;
+    row.relist.push(ticket);
+    entry.relist_returned(order, &mut row)
 }
 
 fn forget<S: Write>(

@@ -47,7 +47,8 @@ pub(crate) fn sums_key(show: ShowId, currency: Currency) -> Vec<u8> {
 pub(crate) fn amounts_by_show(refund: &OrderRefund) -> BTreeMap<Vec<u8>, u64> {
     let mut amounts = BTreeMap::new();
     let waits_for_staff = (refund.status, refund.channel) == (RefundStatus::Owed, RefundChannel::BoxOffice);
-    for line in refund.lines.iter().filter(|line| line.amount_minor > 0 && !waits_for_staff) {
+    let is_counted = !waits_for_staff && refund.tagged.undoes_import.is_none();
+    for line in refund.lines.iter().filter(|line| line.amount_minor > 0 && is_counted) {
         if let Some(show) = line.show {
             *amounts.entry(sums_key(show, refund.currency)).or_default() += line.amount_minor;
         }

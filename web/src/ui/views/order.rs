@@ -287,6 +287,7 @@ impl OrderExt for Order {
         match self.status {
             _ if self.charged_back => t!("order-refunded-by-the-bank"),
             _ if self.refunds.iter().any(|refund| refund.unpaid) => t!("not-paid"),
+            OrderStatus::Refunded if self.refunds.iter().any(|refund| refund.undoes_import) => t!("ended"),
             OrderStatus::Refunded
                 if self.refunded.is_none() && self.refunds.iter().any(|it| it.withdrawn.is_some()) =>
             {

@@ -48,7 +48,7 @@ impl RefundExt for Refund {
 
     fn state(&self) -> &'static str {
         match self.status {
-            _ if self.withdrawn.is_some() => t!("withdrawn"),
+            _ if self.withdrawn.is_some() || self.undoes_import => t!("withdrawn"),
             _ if self.unpaid => t!("invoice-cancelled"),
             _ if self.is_undecided() => t!("under-review"),
             _ if self.waits_for == Some(RefundHold::Dispute) => t!("order-waits-for-the-dispute"),
@@ -66,6 +66,7 @@ impl RefundExt for Refund {
 
     fn state_at_desk(&self) -> &'static str {
         match self.status {
+            _ if self.undoes_import => "Import undone",
             RefundState::Owed if self.waits_for == Some(RefundHold::Cover) => {
                 "Waits for the seller’s balance, or for an operator’s approval"
             }
@@ -81,7 +82,7 @@ impl RefundExt for Refund {
     fn tone(&self) -> &'static str {
         match self.status {
             RefundState::Owed | RefundState::Requested | RefundState::Pending => "wait",
-            RefundState::Done if self.withdrawn.is_some() || self.unpaid => "off",
+            RefundState::Done if self.withdrawn.is_some() || self.unpaid || self.undoes_import => "off",
             RefundState::Done => "good",
             RefundState::Failed => "bad",
         }
@@ -106,7 +107,7 @@ pub trait OrderRefundsExt {
     /// Returns whether every ticket was refunded or is being refunded, by refunds of single tickets.
     fn is_all_refunding(&self) -> bool;
     fn has_failed_refund(&self) -> bool;
-    /// Returns whether a refund was withdrawn, awaits a decision, or has cancelled an unpaid invoice.
+    /// Returns whether a refund was withdrawn, awaits a decision, or has ended an unpaid invoice or an import.
     fn has_unpromised_refund(&self) -> bool;
     /// Tells the buyer when to expect the refunds that are in progress.
     fn refund_outlook(&self) -> &'static str;
@@ -152,7 +153,7 @@ impl OrderRefundsExt for Order {
     }
 
     fn has_unpromised_refund(&self) -> bool {
-        self.refunds.iter().any(|refund| refund.withdrawn.is_some() || refund.is_undecided() || refund.unpaid)
+        self.refunds.iter().any(|it| it.withdrawn.is_some() || it.is_undecided() || it.unpaid || it.undoes_import)
     }
 
     fn refund_outlook(&self) -> &'static str {

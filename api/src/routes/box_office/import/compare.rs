@@ -57,6 +57,8 @@ struct Compared {
     place: Result<ImportStock, ParseError>,
     known: Option<Known>,
     seat: Option<NamedSeat>,
+    /// Its known ticket has another price or email address.
+    is_corrected: bool,
 }
 
 /// The holding of the seat that a line names, and the seat's category unless that is kept back.
@@ -104,7 +106,7 @@ fn stored(state: &Ledger, show: ShowId, key: ImportKey) -> Result<Option<(Import
 
 impl Compared {
     fn new(Matched { sale, key, place, known, .. }: Matched) -> Compared {
-        Compared { sale, key, place, known, seat: None }
+        Compared { sale, key, place, known, seat: None, is_corrected: false }
     }
 
     /// Returns the seat that the line names, unless its ticket was imported for that one.
@@ -117,6 +119,16 @@ impl Compared {
             return Ok(Some((ticket.holding, category)));
         }
         Ok(None)
+    }
+
+    fn read_is_corrected(&self, state: &Ledger) -> Result<bool, StoreError> {
+        let Some(code) = self.known.as_ref().map(|known| known.ticket.code) else { return Ok(false) };
+        let Some(order) = query::order(state, code.order)? else { return Ok(false) };
+        let price_minor = order.first_line_of(code.ticket).map(|at| order.lines[at].price_minor);
+        let email = query::imported_buyer(state, code.order)?.email;
+        let has_other_email =
+            !email.is_empty() && self.sale.email.as_ref().is_some_and(|new| new.to_lowercase() != email.to_lowercase());
+        Ok(has_other_email || price_minor != Some(self.sale.price_minor))
     }
 
     fn wrong(&self, code: &str, message: impl Into<String>) -> Wrong {
@@ -149,9 +161,12 @@ pub async fn compare(app: &App, (id, show): (ShowId, &Show), sales: DateSales) -
     let (tickets, warnings) = app.file_workers.run(show.organiser, move || matching.finish(&found)).await?;
     let mut tickets: Vec<Compared> = tickets.into_iter().map(Compared::new).collect();
     for some in tickets.chunks_mut(READ_TICKETS) {
-        let read = |state: &Ledger| some.iter().map(|ticket| ticket.read_seat(state)).collect::<Result<Vec<_>, _>>();
-        let seats = app.read(Consistency::Stale, read).await?.value;
-        some.iter_mut().zip(seats).for_each(|(ticket, seat)| ticket.seat = seat);
+        let read = |state: &Ledger| {
+            let of = |ticket: &Compared| Ok((ticket.read_seat(state)?, ticket.read_is_corrected(state)?));
+            some.iter().map(of).collect::<Result<Vec<_>, StoreError>>()
+        };
+        let facts = app.read(Consistency::Stale, read).await?.value;
+        some.iter_mut().zip(facts).for_each(|(ticket, facts)| (ticket.seat, ticket.is_corrected) = facts);
         tokio::task::yield_now().await;
     }
     let mut changes = Changes { warnings, ..sums(&tickets) };
@@ -222,6 +237,8 @@ fn count_known(changes: &mut Changes, ticket: &Compared, known: &Known, adds_bar
     changes.known += 1;
     changes.remarks.add_if(held.is_none(), Remark::Refunded, sale.line);
     changes.remarks.add_if(is_moved && held.is_some(), Remark::KeepsSeat, sale.line);
+    let is_same_buyer = held.is_some() && known.other_buyer.is_none();
+    changes.remarks.add_if(is_same_buyer && ticket.is_corrected, Remark::Corrected, sale.line);
     if known.gets_barcode && adds_barcodes {
         changes.barcodes.push(LateBarcode { known: known.key, barcode: ticket.key });
     } else if sale.barcode.is_some() && known.key != ticket.key {

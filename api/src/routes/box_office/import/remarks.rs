@@ -9,6 +9,7 @@ pub enum Remark {
     /// This and those after it are warnings.
     LeftOutButKnown,
     KeepsSeat,
+    Corrected,
     BarcodeNeedsVersion,
     BarcodeNotAdded,
 }
@@ -25,6 +26,10 @@ impl Remark {
             }
             Remark::KeepsSeat => format!(
                 "The ticket of line {line} was imported for another place, and keeps that. Exchange it at the box office"
+            ),
+            Remark::Corrected => format!(
+                "The ticket of line {line} was imported with another price or email address, and keeps that. To correct it, \
+                 undo the earlier file first"
             ),
             Remark::BarcodeNeedsVersion => format!(
                 "Tickets that were imported without a barcode, as that of line {line}, can get it from cluster version 10"

@@ -6,8 +6,8 @@ use std::collections::HashSet;
 
 use holdfast_events::wire::Price;
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::{ImportFile, ImportKey, Show};
-use holdfast_ledger::id::{OrderId, ShowId};
+use holdfast_ledger::entities::{Category, ImportFile, ImportKey, Show};
+use holdfast_ledger::id::{CategoryId, OrderId, ShowId};
 use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query::{self, FileTicket, TicketUse};
 use holdfast_ledger::storage::store::StoreError;
@@ -21,8 +21,10 @@ use crate::wire::error::ApiError;
 
 /// The most tickets that a response names as kept.
 const KEPT_MAX: usize = 100;
-const NOTHING: &str = "This file has no tickets here. Send it unchanged, and to the date on which it was imported. Imports \
-    from before cluster version 10 cannot be undone";
+const NOTHING: &str = "This file has no tickets here: it was undone already, has only cancelled tickets, or was imported \
+    with other content or on another date. Imports from before cluster version 10 cannot be undone";
+const WAITING: &str =
+    "People are on the waiting list, and are offered these places at once. A corrected file may not fit then";
 
 enum Found {
     Kept(KeptTicket),
@@ -87,6 +89,7 @@ pub async fn plan(
     files: [ImportFile; 2],
 ) -> Result<(ImportProgress, Vec<Batch>), ApiError> {
     let (mut progress, mut batches) = (ImportProgress::default(), Vec::new());
+    let mut has_waiting = false;
     for (id, show) in dates {
         let (mut voids, mut known) = (Vec::new(), 0);
         for file in &files[usize::from(*id != own)..] {
@@ -107,25 +110,28 @@ pub async fn plan(
             }));
         }
         if known + voids.len() > 0 {
-            let sums = Some(sums(app, show, &voids).await?);
+            let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
+            has_waiting |=
+                !voids.is_empty() && categories.iter().any(|(_, it)| it.waiting.iter().any(|count| *count > 0));
+            let sums = Some(sums(show, &categories, &voids));
             progress.dates.push(ImportedDate { known, cancelled: voids.len(), sums, ..dates::unchanged(*id, show) });
             progress.known += known;
             progress.left += voids.len();
         }
     }
     progress.notes.extend(progress.dates.is_empty().then(|| NOTHING.to_string()));
+    progress.notes.extend(has_waiting.then(|| WAITING.to_string()));
     progress.warnings = progress.notes.clone();
     Ok((progress, batches))
 }
 
-async fn sums(app: &App, show: &Show, voids: &[Void]) -> Result<ImportSums, ApiError> {
-    let categories = app.read(Consistency::Stale, |state| query::categories(state, show)).await?.value;
+fn sums(show: &Show, categories: &[(CategoryId, Category)], voids: &[Void]) -> ImportSums {
     let free: usize = categories.iter().map(|(_, category)| category.stock.free as usize).sum();
     let orders: HashSet<_> = voids.iter().map(|void| void.number.as_deref().ok_or(void.order)).collect();
-    Ok(ImportSums {
+    ImportSums {
         tickets: voids.len(),
         orders: orders.len(),
         paid: Price::new(voids.iter().map(|void| void.price_minor).sum(), show.currency),
         free_after: free + voids.iter().filter(|void| void.goes_on_sale).count(),
-    })
+    }
 }
