@@ -44,6 +44,10 @@ impl PersonalData {
         for (key, answers) in world.rows::<Answers>(Table::Answers) {
             answers.given.iter().for_each(|answer| note(&key, &answer.value));
         }
+        // A receipt keeps its customer when the answers change, and follows its order into an account.
+        for (key, customer) in world.rows::<String>(Table::ReceiptCustomers) {
+            customer.split(", ").for_each(|part| note(&key, part));
+        }
         for (key, Profile { details, .. }) in world.rows(Table::Profiles) {
             [details.legal_name, details.address, details.contact_email].iter().for_each(|text| note(&key, text));
         }
