@@ -28,3 +28,12 @@ pub(crate) fn folded(text: &str) -> String {
 fn is_accent(c: char) -> bool {
     matches!(c, '\u{300}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{64b}'..='\u{65f}' | '\u{670}')
 }
+
+/// Returns the form in which names and labels are compared.
+pub fn normalised(text: &str) -> String {
+    let text = folded(text).split_whitespace().collect::<Vec<_>>().join(" ");
+    if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return text;
+    }
+    text[text.bytes().position(|byte| byte != b'0').unwrap_or(text.len() - 1)..].to_string()
+}

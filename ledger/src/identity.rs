@@ -5,7 +5,7 @@
 use sha2::{Digest as _, Sha256};
 
 use crate::entities::{ImportKey, Listing, Show, ShowDetails, ShowStatus, TicketDetails};
-use crate::folding::folded;
+pub use crate::folding::normalised;
 use crate::id::{Id, ProductionId, UserId};
 use crate::version::{Feature, Version};
 
@@ -17,15 +17,6 @@ pub type Digest = [u8; DIGEST_BYTES];
 
 /// The name, the start minute and the venue of a show.
 pub type ShowKey = [u8; 2 * DIGEST_BYTES + 8];
-
-/// Returns the form in which names and labels are compared.
-pub fn normalised(text: &str) -> String {
-    let text = folded(text).split_whitespace().collect::<Vec<_>>().join(" ");
-    if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return text;
-    }
-    text[text.bytes().position(|byte| byte != b'0').unwrap_or(text.len() - 1)..].to_string()
-}
 
 pub(crate) fn digest(texts: &[&str]) -> Digest {
     let mut hash = Sha256::new();

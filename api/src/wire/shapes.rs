@@ -44,6 +44,8 @@ pub struct Problem {
     held: Option<u32>,
     /// The locked and sold tickets of the category.
     taken: Option<u32>,
+    /// The smallest total that cards can be charged.
+    minimum: Option<Amount>,
     /// The largest party that can be seated.
     largest: Option<u32>,
     /// The seats that were added before the error.

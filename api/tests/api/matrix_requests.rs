@@ -20,9 +20,10 @@ const FORMS: &str = "after categoryId colour contactEmail corsOrigins country cu
     receipt returnUrl rows seller since startsAt stripePublishableKey taxRate termsUrl text timeZone to token until url";
 /// Members that only some requests of a route need: those without an alternative, those of an account and not of a
 /// guest, and the first change of a profile.
-const SOMETIMES_NEEDED: [(&str, &str); 11] = [
+const SOMETIMES_NEEDED: [(&str, &str); 12] = [
     ("/api/orders", "ticketId"),
     ("/api/organisers/me", "name"),
+    ("/api/organisers/me/discounts", "percent"),
     ("/api/payments", "token"),
     ("/api/shows/{id}/issue", "method quantity"),
     ("/api/shows/{id}/issue/file", "text"),

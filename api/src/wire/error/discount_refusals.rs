@@ -2,16 +2,13 @@
 
 use std::borrow::Cow;
 
-use holdfast_events::wire::Price;
 use holdfast_ledger::outcome::DiscountRefusal;
 use http::StatusCode;
-
-use super::{ApiError, NOT_FOUND};
 
 pub(super) fn status_and_message(refusal: &DiscountRefusal) -> (StatusCode, &'static str) {
     let (conflict, invalid) = (StatusCode::CONFLICT, StatusCode::BAD_REQUEST);
     match refusal {
-        DiscountRefusal::NotFound => (StatusCode::NOT_FOUND, NOT_FOUND),
+        DiscountRefusal::NotFound => (StatusCode::NOT_FOUND, "There is no such discount"),
         DiscountRefusal::InvalidPercent => (invalid, "The percentage must be above 0 and at most 100"),
         DiscountRefusal::InvalidCodes => (invalid, "A discount has 1 to 1,000 codes"),
         DiscountRefusal::InvalidCode { .. } => (invalid, "A code is blank or too long, or has hidden characters"),
@@ -36,15 +33,4 @@ pub(super) fn field(refusal: &DiscountRefusal) -> Option<Cow<'static, str>> {
         DiscountRefusal::LimitTooLow { .. } => "limit".into(),
         DiscountRefusal::TotalTooSmall { .. } => "code".into(),
     })
-}
-
-/// Adds the values that the caller needs next.
-pub(super) fn with_members(error: ApiError, refusal: &DiscountRefusal) -> ApiError {
-    match refusal {
-        DiscountRefusal::LimitTooLow { taken } => error.member("taken", taken),
-        DiscountRefusal::TotalTooSmall { minimum_minor, currency } => {
-            error.member("minimum", &Price::new(*minimum_minor, *currency)).member("currency", currency)
-        }
-        _ => error,
-    }
 }

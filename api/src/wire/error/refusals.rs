@@ -3,7 +3,7 @@
 use holdfast_events::wire::Price;
 use holdfast_events::wire::time::rfc3339;
 use holdfast_ledger::limits::ORGANISER_WEBHOOKS_MAX;
-use holdfast_ledger::outcome::{Bound, Closed, Field, PayoutRefusal, Refusal};
+use holdfast_ledger::outcome::{Bound, Closed, DiscountRefusal, Field, PayoutRefusal, Refusal};
 use http::StatusCode;
 
 use super::{ApiError, FieldError, NOT_AUTHORIZED, NOT_FOUND, show_refusals as shows};
@@ -275,7 +275,10 @@ pub fn refused(refusal: &Refusal, now_ms: u64) -> ApiError {
             error.member("missing", &missing.iter().map(super::answer_refusals::missing).collect::<Vec<_>>())
         }
         Refusal::Transfer(refusal) => super::transfer_refusals::with_members(error, refusal),
-        Refusal::Discount(refusal) => super::discount_refusals::with_members(error, refusal),
+        Refusal::Discount(DiscountRefusal::LimitTooLow { taken }) => error.member("taken", taken),
+        Refusal::Discount(DiscountRefusal::TotalTooSmall { minimum_minor, currency }) => {
+            error.member("minimum", &Price::new(*minimum_minor, *currency)).member("currency", currency)
+        }
         Refusal::Room(refusal) => super::room_refusals::with_members(error, refusal),
         Refusal::Price(refusal) => super::price_refusals::with_members(error, refusal),
         Refusal::TicketNotFound { ticket }
