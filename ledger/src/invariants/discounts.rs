@@ -1,7 +1,5 @@
 //! Checks discounts: each code counts exactly the tickets that have it, and none is used beyond its limit.
 
-use std::collections::BTreeMap;
-
 use super::Scan;
 use crate::entities::{CodeId, Discount, Holding, Order, Ticket};
 use crate::id::{DiscountId, ID_BYTES, OrderId, TicketId, UserId};
@@ -10,18 +8,11 @@ use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
 
-#[derive(Default)]
-pub(super) struct Recount {
-    /// The number of tickets with each code, by their seller.
-    uses: BTreeMap<(UserId, CodeId), u32>,
-    codes: BTreeMap<UserId, u32>,
-}
-
 impl<S: Read> Scan<'_, S> {
     /// Checks that a ticket has the code of its order's line. A resold one keeps it, also after its refund.
     pub(super) fn check_use_of_code(&mut self, id: TicketId, ticket: &Ticket) -> Result<(), StoreError> {
         if let Some(code) = ticket.tagged.discount {
-            *self.discounts.uses.entry((ticket.seller, code)).or_default() += 1;
+            *self.code_uses.entry((ticket.seller, code)).or_default() += 1;
         }
         let of_line = match ticket.holding {
             _ if ticket.is_resold() => return Ok(()),
@@ -45,7 +36,8 @@ impl<S: Read> Scan<'_, S> {
 
     pub(super) fn check_discounts(&mut self) -> Result<(), StoreError> {
         self.each(Table::Discounts, Scan::check_discount)?;
-        let Recount { uses, codes } = std::mem::take(&mut self.discounts);
+        let uses = std::mem::take(&mut self.code_uses);
+        let codes = std::mem::take(&mut self.code_counts);
         self.holds(uses.is_empty(), || format!("tickets have codes that their seller lacks: {uses:?}"));
         codes
             .iter()
@@ -62,8 +54,8 @@ impl<S: Read> Scan<'_, S> {
             if !code.code.is_empty() {
                 self.index(Table::DiscountsByCode, &keys::code_of_organiser(organiser, &code.code), &code_id)?;
             }
-            *self.discounts.codes.entry(organiser).or_default() += 1;
-            let uses = self.discounts.uses.remove(&(organiser, code_id)).unwrap_or(0);
+            *self.code_counts.entry(organiser).or_default() += 1;
+            let uses = self.code_uses.remove(&(organiser, code_id)).unwrap_or(0);
             self.holds(uses == code.taken, || format!("{code_id:?} counts {} tickets, and {uses} have it", code.taken));
             self.holds(discount.limit.is_none_or(|limit| uses <= limit), || {
                 format!("a code is used beyond its limit: {uses} tickets have {code_id:?} of {discount:?}")

@@ -75,7 +75,8 @@ fn scan<S: Read>(state: &State<S>, mark_sums: Option<BTreeMap<Table, u128>>) -> 
         money: refunds::MoneyRecount::default(),
         bookings: bookings::BookingRecount::default(),
         doors: door::Recount::default(),
-        discounts: discounts::Recount::default(),
+        code_uses: BTreeMap::new(),
+        code_counts: BTreeMap::new(),
         tills: box_office::TillRecount::default(),
     };
     if let Err(error) = scan.run() {
@@ -104,7 +105,9 @@ struct Scan<'a, S> {
     money: refunds::MoneyRecount,
     bookings: bookings::BookingRecount,
     doors: door::Recount,
-    discounts: discounts::Recount,
+    /// The number of tickets with each discount's code, and the number of codes, by their seller.
+    code_uses: BTreeMap<(UserId, crate::entities::CodeId), u32>,
+    code_counts: BTreeMap<UserId, u32>,
     tills: box_office::TillRecount,
     balances: payouts::BalanceSums,
     /// The operator's fees, by the keys of their totals.
