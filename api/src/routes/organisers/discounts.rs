@@ -205,7 +205,10 @@ async fn saved(app: &App, caller: &Caller, status: StatusCode, done: &Done) -> R
 /// first. Requires cluster version 10.
 #[utoipa::path(
     get, path = "/api/organisers/me/discounts", tag = "organisers", security(("session" = [])), params(PageQuery),
-    responses((status = 200, description = "A page of discounts", body = Vec<DiscountView>))
+    responses(
+        (status = 200, description = "A page of discounts", body = Vec<DiscountView>),
+        (status = 409, description = "The cluster's version is below 10", body = Problem),
+    )
 )]
 pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Paging) -> Result<Response, ApiError> {
     let organiser = organiser(&app, &caller, paging.freshness).await?;
@@ -227,6 +230,7 @@ pub async fn list_discounts(State(app): State<App>, caller: Caller, paging: Pagi
             status = 201, description = "The discount", body = DiscountView,
             headers(("Location" = String, description = "The discount")),
         ),
+        (status = 404, description = "There is no such production", body = Problem),
         (status = 409, description = "The organiser has one of the codes, or would have too many", body = Problem),
     )
 )]
@@ -247,7 +251,10 @@ pub async fn create_discount(
 /// `GET /api/organisers/me/discounts/:id`: returns a discount, with the uses of its codes. Requires cluster version 10.
 #[utoipa::path(
     get, path = "/api/organisers/me/discounts/{id}", tag = "organisers", security(("session" = [])), params(ReadQuery),
-    responses((status = 200, description = "The discount", body = DiscountView))
+    responses(
+        (status = 200, description = "The discount", body = DiscountView),
+        (status = 409, description = "The cluster's version is below 10", body = Problem),
+    )
 )]
 pub async fn show_discount(
     State(app): State<App>,
