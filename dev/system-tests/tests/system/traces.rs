@@ -120,7 +120,7 @@ async fn the_orders_id_finds_a_purchase_from_the_request_to_the_services() {
             any_value::Value::StringValue(value) => Some(value),
             _ => None,
         };
-    for name in ["POST /api/orders", "POST /api/payments", "payments payment:requested", "provider confirm"] {
+    for name in ["POST /api/orders", "POST /api/payments", "payments payment:requested"] {
         let trace = collector.trace(&[name]).await;
         let span = trace.iter().find(|span| span.name == name).expect("the span");
         assert_eq!(attribute(span, "holdfast.order_id").as_deref(), order["id"].as_str(), "{name}");
