@@ -1,7 +1,7 @@
 //! Checks the jobs of shows, and what a finished cancellation leaves.
 
 use super::Scan;
-use crate::entities::{Category, JobKind, JobStage, Show, ShowJob, StockClass, Ticket};
+use crate::entities::{Category, Dispute, JobKind, JobStage, Show, ShowJob, StockClass, Ticket};
 use crate::entry::shows::show_jobs::due_key;
 use crate::id::{ID_BYTES, JobId, ShowId, TicketId};
 use crate::query::Stake;
@@ -67,6 +67,10 @@ impl<S: Read> Scan<'_, S> {
             return Ok(true);
         }
         let order = self.state.row_required(Table::Orders, stake.order.as_bytes())?;
+        // A dispute that was lost before version 4 has returned the money, and left the order complete.
+        if self.state.last_payment(&order)?.is_some_and(|payment| payment.dispute == Some(Dispute::Lost)) {
+            return Ok(true);
+        }
         let claims = self.state.refunds_of(stake.order, &order)?.into_iter().map(|(_, claim)| claim);
         let withdrawals =
             claims.filter(|it| it.amount_of(stake.ticket).is_some()).filter_map(|it| it.tagged.withdrawal);
