@@ -10,12 +10,13 @@ use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use tokio::time::Instant;
 
+use crate::app::App;
 use crate::app::arrivals::Arrival;
 use crate::app::fair_share::{self, Work};
 use crate::app::limits::{Budget, Client, Peer};
 use crate::app::metering::Meter;
+use crate::app::request_record::{self, RequestRecord};
 use crate::app::route_rules::RouteRules;
-use crate::app::{App, proposed, traced_order};
 use crate::cors;
 use crate::extract::csrf;
 use crate::extract::session::credential::Credential;
@@ -156,7 +157,7 @@ pub async fn outermost(State(app): State<App>, request: Request, next: Next) -> 
     let is_safe = request.method().is_safe();
     let caller = request.headers().get(TRACEPARENT).cloned();
     let handler = std::pin::pin!(admit_and_run(&app, request, next));
-    let (response, order) = traced_order::watch(handler).await;
+    let (response, RequestRecord { order, .. }) = request_record::watch(handler).await;
     let (status, taken) = (response.status().as_u16(), begun.elapsed());
     app.request_metrics.count(method, route, status, taken);
     // The values are computed only if spans are collected.
@@ -244,8 +245,8 @@ async fn run_and_recheck(app: &App, charged: Option<Client>, parts: Parts, body:
     };
     let repeatable = parts.method.is_safe().then(|| (parts.clone(), next.clone()));
     let handler = std::pin::pin!(run(app, charged, Request::from_parts(parts, body), next));
-    let (response, has_proposed) = proposed::watch(handler).await;
-    if has_proposed {
+    let (response, record) = request_record::watch(handler).await;
+    if record.has_proposed {
         return response;
     }
     match (credential.is_valid(app).await, repeatable) {

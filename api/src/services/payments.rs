@@ -25,7 +25,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 
 use super::payment_steps::{self, RecordBody, fence_text};
-use crate::app::{App, Ledger, Reading, traced_order};
+use crate::app::{App, Ledger, Reading, request_record};
 use crate::extract::body::JsonBody;
 use crate::extract::paging::Paging;
 use crate::extract::roles::ServiceCaller;
@@ -252,7 +252,7 @@ pub async fn of_order(
 fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Response, ApiError> {
     let not_found = || ApiError::not_found("payment_not_found").log_index(seen.index);
     let found = seen.value.as_ref().ok_or_else(not_found)?;
-    traced_order::note(found.payment.order);
+    request_record::note_order(found.payment.order);
     let mut response = json(StatusCode::OK, &found.row(id, seen.now_ms), seen.index);
     response.headers_mut().insert(header::ETAG, found.tag().value());
     Ok(response)
