@@ -165,9 +165,7 @@ fn void<S: Write>(entry: &mut Entry<S>, id: TicketId, order: OrderId, staff: Use
     let refund = entry.owe_refund(order, &[(id, u64::MAX)], RefundReason::Operator)?;
     let Some((refund, show)) = refund.zip(entry.ticket_required(id)?.show) else { return Ok(()) };
     entry.repay((show, order), Some(refund), staff)?;
-    let mut row = entry.order_required(order)?;
-    row.relist.push(id);
-    entry.relist_returned(order, &mut row)
+    entry.relist_ticket(order, id)
 }
 
 /// Takes the named seats out of the free runs, so that no other order gets them as its best seats.

@@ -57,9 +57,7 @@ fn void<S: Write>(entry: &mut Entry<S>, Code { ticket, order, .. }: Code) -> Res
         (claim.status, claim.tagged.undoes_import) = (RefundStatus::Done, Some(()));
     }
     entry.save_refunds(refunding)?;
-    let mut row = entry.order_required(order)?;
-    row.relist.push(ticket);
-    entry.relist_returned(order, &mut row)
+    entry.relist_ticket(order, ticket)
 }
 
 fn forget<S: Write>(

@@ -2,11 +2,18 @@
 
 use crate::entities::Order;
 use crate::entry::Entry;
-use crate::id::OrderId;
+use crate::id::{OrderId, TicketId};
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 
 impl<S: Write> Entry<'_, S> {
+    /// Puts one ticket of an order on sale once it has come back.
+    pub fn relist_ticket(&mut self, id: OrderId, ticket: TicketId) -> Result<(), StoreError> {
+        let mut order = self.order_required(id)?;
+        order.relist.push(ticket);
+        self.relist_returned(id, &mut order)
+    }
+
     /// Puts those of `order.relist` on sale that have come back, and writes the order with those that still wait. A
     /// seat whose refund has failed is forgotten.
     pub fn relist_returned(&mut self, id: OrderId, order: &mut Order) -> Result<(), StoreError> {
