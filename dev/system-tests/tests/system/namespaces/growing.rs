@@ -66,13 +66,15 @@ fn go_back_to_one(servers: &mut Servers, guides: &Guides) {
 
 fn restore(servers: &mut Servers, guides: &Guides) {
     servers.visit("stop_buyers; nothing_is_lost");
-    servers.on(SECOND, &format!("{}retire_keys_of_no_member 3; archive_is_complete", guides.checks));
+    servers.on(SECOND, &format!("{}archive_is_complete", guides.checks));
     let address = servers.rent(FIFTH);
     servers.copy("/etc/holdfast/shop.toml", SECOND, FIFTH);
     servers.lose(SECOND);
     servers.hosting.add_record(address);
     servers.on(FIFTH, &format!("{}{}serves_the_whole_shop", guides.install, guides.restore));
     servers.visit("buy after-restore; nothing_is_lost");
+    // This signs the buyers out, so it comes after the last read of their payments.
+    servers.on(FIFTH, "retire_keys_of_no_member 4");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -40,9 +40,9 @@ fn run(test: &str) {
         }
         Err(error) => return crate::support::skip(&format!("no namespaces without unshare: {error}")),
     }
-    // Each link of this chain ends with the one before it.
+    // Each link of this chain ends with the one before it. `unshare` ignores SIGTERM.
     let ended = Command::new("setpriv")
-        .args(["--pdeathsig", "KILL", "timeout", LIMIT_S, "setpriv", "--pdeathsig", "KILL"])
+        .args(["--pdeathsig", "KILL", "timeout", "--signal=KILL", LIMIT_S, "setpriv", "--pdeathsig", "KILL"])
         .args(UNSHARE)
         .arg(std::env::current_exe().expect("this program"))
         .args(["--exact", test, "--nocapture"])
