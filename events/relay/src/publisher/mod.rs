@@ -153,7 +153,7 @@ impl<O: Outbox> Relay<O> {
                     *delay.insert(next)
                 }
             };
-            self.shared.ended(&ended);
+            self.shared.ended(&ended, self.broker.is_external());
             sleep(jittered(wait)).await;
         }
     }

@@ -140,7 +140,7 @@ impl SharedStatus {
         });
     }
 
-    pub fn ended(&self, ended: &RelayError) {
+    pub fn ended(&self, ended: &RelayError, is_external: bool) {
         metrics::counter!("holdfast_relay_errors_total").increment(1);
         self.change(|status| {
             status.phase = if matches!(ended, RelayError::Stopped(_)) { Phase::Stopped } else { Phase::Retrying };
@@ -151,6 +151,8 @@ impl SharedStatus {
             }
             match status.phase {
                 Phase::Stopped => tracing::error!("events are not relayed until an operator intervenes: {trouble}"),
+                // A broker within the process is empty after every restart.
+                _ if !is_external && matches!(ended, RelayError::Lost(_)) => tracing::debug!("{trouble}"),
                 _ => tracing::warn!("events are not relayed at the moment: {trouble}"),
             }
             status.trouble = Some(trouble);
