@@ -267,6 +267,11 @@ pub trait Connection: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
 
+    /// Returns the number of servers that hold a replica of the stream.
+    fn replicas<'a>(&'a self, _stream: &'a str) -> BoxFuture<'a, Result<usize, BrokerError>> {
+        Box::pin(std::future::ready(Ok(1)))
+    }
+
     /// Deletes a stream with its consumers. Returns whether it existed.
     fn remove<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>>;
 

@@ -127,6 +127,8 @@ const ABSENCES: &[Absence] = &[
             "events/src/nats/mod.rs",
             "events/src/nats/pull.rs",
             "events/src/nats/stream.rs",
+            "events/src/nats/choice.rs",
+            "events/src/nats/tls.rs",
         ],
     },
     Absence {

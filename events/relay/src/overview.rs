@@ -26,6 +26,8 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 pub struct Following {
     /// The stream of the newest lineage with its state, or `None` until the relay has created one.
     pub stream: Option<(String, StreamState)>,
+    /// The number of its replicas.
+    pub replicas: usize,
     /// The servers that hold a replica of it, and are down.
     pub servers_down: Vec<String>,
     /// Its durable consumers, by name.
@@ -81,8 +83,9 @@ impl Overview {
         };
         let name = ledger_stream(lineage);
         let consumers = connection.consumers(&name).await?;
+        let replicas = connection.replicas(&name).await?;
         let servers_down = connection.servers_down(&name).await?;
         let stream = connection.state(&name).await?.map(|state| (name, state));
-        Ok(Following { stream, servers_down, consumers, dead_letters })
+        Ok(Following { stream, replicas, servers_down, consumers, dead_letters })
     }
 }

@@ -8,17 +8,20 @@
 //! flight continues unnoticed. JetStream acknowledges before it syncs, so acknowledged messages may have been lost by
 //! then.
 
+mod choice;
 mod login;
 mod pull;
 mod stats;
 mod stream;
+mod tls;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 
 use async_nats::RequestErrorKind;
@@ -61,6 +64,7 @@ pub struct Nats {
     login: Option<Login>,
     credentials: Option<PathBuf>,
     ca: Option<PathBuf>,
+    addresses: Option<Vec<SocketAddr>>,
 }
 
 impl Nats {
@@ -79,7 +83,7 @@ impl Nats {
         let servers: Vec<ServerAddr> = servers.collect::<Result<_, _>>()?;
         let several = || BrokerError::Misconfigured("the URLs name several users: name one and the same".into());
         let login = login::named_by(&servers).map_err(|()| several())?;
-        Ok(Nats { servers, preferred: Arc::default(), login, credentials, ca: None })
+        Ok(Nats { servers, preferred: Arc::default(), login, credentials, ca: None, addresses: None })
     }
 
     /// Trusts the CA certificates in this PEM file instead of the system's, and connects only over TLS. The file is
@@ -88,44 +92,13 @@ impl Nats {
         Nats { ca: ca.map(Path::to_path_buf), ..self }
     }
 
-    /// Tries one server after the other, beginning with the one that worked last.
-    async fn open(&self) -> Result<NatsConnection, BrokerError> {
-        let mut reasons = Vec::new();
-        let mut rejected = false;
-        let first = self.preferred.load(Ordering::Relaxed);
-        for index in (0..self.servers.len()).map(|tried| (first + tried) % self.servers.len()) {
-            // If the caller gives up on a server that hangs, its next call begins with another.
-            self.preferred.store(index + 1, Ordering::Relaxed);
-            match self.open_working(&self.servers[index]).await {
-                Ok(connection) => {
-                    self.preferred.store(index, Ordering::Relaxed);
-                    return Ok(connection);
-                }
-                Err(BrokerError::Unavailable(reason)) => reasons.push(reason),
-                Err(BrokerError::Refused(reason)) => {
-                    // An error from a server that responded is more useful than one from a server that did not.
-                    rejected = true;
-                    reasons.insert(0, reason);
-                }
-                Err(other) => return Err(other),
-            }
-        }
-        let reasons = reasons.join("; ");
-        Err(if rejected { BrokerError::Refused(reasons) } else { BrokerError::Unavailable(reasons) })
+    /// Takes these as the addresses behind each URL's name, in place of a lookup. Tests have no DNS.
+    pub fn resolving_to(self, addresses: Vec<SocketAddr>) -> Nats {
+        Nats { addresses: Some(addresses), ..self }
     }
 
-    /// Connects to a server. If there is a choice, its JetStream must respond too: a server that is partitioned from
-    /// its cluster still accepts connections.
-    async fn open_working(&self, server: &ServerAddr) -> Result<NatsConnection, BrokerError> {
-        let connection = within(CONNECT_TIMEOUT + REQUEST_TIMEOUT, self.open_at(server)).await?;
-        if self.servers.len() > 1 {
-            let names = within(CONNECT_TIMEOUT, connection.names()).await;
-            names.map_err(|error| BrokerError::Unavailable(format!("{}: {error}", name_of(server))))?;
-        }
-        Ok(connection)
-    }
-
-    async fn open_at(&self, server: &ServerAddr) -> Result<NatsConnection, BrokerError> {
+    /// Connects to a server, at one particular `address` behind its name if that is given.
+    async fn open_at(&self, server: &ServerAddr, address: Option<SocketAddr>) -> Result<NatsConnection, BrokerError> {
         let (lost, is_lost) = watch::channel(false);
         let lost = Arc::new(lost);
         let options = ConnectOptions::new()
@@ -158,7 +131,15 @@ impl Nats {
             }
             None => options,
         };
-        let client = options.connect(server.clone()).await.map_err(|error| no_connection(server, &error))?;
+        let (options, target) = match address {
+            Some(address) => {
+                let target = format!("{}://{address}", server.scheme()).parse::<ServerAddr>();
+                let target = target.map_err(|error| BrokerError::Unavailable(format!("{address}: {error}")))?;
+                (options.tls_client_config(tls::expecting(server.host(), self.ca.clone())), target)
+            }
+            None => (options, server.clone()),
+        };
+        let client = options.connect(target).await.map_err(|error| no_connection(server, &error))?;
         let numbers_streams = client.is_server_compatible(2, 10, 0);
         let context = ContextBuilder::new().timeout(REQUEST_TIMEOUT).ack_timeout(REQUEST_TIMEOUT).build(client);
         Ok(NatsConnection { context, numbers_streams, is_lost })
@@ -205,6 +186,7 @@ impl Broker for Nats {
     }
 }
 
+#[derive(Clone)]
 struct NatsConnection {
     context: Context,
     /// The server supports `first_seq`.
@@ -373,6 +355,10 @@ impl Connection for NatsConnection {
 
     fn servers_down<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<Vec<String>, BrokerError>> {
         async move { Ok(self.stream_info(stream).await?.map(stream::servers_down).unwrap_or_default()) }.boxed()
+    }
+
+    fn replicas<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<usize, BrokerError>> {
+        async move { Ok(self.stream_info(stream).await?.map_or(0, |info| info.config.num_replicas)) }.boxed()
     }
 
     fn remove<'a>(&'a self, stream: &'a str) -> BoxFuture<'a, Result<bool, BrokerError>> {

@@ -9,7 +9,6 @@ use async_nats::jetstream::message::AckKind;
 use async_nats::jetstream::{self};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, StreamExt};
-use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use super::{NatsConnection, REQUEST_TIMEOUT, broken, message, with_cause, within};
@@ -26,7 +25,7 @@ const INACTIVE: Duration = Duration::from_secs(60);
 
 struct NatsPull {
     consumer: Consumer<Config>,
-    is_lost: watch::Receiver<bool>,
+    connection: NatsConnection,
 }
 
 impl NatsConnection {
@@ -53,7 +52,7 @@ impl NatsConnection {
                 made.map_err(|error| BrokerError::Refused(format!("consumer of {stream}: {}", with_cause(&error))))?
             }
         };
-        Ok(Box::new(NatsPull { consumer, is_lost: self.is_lost.clone() }))
+        Ok(Box::new(NatsPull { consumer, connection: self.clone() }))
     }
 
     /// Updates an existing consumer to the current limits. If the server rejects them, the consumer keeps the old ones.
@@ -120,15 +119,20 @@ impl NatsPull {
 
 impl Pull for NatsPull {
     fn fetch(&self, limit: usize, wait: Duration) -> BoxFuture<'_, Result<Vec<Delivery>, BrokerError>> {
-        let mut is_lost = self.is_lost.clone();
+        let mut is_lost = self.connection.is_lost.clone();
         async move {
-            tokio::select! {
+            let taken = tokio::select! {
                 biased;
                 _ = is_lost.wait_for(|lost| *lost) => Err(broken()),
                 taken = timeout(wait + RESPONSE_TIMEOUT, self.take(limit, wait)) => {
                     taken.unwrap_or_else(|_| Err(BrokerError::Unavailable("the pull request timed out".into())))
                 }
+            }?;
+            // A server that is cut off from its cluster looks like one without new messages.
+            if taken.is_empty() {
+                self.connection.check_quorum(&self.consumer.cached_info().stream_name).await?;
             }
+            Ok(taken)
         }
         .boxed()
     }

@@ -8,13 +8,16 @@ use async_nats::jetstream::stream::{
 };
 use serde::Deserialize;
 
-use super::{ApiResponse, EMPTY, NatsConnection, message, with_cause};
+use super::{ApiResponse, EMPTY, NatsConnection, message, with_cause, within};
 use crate::broker::{BrokerError, Stored, StreamSettings, StreamState, lineage_of};
 
 /// The replica counts to try, highest first. A cluster allows as many replicas as it has servers.
 const REPLICAS: [usize; 3] = [5, 3, 1];
 /// A server that runs responds to the stream's leader every second.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
+
+/// After this silence, a client looks for another server. NATS itself begins an election after four seconds or more.
+const QUORUM_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// JetStream's response to a request that has no other result.
 #[derive(Deserialize)]
@@ -41,6 +44,21 @@ impl NatsConnection {
             ApiResponse::Good(info) => Ok(Some(info)),
             ApiResponse::Code(ErrorCode::STREAM_NOT_FOUND, _) => Ok(None),
             ApiResponse::Code(_, error) => Err(error),
+        }
+    }
+
+    /// Checks that this server reaches a leader of the stream, which has just heard from a majority of its replicas.
+    pub(super) async fn check_quorum(&self, stream: &str) -> Result<(), BrokerError> {
+        if self.context.client().server_info().cluster.is_none() {
+            return Ok(());
+        }
+        let Some(info) = within(QUORUM_TIMEOUT, self.stream_info(stream)).await? else { return Ok(()) };
+        let Some(cluster) = info.cluster else { return Ok(()) };
+        let heard =
+            cluster.replicas.iter().filter(|it| (it.current || !it.active.is_zero()) && it.active < QUORUM_TIMEOUT);
+        match cluster.leader.is_some() && heard.count() >= info.config.num_replicas / 2 {
+            true => Ok(()),
+            false => Err(BrokerError::Unavailable(format!("{stream} has no quorum at this server"))),
         }
     }
 

@@ -12,7 +12,7 @@ use super::servers::{Server, VERSIONS, cluster};
 use super::support::{Ledger, is_complete, quick, relay};
 
 /// Returns whether the ledger's stream has three replicas, and all of them are up to date.
-async fn has_three_copies(server: &Server) -> bool {
+pub async fn has_three_copies(server: &Server) -> bool {
     let Ok(client) = async_nats::connect(server.url()).await else { return false };
     let Ok(stream) = async_nats::jetstream::new(client).get_stream(ledger_stream(0)).await else { return false };
     let info = stream.cached_info();

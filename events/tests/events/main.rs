@@ -5,6 +5,7 @@
 mod cluster;
 mod conformance;
 mod consumers;
+mod cut_off;
 mod nats;
 mod payment_steps;
 mod relay;

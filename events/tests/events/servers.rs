@@ -1,6 +1,7 @@
 //! Real NATS servers on loopback, ended with the test.
 
 use std::fs::File;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -41,18 +42,28 @@ fn installed(version: &str) -> Option<PathBuf> {
 
 /// Starts three servers that form a cluster, and waits until it is ready.
 pub async fn cluster() -> Option<Vec<Server>> {
+    let listeners = free_addresses::<3>().expect("free ports");
+    cluster_with_routes(listeners, [listeners; 3], listeners).await
+}
+
+/// Does the same with servers that each dial their own `routes`, and tell the others to dial an `advertised` address.
+pub async fn cluster_with_routes(
+    listeners: [SocketAddr; 3],
+    routes: [[SocketAddr; 3]; 3],
+    advertised: [SocketAddr; 3],
+) -> Option<Vec<Server>> {
     let program = installed(VERSIONS[0])?;
-    let routes = free_addresses::<3>().expect("free ports").map(|address| format!("nats://{address}"));
-    let member = |route: &String| {
+    let member = |at: usize| {
         let flags = [
-            ["--name".to_string(), route.replace("nats://127.0.0.1:", "server-")],
+            ["--name".to_string(), format!("server-{at}")],
             ["--cluster_name".to_string(), "test".to_string()],
-            ["--cluster".to_string(), route.clone()],
-            ["--routes".to_string(), routes.join(",")],
+            ["--cluster".to_string(), format!("nats://{}", listeners[at])],
+            ["--cluster_advertise".to_string(), advertised[at].to_string()],
+            ["--routes".to_string(), routes[at].map(|address| format!("nats://{address}")).join(",")],
         ];
         Server::launched(program.clone(), flags.concat())
     };
-    let servers: Vec<Server> = routes.iter().map(member).collect();
+    let servers: Vec<Server> = (0..3).map(member).collect();
     for server in &servers {
         server.wait_until_ready().await;
     }
@@ -99,6 +110,10 @@ impl Server {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         panic!("the server does not respond:\n{}", std::fs::read_to_string(self.log()).expect("its log"));
+    }
+
+    pub fn address(&self) -> SocketAddr {
+        ([127, 0, 0, 1], self.port).into()
     }
 
     pub fn url(&self) -> String {
