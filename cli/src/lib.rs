@@ -15,6 +15,7 @@ mod backup;
 pub mod client;
 pub mod commands;
 mod data_dir;
+mod environment;
 pub mod failure;
 mod fonts;
 mod hex;
@@ -34,7 +35,7 @@ use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
-use clap::{CommandFactory, Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use tracing_subscriber::Layer;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::SubscriberExt;
@@ -46,7 +47,8 @@ use commands::{
     notifications, payments, profile, serve, setup, top, verify, version,
 };
 use data_dir::ownership;
-use failure::Failure;
+use environment::Origins;
+use failure::{Exit, Failure};
 use log_queue::LogQueue;
 use node::traces;
 use testbed::guard;
@@ -160,7 +162,13 @@ pub fn variables() -> BTreeSet<String> {
 
 /// Runs the command that the process's arguments name.
 pub fn run() -> ExitCode {
-    let CommandLine { command, log_format, otlp, tls } = CommandLine::parse();
+    let definition = environment::ignore_empty(CommandLine::command());
+    let origins = Origins::of(&definition);
+    let parsed = definition.try_get_matches().and_then(|matches| CommandLine::from_arg_matches(&matches));
+    let CommandLine { command, log_format, otlp, tls } = match parsed {
+        Ok(line) => line,
+        Err(error) => return reject(&error, &origins),
+    };
     if let Some(Err(failure)) = command.needs().map(supply) {
         return report(failure, log_format);
     }
@@ -173,10 +181,23 @@ pub fn run() -> ExitCode {
     let result = execute(command, log_format, otlp.as_deref(), &log);
     match (log.drain(LOG_DRAIN_TIMEOUT), result) {
         (_, Ok(())) => ExitCode::SUCCESS,
+        (true, Err(failure)) if matches!(failure.exit, Exit::Usage | Exit::CannotStart) => {
+            report(Failure { message: origins.explain(&failure.message), ..failure }, log_format)
+        }
         (true, Err(failure)) => report(failure, log_format),
         // If nobody reads standard error, writing the message would block the exit.
         (false, Err(failure)) => failure.exit.into(),
     }
+}
+
+/// Prints the help, or why the arguments are wrong.
+fn reject(error: &clap::Error, origins: &Origins) -> ExitCode {
+    let explained = origins.explain(&error.to_string());
+    if !error.use_stderr() || explained == error.to_string() {
+        error.exit();
+    }
+    say_aside!("{}", explained.trim_end());
+    Exit::Usage.into()
 }
 
 fn no_threads(error: std::io::Error) -> Failure {

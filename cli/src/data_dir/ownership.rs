@@ -70,12 +70,22 @@ pub fn hand_over() {
     }
 }
 
-/// Names the owner of a directory, or of its nearest parent that exists, and the user of this process.
+/// Names the owner of a directory, or of its nearest parent that exists, the user of this process, and a remedy.
 pub fn describe(dir: &Path) -> Option<String> {
     let dir = std::path::absolute(dir).ok()?;
     let (existing, found) = dir.ancestors().find_map(|path| Some((path, std::fs::metadata(path).ok()?)))?;
     let (owner, user) = (found.uid(), geteuid().as_raw());
-    Some(format!(": {} belongs to user {owner}, and this process runs as user {user}", existing.display()))
+    let path = dir.display();
+    let remedy = match existing == dir {
+        true if owner == user => format!("Check the modes and the owners of {path} and its files"),
+        true => format!("Run it as the owner, or run `chown -R {user} {path}` as root"),
+        false => format!("Run `install -d -o {user} {path}` as root"),
+    };
+    Some(format!(
+        ": {} belongs to user {owner}, and this process runs as user {user}. {remedy}; for a container, on the volume or \
+         the host's directory",
+        existing.display()
+    ))
 }
 
 /// Returns the owner of a directory, unless that is root.

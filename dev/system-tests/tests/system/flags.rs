@@ -83,6 +83,16 @@ fn file_variables_and_flags_have_the_same_settings() {
     assert!(text(&output.stderr).contains("--peer 192.0.2.5:1"), "{}", text(&output.stderr));
     let output = holdfast_with(&["serve", "--data", "/tmp"], &[("HOLDFAST_VOTERS_TARGET", "many")]);
     assert_eq!(output.status.code(), Some(2));
+    assert!(text(&output.stderr).contains("HOLDFAST_VOTERS_TARGET"), "{}", text(&output.stderr));
+
+    let dev = ["dev", "--data", "/dev/null/node", "--http", "127.0.0.1:0"];
+    let harmless = ["HOLDFAST_PUBLIC_URL", "HOLDFAST_SAMPLE_SHOWS", "HOLDFAST_LOG_FORMAT"].map(|name| (name, ""));
+    assert_eq!(holdfast_with(&dev, &harmless).stderr, holdfast(&dev).stderr, "empty means unset");
+    for variable in [("HOLDFAST_TLS_CERT", ""), ("HOLDFAST_PAYMENTS", ""), ("HOLDFAST_PUBLIC_URL", "nowhere")] {
+        let output = holdfast_with(&["serve", "--data", "/dev/null/node"], &[variable]);
+        assert_eq!(output.status.code(), Some(2), "{variable:?}");
+        assert!(text(&output.stderr).contains(variable.0), "{}", text(&output.stderr));
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
