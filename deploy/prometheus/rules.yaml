@@ -159,19 +159,19 @@ groups:
     rules:
       - alert: HoldfastProblem
         # The kinds that are left out need nobody, or have an alert of their own on this metric.
-        expr: holdfast_problems{kind!~"draining|disk_hangs|snapshot_fails|replication_stalls|stepped_down|second_cluster|backups_fail|emails_wait|mail_fails|broker_degraded|member_flaps|voters_missing"} > 0
+        expr: holdfast_problems{kind!~"draining|disk_hangs|snapshot_fails|replication_stalls|stepped_down|second_cluster|backups_fail|emails_wait|mail_fails|broker_degraded|member_flaps|voters_missing|link_fails|certificate_rejected"} > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The shop has a problem, which the label `kind` names.
           action: "/operator and `holdfast cluster status` say what buyers notice, and what to do."
       - alert: HoldfastSpareMissing
-        expr: holdfast_problems{kind=~"broker_degraded|member_flaps|voters_missing"} > 0
+        expr: holdfast_problems{kind=~"broker_degraded|member_flaps|voters_missing|link_fails|certificate_rejected"} > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: The shop works, but a further failure may stop sales or emails.
-          action: "/operator and `holdfast cluster status` name the node or the broker's server."
+          action: "/operator and `holdfast cluster status` name the node, the link or the broker's server."
       - alert: HoldfastInvariantsViolated
         expr: holdfast_invariants_violated > 0
         labels: { severity: critical }
@@ -266,6 +266,13 @@ groups:
         annotations:
           summary: An instance of the payments or notifications service does not respond.
           action: Check its log. Its events wait in the broker until it returns or another instance handles them.
+      - alert: HoldfastServiceNotReady
+        expr: holdfast_service_ready == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The instance {{ $labels.instance }} of a service runs, but is not ready, and so is no spare.
+          action: Its /readyz names what it lacks. If that is `api`, check whether its key was revoked.
       - alert: HoldfastMailsWait
         expr: holdfast_problems{kind=~"emails_wait|mail_fails"} > 0
         for: 1m

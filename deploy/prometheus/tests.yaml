@@ -365,3 +365,14 @@ tests:
         exp_samples:
           - { labels: '{alertname="HoldfastBackupFails"}', value: 1 }
           - { labels: '{alertname="HoldfastBackupDoesNotEnd"}', value: 1 }
+
+  - name: a spare service runs with a revoked key
+    interval: 1m
+    input_series:
+      - { series: 'up{job="holdfast", instance="a"}', values: '1x20' }
+      - { series: 'holdfast_service_ready{job="holdfast-services", instance="b"}', values: '1x20' }
+      - { series: 'holdfast_service_ready{job="holdfast-services", instance="c"}', values: '1x5 0x15' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples: [{ labels: '{alertname="HoldfastServiceNotReady"}', value: 1 }]

@@ -50,6 +50,7 @@ pub mod session;
 pub mod settings;
 pub mod shown;
 pub mod snapshot;
+pub mod spares;
 pub mod state;
 mod stop;
 pub mod storage;

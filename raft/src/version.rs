@@ -71,6 +71,11 @@ pub(crate) fn reports_fitness(peer: Versions) -> bool {
     Feature::FitLeaders.enabled(peer.max)
 }
 
+/// Returns whether a peer's build can read the problems about links and certificates, which came with the fitness.
+pub(crate) fn reads_link_problems(peer: Versions) -> bool {
+    reports_fitness(peer)
+}
+
 /// Returns a fault if the version `found` of `what` is not known.
 pub fn check(what: &str, found: Version, known: Versions) -> Result<(), StorageFault> {
     if known.contains(found) { Ok(()) } else { Err(StorageFault::Version { what: what.to_string(), found, known }) }

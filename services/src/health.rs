@@ -64,8 +64,8 @@ pub fn install_metrics() -> PrometheusHandle {
 pub fn routes(metrics: PrometheusHandle, readiness: Readiness) -> Router {
     Router::new()
         .route("/livez", get(|| async { "ok" }))
-        .route("/readyz", get(ready).with_state(readiness))
-        .route("/metrics", get(render).with_state(metrics))
+        .route("/readyz", get(ready).with_state(readiness.clone()))
+        .route("/metrics", get(render).with_state((metrics, readiness)))
 }
 
 async fn ready(State(readiness): State<Readiness>) -> impl IntoResponse {
@@ -75,7 +75,8 @@ async fn ready(State(readiness): State<Readiness>) -> impl IntoResponse {
     }
 }
 
-async fn render(State(metrics): State<PrometheusHandle>) -> impl IntoResponse {
+async fn render(State((metrics, readiness)): State<(PrometheusHandle, Readiness)>) -> impl IntoResponse {
+    metrics::gauge!("holdfast_service_ready").set(u8::from(readiness.missing().is_empty()));
     metrics.run_upkeep();
     ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.render())
 }

@@ -13,7 +13,7 @@ use http::StatusCode;
 
 use crate::app::{App, Ledger};
 use crate::extract::roles::OperatorReader;
-use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView, ProblemView};
+use crate::model::operator::cluster::{ClusterView, LedgerView, MemberView, ProblemView, SpareView};
 use crate::routes::live::{self, Frame, Reader, ResumeQuery, Watched};
 use crate::wire::error::ApiError;
 use crate::wire::headers::json;
@@ -97,6 +97,16 @@ pub async fn show(State(app): State<App>, _: OperatorReader) -> Result<Response,
 pub async fn problems(State(app): State<App>, _: OperatorReader) -> Response {
     let problems: Vec<ProblemView> = app.problems().await.into_iter().map(Into::into).collect();
     json(StatusCode::OK, &problems, app.node.status().applied_index)
+}
+
+/// `GET /api/operator/spares`: lists which parts of the shop have a spare that was tried. It needs no leader.
+#[utoipa::path(
+    get, path = "/api/operator/spares", tag = "operators", security(("session" = ["operator-read"])),
+    responses((status = 200, description = "The parts that the shop has", body = Vec<SpareView>))
+)]
+pub async fn spares(State(app): State<App>, _: OperatorReader) -> Response {
+    let spares: Vec<SpareView> = app.node.spares().await.into_iter().map(Into::into).collect();
+    json(StatusCode::OK, &spares, app.node.status().applied_index)
 }
 
 /// `GET /api/operator/cluster/events`: streams the cluster's state as server-sent events, about once a second while it

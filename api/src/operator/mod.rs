@@ -32,6 +32,7 @@ pub fn routes() -> ApiRoutes {
         .route(routes!(cluster::show), Need::SignIn, Load::Exempt)
         .route(routes!(cluster::follow), Need::SignIn, Load::Exempt)
         .route(routes!(cluster::problems), Need::SignIn, Load::Exempt)
+        .route(routes!(cluster::spares), Need::SignIn, Load::Exempt)
         .route(routes!(orders::locks), Need::SignIn, Load::Exempt)
         .route(routes!(orders::search), Need::SignIn, Load::Exempt)
         .long_pages()

@@ -19,10 +19,13 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::json;
 
 #[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
 struct FailureReport {
     /// The dependencies that fail at the moment.
     #[serde(default)]
     failing: Vec<Dependency>,
+    /// The random id of the calling process, if it could do the service's work alone. It then counts as a spare.
+    ready_instance: Option<u32>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -32,19 +35,22 @@ struct ProblemsToEmail {
     recipients: Vec<String>,
 }
 
-/// `POST /api/services/problems`: reports the dependencies that fail for a service. It is repeated while they do.
+/// `POST /api/services/problems`: reports whether an instance of a service is ready, and which dependencies fail.
 #[utoipa::path(
     post, path = "/api/services/problems", tag = "services", security(("service" = [])), request_body = FailureReport,
     responses((status = 200, description = "The node has taken note"))
 )]
 pub async fn report_failures(
     State(app): State<App>,
-    _: ServiceCaller,
+    ServiceCaller(service): ServiceCaller,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     precondition::check_untagged(&headers)?;
-    let FailureReport { failing } = body.parse()?;
+    let FailureReport { failing, ready_instance } = body.parse()?;
+    if let Some(id) = ready_instance {
+        app.node.note_ready_instance(service, id);
+    }
     failing.into_iter().for_each(|dependency| app.monitor.note_failure(dependency));
     Ok(json(StatusCode::OK, &serde_json::Map::new(), app.node.status().applied_index))
 }

@@ -165,3 +165,47 @@ async fn a_follower_without_the_leaders_store_or_broker_is_a_problem_before_it_l
     assert!(advice.contains("no --backup-to") && advice.contains("another broker"), "{advice}");
     assert!(app.problems().await.iter().all(|problem| problem.node_id == cluster.id(2)));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_link_without_new_connections_is_a_problem_and_changes_nothing_else() {
+    let cluster = Cluster::of_three().await;
+    let has_spare = async || cluster.nodes[1].spares().await[0].has_spare;
+    assert!(!has_spare().await, "nothing was tried");
+    let [app, ..] = [0, 1, 2].map(|at| cluster.monitor(at, settings()));
+    after(&app, 15, &[]).await;
+    assert!(has_spare().await);
+    let term = app.node.status().term;
+
+    *cluster.uplink.unreachable.lock().unwrap() = "follower-2:4000".into();
+    after(&app, 25, &[]).await;
+    assert!(!has_spare().await);
+    let advice = after(&app, 20, &["link_fails"]).await;
+    let link = format!("From node {} to node {}, the connection to follower-2:4000", cluster.id(0), cluster.id(2));
+    assert!(advice.contains(&link), "{advice}");
+    assert!(cluster.nodes.iter().all(|node| node.readiness().is_ready() && node.status().term == term));
+
+    cluster.uplink.unreachable.lock().unwrap().clear();
+    after(&app, 5, &[]).await;
+    assert!(has_spare().await);
+    cluster.nodes[2].shutdown().await;
+    after(&app, 60, &["member_down"]).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn names_that_stop_resolving_are_a_problem_and_a_failover_still_works() {
+    let cluster = Cluster::of_three().await;
+    let resolve = |works: bool| {
+        for name in ["follower-1:4000", "follower-2:4000"] {
+            cluster.uplink.network.set_name(name, works.then_some(name), Duration::ZERO);
+        }
+    };
+    resolve(true);
+    let [app, _] = [1, 2].map(|at| cluster.monitor(at, settings()));
+    after(&app, 15, &[]).await;
+    resolve(false);
+    let advice = after(&app, 45, &["link_fails"; 2]).await;
+    assert!(advice.contains("the lookup of follower-2:4000 fails"), "{advice}");
+    cluster.nodes[0].shutdown().await;
+    sleep(Duration::from_secs(5)).await;
+    Client::signed_up(&network::serve(app)).await.ticket("5").await;
+}

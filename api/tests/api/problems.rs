@@ -226,3 +226,18 @@ async fn a_leader_that_commits_not_even_its_ticks_is_a_problem() {
     Client::signed_up(&shop.world.url).await;
     assert!(shop.after(5, None).await.is_empty());
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_service_has_a_spare_only_while_two_instances_are_ready() {
+    let mut shop = Shop::open().await;
+    shop.world.as_system(Command::RecordPaymentsElsewhere).await;
+    for (second, has_spare) in [(Some(2), true), (None, false)] {
+        for instance in [Some(1), second].repeat(4) {
+            signed_by(&service_key(), &shop.world.url).post(PATH, json!({ "readyInstance": instance })).await.is(200);
+            sleep(Duration::from_secs(2)).await;
+        }
+        let spares = shop.operator.client.get("/api/operator/spares").await.is(200).body;
+        assert_eq!((&spares[0]["part"], &spares[0]["hasSpare"]), (&json!("payments"), &json!(has_spare)));
+    }
+    assert!(shop.after(60, Some(&[])).await.is_empty(), "one instance is no problem");
+}

@@ -121,15 +121,19 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
     }
 }
 
-/// Reports the dependencies that are `failing` to the cluster, for its list of problems. Never returns.
+/// Reports the dependencies that are `failing` to the cluster, for its list of problems. Without any, this instance
+/// counts as a spare. Never returns.
 pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str>) {
+    let instance: u32 = rand::random();
     loop {
         tokio::time::sleep(REPORT_INTERVAL).await;
         let mut failing = failing();
+        let ready_instance = failing.is_empty().then_some(instance);
         failing.retain(|dependency| *dependency != "api");
-        if !failing.is_empty() {
+        if ready_instance.is_some() || !failing.is_empty() {
+            let report = json!({ "failing": failing, "readyInstance": ready_instance });
             // A cluster that cannot be reached notices the silence.
-            let _ = api.post::<Value>("/api/services/problems", &json!({ "failing": failing })).await;
+            let _ = api.post::<Value>("/api/services/problems", &report).await;
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Adds a nearly full disk and an expiring certificate to the node's problems.
+//! Adds a nearly full disk and an expiring or rejected certificate to the node's problems.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,6 +12,8 @@ use rustix::fs::statvfs;
 use crate::backup::catalog::time;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// The files of a certificate are replaced one after the other, and do not fit together meanwhile.
+const REPLACEMENT_MAX: Duration = Duration::from_secs(10);
 /// A disk with less than a tenth free is a problem, unless it has this many bytes left.
 const FREE_BYTES_ENOUGH: u64 = 5 << 30;
 /// A certificate is a problem for this long before it expires, in seconds. Those that last six days are renewed sooner.
@@ -25,6 +27,7 @@ pub async fn watch(app: App, data: PathBuf, tls: Option<Tls>, public: Option<Cer
         let expiries = (tls.as_ref().map(Tls::not_after_s), public.as_ref().map(Certificate::not_after_s));
         let authority = tls.as_ref().and_then(|tls| authority_expiring(tls.authority_not_after_s(), app.now_s()));
         app.observe(ProblemKind::CertificateExpires, Duration::ZERO, expiring(expiries, app.now_s()).or(authority));
+        app.observe(ProblemKind::CertificateRejected, REPLACEMENT_MAX, tls.as_ref().and_then(rejected));
         let data = data.clone();
         if let Ok(Ok(disk)) = tokio::task::spawn_blocking(move || statvfs(data)).await {
             let [free, all] = [disk.f_bavail, disk.f_blocks].map(|blocks| blocks.saturating_mul(disk.f_frsize));
@@ -32,6 +35,14 @@ pub async fn watch(app: App, data: PathBuf, tls: Option<Tls>, public: Option<Cer
         }
         tokio::time::sleep(CHECK_INTERVAL).await;
     }
+}
+
+fn rejected(tls: &Tls) -> Option<String> {
+    Some(format!(
+        "The node keeps its old certificate, which a restart would lose, because it cannot use its changed files: {}. \
+         Correct them. A new authority must first be added to --tls-ca of all nodes.",
+        tls.rejection()?
+    ))
 }
 
 fn nearly_full(free_bytes: u64, all_bytes: u64) -> Option<String> {

@@ -1,14 +1,14 @@
 //! Opens a session to a peer: finds its address, and checks that neither side has lost data.
 
 use std::future::Future;
+use std::time::Duration;
 
 use holdfast_ledger::planted::{Bug, at_work};
 use openraft::type_config::TypeConfigExt;
 
 use super::Links;
-use super::message::{Addresses, method};
+use super::dialer;
 use crate::fault::{Corruption, StorageFault};
-use crate::format;
 use crate::session::{DurableExtent, Hello, Lane, OpenError, Session, SessionRefusal};
 use crate::types::{NodeId, NodeRecord, TypeConfig};
 
@@ -53,6 +53,17 @@ impl Links {
         }
     }
 
+    /// Opens a new session to a member, and drops it. `None`: this node is stopping, or its Raft task hangs.
+    ///
+    /// It replaces no session, because votes are tied to those, and no rejection stops this node. It uses no remembered
+    /// address, which a restart would lose.
+    pub async fn probe(&self, to: NodeId, record: &NodeRecord, timeout: Duration) -> Option<Result<(), OpenError>> {
+        let hello = TypeConfig::timeout(timeout, self.hello(to, record, Lane::Control)).await.ok()?.ok()?;
+        // Under load, acknowledgements overtake every handshake. This session carries no request, so it needs no floor.
+        let hello = Hello { reach: hello.reach.with_checked_log(), ..hello };
+        Some(self.dialer.open_by_lookup(&record.peer_addr, &hello, timeout / 2, timeout).await.map(drop))
+    }
+
     /// Opens a session with this greeting. `own_reach` returns how far this node's data reaches by then.
     async fn greet<F>(&self, addr: &str, hello: &Hello, own_reach: impl Fn() -> F) -> Result<Session, OpenError>
     where
@@ -80,7 +91,7 @@ impl Links {
         F: Future<Output = Result<DurableExtent, SessionRefusal>>,
     {
         let timeout = self.settings.connect_timeout();
-        let rejected = match Session::open(&*self.transport, addr, hello, timeout).await {
+        let rejected = match self.dialer.open(addr, hello, timeout).await {
             Err(OpenError::Refused(rejected)) => rejected,
             opened => return opened,
         };
@@ -88,7 +99,7 @@ impl Links {
             return Err(OpenError::Refused(rejected));
         };
         let again = Hello { reach: reach.with_checked_log(), ..hello.clone() };
-        Session::open(&*self.transport, addr, &again, timeout).await
+        self.dialer.open(addr, &again, timeout).await
     }
 
     /// Stops this node if a peer's rejection shows that it must not take part. Returns this node's present reach if the
@@ -133,9 +144,7 @@ impl Links {
         let advertised = async {
             let hello = self.hello(id, record, Lane::Control).await.ok()?;
             let session = self.connect(&record.peer_addr, &hello, || self.reach()).await.ok()?;
-            let nothing = format::encode(&Addresses::new());
-            let response = TypeConfig::timeout(timeout, session.call(method::ADDRESSES, &nothing)).await.ok()?.ok()?;
-            format::decode::<Addresses>(&response).ok()?.remove(&id)
+            TypeConfig::timeout(timeout, dialer::advertised(&session, id)).await.ok()?
         };
         advertised.await.is_some_and(|addr| addr != new_addr)
     }

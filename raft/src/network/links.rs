@@ -11,6 +11,7 @@ use holdfast_ledger::version::{Version, Versions};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::WatchReceiver as _;
 
+use super::dialer::Dialer;
 use super::elections::Elections;
 use super::floors::Floors;
 use super::moved::MovedMembers;
@@ -67,7 +68,7 @@ type Slot = Arc<tokio::sync::Mutex<Option<Session>>>;
 
 /// A node's links to its peers.
 pub struct Links {
-    pub(super) transport: Arc<dyn Transport>,
+    pub(super) dialer: Dialer,
     pub member_id: MemberId,
     /// This node's record, as it should be in the membership.
     pub(super) record: NodeRecord,
@@ -108,7 +109,7 @@ impl Links {
         synced_end: WatchReceiver<u64>,
     ) -> Links {
         Links {
-            transport,
+            dialer: Dialer::new(transport),
             member_id,
             record,
             settings,
@@ -132,6 +133,11 @@ impl Links {
     /// Returns the cluster's version, as far as this node has applied.
     pub fn version(&self) -> Version {
         self.version.load(Ordering::Acquire)
+    }
+
+    /// Returns how often this node's certificates have been replaced.
+    pub fn certificate_reloads(&self) -> u64 {
+        self.dialer.transport.certificate_reloads()
     }
 
     /// Returns this node's build.
@@ -177,7 +183,7 @@ impl Links {
     }
 
     /// Returns the voters but this node, of both sets during a change.
-    pub(super) fn other_voters(&self) -> Vec<(NodeId, NodeRecord)> {
+    pub(crate) fn other_voters(&self) -> Vec<(NodeId, NodeRecord)> {
         let Some(raft) = self.raft.get() else { return Vec::new() };
         let metrics = raft.server_metrics();
         let metrics = metrics.borrow_watched();
@@ -240,6 +246,7 @@ impl Links {
     pub fn keep_only(&self, members: &BTreeSet<NodeId>) {
         self.slots.lock().expect("no holder of the slots panics").retain(|(id, _), _| members.contains(id));
         self.pace.keep_only(members);
+        self.dialer.keep_only(members);
     }
 
     /// Waits until this node's log is durable up to the entry at `index`. `None`: the log was closed before.

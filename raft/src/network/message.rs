@@ -64,6 +64,8 @@ pub mod method {
     pub const REACHES: u8 = 25;
     /// Asks whether the node has a backup store. Builds before version 9 do not know it.
     pub const HAS_BACKUP_STORE: u8 = 26;
+    /// Asks which spares the node has tried. Builds before version 10 do not know it.
+    pub const TRIALS: u8 = 27;
 }
 
 /// Responses to forwarded groups, with the entity that each command left behind.

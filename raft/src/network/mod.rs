@@ -7,6 +7,7 @@
 //! Each of a follower's clients (entries, heartbeats, snapshots) has a separate connection.
 
 mod counting;
+mod dialer;
 mod elections;
 mod floors;
 mod handshake;

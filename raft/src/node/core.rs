@@ -36,6 +36,7 @@ use crate::response::Unavailable;
 use crate::roster::Roster;
 use crate::session::{Lane, PeerFailure, RequestError};
 use crate::settings::Settings;
+use crate::spares::Trials;
 use crate::state::{Raft, StateHandle};
 use crate::stop::Stop;
 use crate::storage::Closing;
@@ -91,6 +92,7 @@ pub(crate) struct Core {
     /// The last call of another cluster that looks for one of its members at this address.
     pub(super) misdirected: Mutex<Option<MisdirectedCall>>,
     pub(super) roster: Mutex<Roster>,
+    pub(super) trials: Mutex<Trials>,
     /// The problems that the node's owner has reported.
     pub(super) reported: Mutex<Vec<Problem>>,
     /// The last known call of each service, by the monotonic clock, in milliseconds.

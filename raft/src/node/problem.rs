@@ -6,7 +6,7 @@ use holdfast_ledger::version::Versions;
 use serde::{Deserialize, Serialize};
 
 use crate::types::NodeId;
-use crate::version::{reads_result_problems, reads_shop_problems, reads_weak_members};
+use crate::version::{reads_link_problems, reads_result_problems, reads_shop_problems, reads_weak_members};
 
 /// The kinds of problems. They are sent between nodes, so variants are only appended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -86,10 +86,14 @@ pub enum ProblemKind {
     VotersMissing,
     /// Refunds wait for their seller's balance, or for an operator's approval.
     RefundsUncovered,
+    /// The voter cannot make a new connection to another one.
+    LinkFails,
+    /// The node keeps its old certificate, because it cannot use the one in its files.
+    CertificateRejected,
 }
 
 impl ProblemKind {
-    pub const ALL: [ProblemKind; 37] = [
+    pub const ALL: [ProblemKind; 39] = [
         ProblemKind::DiskHangs,
         ProblemKind::SnapshotFails,
         ProblemKind::SecondCluster,
@@ -127,19 +131,24 @@ impl ProblemKind {
         ProblemKind::MemberFlaps,
         ProblemKind::VotersMissing,
         ProblemKind::RefundsUncovered,
+        ProblemKind::LinkFails,
+        ProblemKind::CertificateRejected,
     ];
 
     /// The last kind that release 0.3.0 can read.
     pub const LAST_OF_VERSION_7: ProblemKind = ProblemKind::MoveUnconfirmed;
     /// The last kind that release 0.4.0 can read.
     pub const LAST_OF_VERSION_8: ProblemKind = ProblemKind::PayoutsStopped;
+    /// The last kind that release 0.5.0 can read.
+    pub const LAST_OF_VERSION_9: ProblemKind = ProblemKind::RefundsUncovered;
 
     /// Returns whether a build with these versions can read the kind.
     pub(super) fn is_known_to(self, peer: Versions) -> bool {
         self <= ProblemKind::BackupStoreShared
             || self <= ProblemKind::LAST_OF_VERSION_7 && reads_weak_members(peer)
             || self <= ProblemKind::LAST_OF_VERSION_8 && reads_shop_problems(peer)
-            || reads_result_problems(peer)
+            || self <= ProblemKind::LAST_OF_VERSION_9 && reads_result_problems(peer)
+            || reads_link_problems(peer)
     }
 
     /// Returns the known causes of this result. One of them is listed in its place, because it has the better advice.
@@ -194,6 +203,8 @@ impl ProblemKind {
             ProblemKind::MemberFlaps => "member_flaps",
             ProblemKind::VotersMissing => "voters_missing",
             ProblemKind::RefundsUncovered => "refunds_uncovered",
+            ProblemKind::LinkFails => "link_fails",
+            ProblemKind::CertificateRejected => "certificate_rejected",
         }
     }
 }
@@ -232,6 +243,6 @@ mod tests {
     #[test]
     fn a_peer_gets_only_the_kinds_that_it_can_decode() {
         let known = |max| ProblemKind::ALL.iter().filter(|kind| kind.is_known_to(Versions { min: 1, max })).count();
-        assert_eq!([6, 7, 8, 9].map(known), [5, 10, 27, ProblemKind::ALL.len()]);
+        assert_eq!([6, 7, 8, 9, 10].map(known), [5, 10, 27, 37, ProblemKind::ALL.len()]);
     }
 }

@@ -118,6 +118,7 @@ impl Handler for Requests {
             method::HAS_BACKUP_STORE => {
                 async move { Ok(format::encode(&core.has_backup_store.load(Ordering::Relaxed))) }.boxed()
             }
+            method::TRIALS => async move { Ok(format::encode(&core.own_trials())) }.boxed(),
             method::DRAIN => async move { Ok(format::encode(&core.drain())) }.boxed(),
             method::SNAPSHOT_BEGIN => self.incoming.clone().begin(core, body, false).boxed(),
             method::SNAPSHOT_RESUME => self.incoming.clone().begin(core, body, true).boxed(),

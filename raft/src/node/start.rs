@@ -122,6 +122,7 @@ pub(super) async fn start(options: Options) -> Result<Arc<Core>, StartError> {
         partial_snapshot: Default::default(),
         misdirected: Mutex::default(),
         roster: Mutex::default(),
+        trials: Mutex::default(),
         reported: Mutex::default(),
         draining_until_ms: AtomicU64::new(0),
         closing: Mutex::new(Some(closing)),

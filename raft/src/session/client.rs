@@ -20,6 +20,8 @@ use crate::transport::{Connection, Transport};
 pub enum OpenError {
     #[error("cannot connect: {0}")]
     Connect(io::Error),
+    #[error("the lookup of {name} fails: {reason}")]
+    Lookup { name: String, reason: String },
     #[error("refused: {0}")]
     Refused(SessionRefusal),
     #[error(transparent)]
@@ -100,7 +102,8 @@ impl Session {
         tokio::time::timeout(timeout, open).await.unwrap_or(Err(OpenError::TimedOut(timeout)))
     }
 
-    async fn greet(mut connection: Connection, addr: &str, hello: &Hello) -> Result<Session, OpenError> {
+    /// Makes the handshake on a connection that was dialled as `addr`. The caller limits the time.
+    pub(crate) async fn greet(mut connection: Connection, addr: &str, hello: &Hello) -> Result<Session, OpenError> {
         if let Some(other) = connection.principal.filter(|holder| !hello.is_for(holder)) {
             let rejected = SessionRefusal::Certificate { holder: other.to_string(), node_id: hello.expected_node_id };
             return Err(OpenError::Refused(rejected));

@@ -29,9 +29,10 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::principal::Principal;
 use super::tls::{Stream, Tls};
-use super::{Connection, FRAME_BYTES_MAX, Listener, Transport, pair};
+use super::{CertificateRejected, Connection, FRAME_BYTES_MAX, Listener, Lookup, Transport, pair};
 
 const PATH: &str = "/holdfast.Peer/Frames";
+const STOPPING: &str = "this node is stopping";
 const BACKLOG_MAX: usize = 64;
 /// The HTTP/2 flow control window, in bytes. It is large enough that one long frame does not wait for it.
 const WINDOW_BYTES: u32 = 16 << 20;
@@ -75,6 +76,15 @@ impl Transport for Grpc {
         .boxed()
     }
 
+    fn look_up(&self, addr: &str) -> Option<Lookup> {
+        let name = addr.parse::<SocketAddr>().is_err().then(|| addr.to_string())?;
+        Some(async move { Ok(lookup_host(name).await?.map(|found| found.to_string()).collect()) }.boxed())
+    }
+
+    fn certificate_reloads(&self) -> u64 {
+        self.tls.as_ref().map_or(0, Tls::reloads)
+    }
+
     fn listen<'a>(&'a self, addr: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
         async move {
             let addr = lookup_host(addr).await?.next().ok_or(io::ErrorKind::AddrNotAvailable)?;
@@ -107,8 +117,9 @@ impl Transport for Grpc {
 
 /// Opens the one stream of a new connection and starts its pump.
 async fn open(endpoint: Endpoint, addr: &str, tls: Option<Tls>) -> io::Result<Connection> {
-    let rejected = |error: tonic::transport::Error| io::Error::new(io::ErrorKind::ConnectionRefused, error);
     let known = Arc::new(OnceLock::new());
+    let is_secured = || matches!(known.get(), Some(Some(_)));
+    let rejected = |error: tonic::transport::Error| refusal(&error, is_secured());
     let (to, learnt) = (addr.to_string(), known.clone());
     let connector = tower::service_fn(move |_: http::Uri| {
         let (to, tls, learnt) = (to.clone(), tls.clone(), learnt.clone());
@@ -133,9 +144,24 @@ async fn open(endpoint: Endpoint, addr: &str, tls: Option<Tls>) -> io::Result<Co
     let response = client
         .streaming(Request::new(outgoing), PathAndQuery::from_static(PATH), FrameCodec)
         .await
-        .map_err(|status| io::Error::new(io::ErrorKind::ConnectionRefused, status))?;
+        .map_err(|status| refusal(&status, is_secured() && status.message() != STOPPING))?;
     tokio::spawn(pump(response.into_inner(), far.outgoing));
     Ok(Connection { principal: known.get().copied().flatten(), ..near })
+}
+
+/// Returns the error of a connection that was not opened, with its innermost cause.
+///
+/// In TLS 1.3 a client finishes its handshake before the server has checked its certificate. The server's alert may
+/// then be lost, so a connection that `ends_after_handshake` counts as such a rejection.
+fn refusal(error: &(dyn std::error::Error + 'static), ends_after_handshake: bool) -> io::Error {
+    let cause = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error);
+    let of_tls = cause.downcast_ref::<io::Error>().and_then(|error| error.get_ref()?.downcast_ref::<rustls::Error>());
+    let rejection = match of_tls {
+        Some(rustls::Error::InvalidCertificate(_)) => cause.to_string(),
+        _ if ends_after_handshake => "the peer closes the connection once it has this node's certificate".into(),
+        _ => return io::Error::new(io::ErrorKind::ConnectionRefused, cause.to_string()),
+    };
+    io::Error::new(io::ErrorKind::ConnectionRefused, CertificateRejected(rejection))
 }
 
 /// Returns the accepted connections of a listener, after the TLS handshake if there is one. Ends when the receiver is
@@ -296,7 +322,7 @@ impl tower::Service<Request<Streaming<Bytes>>> for Frames {
             let known = known.ok_or_else(|| Status::internal("a connection without its origin"))?;
             let (near, mut far) = pair("", &known.peer);
             let near = Connection { principal: known.principal, ..near };
-            accepted.send(near).await.map_err(|_| Status::unavailable("this node is stopping"))?;
+            accepted.send(near).await.map_err(|_| Status::unavailable(STOPPING))?;
             tokio::spawn(pump(request.into_inner(), far.outgoing));
             let outgoing = stream::poll_fn(move |cx| far.incoming.poll_recv(cx));
             Ok(Response::new(outgoing.map(Ok).boxed()))

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures_util::future::{BoxFuture, FutureExt};
 use tokio::sync::mpsc;
 
-use super::{Connection, Listener, Transport, pair};
+use super::{Connection, Listener, Lookup, Transport, pair};
 
 /// Maximum number of connections that wait to be accepted, for each listener.
 const BACKLOG_MAX: usize = 64;
@@ -17,6 +17,8 @@ const BACKLOG_MAX: usize = 64;
 struct Links {
     listeners: BTreeMap<String, mpsc::Sender<Connection>>,
     cut: BTreeSet<String>,
+    /// The result of the lookup of each name, and how long it takes.
+    names: BTreeMap<String, (Option<String>, Duration)>,
     next_port: u16,
 }
 
@@ -35,6 +37,11 @@ impl MemoryNetwork {
     /// Rejects new connections to `addr`. Open connections stay.
     pub fn cut(&self, addr: &str) {
         self.links.lock().expect("no holder panics").cut.insert(addr.to_string());
+    }
+
+    /// Makes `name` need a lookup, which finds `addr` or fails after `delay`.
+    pub fn set_name(&self, name: &str, addr: Option<&str>, delay: Duration) {
+        self.links.lock().expect("no holder panics").names.insert(name.into(), (addr.map(Into::into), delay));
     }
 
     /// Allows new connections to `addr` again.
@@ -56,6 +63,14 @@ impl Transport for MemoryNetwork {
             Ok(near)
         }
         .boxed()
+    }
+
+    fn look_up(&self, name: &str) -> Option<Lookup> {
+        let (addr, delay) = self.links.lock().expect("no holder panics").names.get(name)?.clone();
+        Some(Box::pin(async move {
+            tokio::time::sleep(delay).await;
+            addr.map(|addr| vec![addr]).ok_or_else(|| io::Error::other("no such name"))
+        }))
     }
 
     fn listen<'a>(&'a self, addr: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {

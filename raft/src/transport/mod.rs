@@ -42,6 +42,20 @@ pub struct Connection {
     pub incoming: mpsc::Receiver<Bytes>,
 }
 
+/// The content of a connection's error if either side has rejected the other's certificate.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct CertificateRejected(pub String);
+
+impl CertificateRejected {
+    pub fn is_cause_of(error: &io::Error) -> bool {
+        error.get_ref().is_some_and(|cause| cause.is::<CertificateRejected>())
+    }
+}
+
+/// Finds the addresses behind a name. It begins when it is polled, and may hang.
+pub type Lookup = BoxFuture<'static, io::Result<Vec<String>>>;
+
 /// A network.
 pub trait Transport: Send + Sync + 'static {
     /// Connects to `addr` (`host:port`), within `timeout`.
@@ -49,6 +63,16 @@ pub trait Transport: Send + Sync + 'static {
 
     /// Listens on `addr` (`host:port`; port 0 lets the system choose).
     fn listen<'a>(&'a self, addr: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>>;
+
+    /// Returns the lookup of `addr`, or `None` if that is no name.
+    fn look_up(&self, _addr: &str) -> Option<Lookup> {
+        None
+    }
+
+    /// Returns how often this node's certificates have been replaced.
+    fn certificate_reloads(&self) -> u64 {
+        0
+    }
 }
 
 /// Accepts connections of peers. Dropping it ends the listening.

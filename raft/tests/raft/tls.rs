@@ -8,7 +8,7 @@ use bytes::Bytes;
 use holdfast_raft::transport::grpc::Grpc;
 use holdfast_raft::transport::principal::{Principal, PrincipalKind};
 use holdfast_raft::transport::tls::{Tls, TlsError, TlsFiles};
-use holdfast_raft::transport::{Connection, Transport};
+use holdfast_raft::transport::{CertificateRejected, Connection, Transport};
 use rcgen::{
     BasicConstraints, CertificateParams, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, SanType, date_time_ymd,
 };
@@ -121,4 +121,29 @@ fn the_authority_that_lasts_longest_decides_when_the_authorities_expire() {
     };
     std::fs::write(&files.ca, [2030, 2040, 2035].map(ending_in).concat()).unwrap();
     assert_eq!(Tls::load(files).unwrap().authority_not_after_s(), date_time_ymd(2040, 1, 1).unix_timestamp() as u64);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_certificate_is_adopted_once_its_node_trusts_it_and_a_peers_rejection_names_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let old = Authority::new(dir.path());
+    let [tls, peer] = ["node", "peer"].map(|name| old.node(name, CLUSTER, 2100));
+    let ca = dir.path().join("ca.pem");
+    let old_ca = std::fs::read(&ca).unwrap();
+    Authority::new(dir.path()).node("node", CLUSTER, 2150);
+    let new_ca = std::fs::read(&ca).unwrap();
+    std::fs::write(&ca, &old_ca).unwrap();
+    assert!(matches!(tls.reload(), Err(TlsError::Untrusted { .. })));
+    assert!(tls.rejection().unwrap().contains("ca.pem"));
+    let [node, peer] = [tls.clone(), peer].map(Grpc::secured);
+    assert!(spoken(&node, &peer).await.is_some(), "the old certificate stays");
+
+    std::fs::write(&ca, [old_ca, new_ca].concat()).unwrap();
+    assert!(tls.reload().unwrap());
+    assert_eq!((tls.rejection(), node.certificate_reloads()), (None, 1));
+    for (from, to) in [(&node, &peer), (&peer, &node)] {
+        let listener = to.listen("127.0.0.1:0").await.unwrap();
+        let error = from.connect(&listener.local_addr(), TIMEOUT).await.unwrap_err();
+        assert!(CertificateRejected::is_cause_of(&error), "{error:?}");
+    }
 }

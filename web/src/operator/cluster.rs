@@ -2,7 +2,7 @@
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::cluster::{ClusterView, MemberView};
+use holdfast_api::model::operator::cluster::{ClusterView, MemberView, SpareView};
 use http::Uri;
 
 use super::desk::OperatorLayout;
@@ -22,6 +22,7 @@ struct ClusterPage {
     chrome: Chrome,
     desk: OperatorLayout,
     cluster: Cluster,
+    spares: Vec<SpareView>,
 }
 
 impl ClusterPage {
@@ -35,7 +36,7 @@ pub trait ClusterExt {
     /// Returns whether the leader has responded and lacks a quorum. `false` if the leader is unreachable.
     fn leader_is_known_to_be_alone(&self) -> bool;
     fn all_voters_answer(&self) -> bool;
-    fn nodes(&self) -> String;
+    fn nodes(&self, spares: &[SpareView]) -> String;
 }
 
 impl ClusterExt for Cluster {
@@ -52,8 +53,8 @@ impl ClusterExt for Cluster {
         answering == all
     }
 
-    fn nodes(&self) -> String {
-        nodes(&self.members)
+    fn nodes(&self, spares: &[SpareView]) -> String {
+        nodes(&self.members, spares)
     }
 }
 
@@ -64,10 +65,12 @@ fn voters(members: &[Member]) -> (usize, usize) {
 }
 
 /// Describes how many nodes respond, and the effect of one more failure.
-fn nodes(members: &[Member]) -> String {
+fn nodes(members: &[Member], spares: &[SpareView]) -> String {
     let (answering, all) = voters(members);
+    let stops_sales = |spare: &SpareView| !spare.has_spare && matches!(spare.part.as_str(), "links" | "payments");
     let future = match answering.saturating_sub(all / 2 + 1) {
         0 => "If one more fails, sales stop.",
+        _ if spares.iter().any(stops_sales) => "One failure may still stop sales.",
         _ => "Sales go on if one more fails.",
     };
     if all == 1 {
@@ -80,7 +83,8 @@ fn nodes(members: &[Member]) -> String {
 /// `GET /operator/system`
 pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let (chrome, desk) = OperatorLayout::new(&visit, "cluster", &uri)?;
-    ok(&ClusterPage { chrome, desk, cluster: visit.api.get("/api/operator/cluster").json().await? })
+    let spares = visit.api.get("/api/operator/spares").uncounted().json().await?;
+    ok(&ClusterPage { chrome, desk, spares, cluster: visit.api.get("/api/operator/cluster").json().await? })
 }
 
 #[cfg(test)]
@@ -92,17 +96,21 @@ mod tests {
 
     #[test]
     fn the_effect_of_the_next_failure_is_one_sentence() {
-        for (answering, all, words) in [
-            (1, 1, "The only node is up. If it fails, sales stop."),
-            (2, 3, "2 of 3 nodes are up. If one more fails, sales stop."),
-            (3, 3, "3 of 3 nodes are up. Sales go on if one more fails."),
+        for (answering, all, lacking, words) in [
+            (1, 1, "", "The only node is up. If it fails, sales stop."),
+            (2, 3, "", "2 of 3 nodes are up. If one more fails, sales stop."),
+            (3, 3, "links", "3 of 3 nodes are up. One failure may still stop sales."),
+            (3, 3, "payments", "3 of 3 nodes are up. One failure may still stop sales."),
+            (3, 3, "brokers", "3 of 3 nodes are up. Sales go on if one more fails."),
         ] {
             let member = |node: u32| {
                 let live = node < answering;
                 json!({ "nodeId": node, "httpAddr": "", "voter": true, "leader": node == 0, "live": live })
             };
             let members: Vec<Member> = (0..all).map(|node| sample::response(member(node))).collect();
-            assert_eq!(nodes(&members), words);
+            let spare =
+                |part: &str| SpareView { part: part.into(), has_spare: part != lacking, message: String::new() };
+            assert_eq!(nodes(&members, &["links", "brokers", "payments"].map(spare)), words);
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use axum::response::Response;
-use holdfast_api::model::operator::cluster::ProblemView;
+use holdfast_api::model::operator::cluster::{ProblemView, SpareView};
 use holdfast_api::model::payouts::{BalanceView, PayoutAccountStatus};
 use http::Uri;
 use serde::Deserialize;
@@ -45,6 +45,7 @@ struct OverviewPage {
     /// Since midnight UTC, by currency. `None` if the cluster has no such figures yet.
     today: Option<Vec<Takings>>,
     problems: Vec<ProblemView>,
+    spares: Vec<SpareView>,
     tasks: Vec<Task>,
     checks: Vec<super::go_live::Check>,
 }
@@ -59,7 +60,7 @@ impl OverviewPage {
             "payouts_stopped" | "refunds_uncovered" => Some("/operator/payouts"),
             "shows_suspended" => Some("/operator/payments#suspended"),
             "broker_fails" | "emails_wait" => Some("/operator/outbox"),
-            "member_down" | "member_flaps" | "voters_missing" => Some("/operator/system"),
+            "member_down" | "member_flaps" | "voters_missing" | "link_fails" => Some("/operator/system"),
             _ => None,
         }
     }
@@ -144,7 +145,8 @@ pub async fn show(visit: Visit, uri: Uri) -> Result<Response, PageError> {
     let today = local.get("/api/operator/takings").uncounted().json().await.ok();
     let checks = super::go_live::checks(&visit, &cluster).await;
     let problems = visit.api.get("/api/operator/problems").uncounted().json().await?;
-    ok(&OverviewPage { chrome, desk, cluster, problems, checks, today, tasks: tasks(&local).await })
+    let spares = visit.api.get("/api/operator/spares").uncounted().json().await?;
+    ok(&OverviewPage { chrome, desk, cluster, problems, spares, checks, today, tasks: tasks(&local).await })
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use holdfast_events::broker::ledger_stream;
 use holdfast_raft::node::ProblemKind;
+use holdfast_raft::spares::Replicas;
 
 use super::members;
 use crate::app::App;
@@ -17,10 +18,20 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// A broker that fails for all nodes is listed by then.
 const DIFFERS_DELAY: Duration = Duration::from_secs(60);
 
+#[derive(Default)]
+struct Findings {
+    /// Why this node's broker is not the cluster's.
+    cause: Option<&'static str>,
+    servers_down: Vec<String>,
+    replicas: Replicas,
+}
+
 /// Checks regularly, apart from the other checks, which a silent broker must not delay. Never returns.
 pub(super) async fn watch(app: &App) {
     loop {
-        let (cause, servers_down) = inspect(app).await.unwrap_or_default();
+        let findings = inspect(app).await;
+        app.node.note_replicas(findings.as_ref().map(|it| it.replicas));
+        let Findings { cause, servers_down, .. } = findings.unwrap_or_default();
         let leads = app.node.stats().leads;
         let may_lead = !leads && members::voters(&app.node).contains(&app.node.status().node_id);
         let differs = cause.filter(|_| may_lead).map(|cause| {
@@ -41,15 +52,18 @@ pub(super) async fn watch(app: &App) {
     }
 }
 
-/// Returns why this node's broker is not the cluster's, and its servers that are down. `None`: the cluster has none.
-async fn inspect(app: &App) -> Option<(Option<&'static str>, Vec<String>)> {
+/// Queries this node's broker. `None`: the cluster has none.
+async fn inspect(app: &App) -> Option<Findings> {
     let read = app.node.read_now(|state| Ok((state.deployment()?, state.meta().lineage, state.meta().outbox_acked)));
     let (_, lineage, published) = read.ok().filter(|(deployment, ..)| deployment.relays_events)?;
-    let Some(events) = &app.settings.events else { return Some((Some("this node has no --nats"), Vec::new())) };
+    let unusable = |cause| Some(Findings { cause: Some(cause), ..Findings::default() });
+    let Some(events) = &app.settings.events else { return unusable("this node has no --nats") };
     let Ok(found) = events.snapshot().await else {
-        return Some((Some("this node does not reach the broker of its --nats"), Vec::new()));
+        return unusable("this node does not reach the broker of its --nats");
     };
     let has_all = found.stream.is_some_and(|(name, state)| name == ledger_stream(lineage) && state.last >= published);
     let cause = (!has_all).then_some("this node's --nats names another broker than the leader's");
-    Some((cause, found.servers_down))
+    let all = if has_all { found.replicas } else { 0 };
+    let replicas = Replicas { up: all.saturating_sub(found.servers_down.len()), all };
+    Some(Findings { cause, servers_down: found.servers_down, replicas })
 }

@@ -5,6 +5,7 @@
 //! too must last for a while before it is a problem.
 
 mod broker;
+mod links;
 mod members;
 mod money;
 mod nodes;
@@ -15,7 +16,7 @@ mod test_cards;
 
 use std::time::Duration;
 
-use futures_util::future::join;
+use futures_util::future::join3;
 use holdfast_raft::node::{Problem, ProblemKind};
 use tokio::time::{Instant, sleep};
 
@@ -29,7 +30,7 @@ impl App {
         if self.settings.backups.is_some() {
             self.node.note_backup_store();
         }
-        join(self.check_regularly(), broker::watch(&self)).await;
+        join3(self.check_regularly(), broker::watch(&self), links::watch(&self)).await;
     }
 
     async fn check_regularly(&self) {

@@ -35,6 +35,7 @@ pub(super) async fn check(app: &App) {
         (Service::Payments, pays_elsewhere, ProblemKind::PaymentsDown, PAYMENTS_DOWN),
         (Service::Notifications, deployment.relays_events, ProblemKind::NotificationsDown, NOTIFICATIONS_DOWN),
     ] {
+        app.node.note_service_needed(service, is_process);
         let is_expected = leads && is_process && keys.iter().any(|(_, key)| key.service == service);
         let is_down = is_expected && app.node.silence_of(service) >= REPORT_TTL;
         app.observe(kind, RESTART_MAX, is_down.then(|| message.into()));
@@ -62,6 +63,7 @@ fn relay_failure(app: &App, deployment: &Deployment, emitted: u64) -> Option<&'s
     let before = std::mem::replace(&mut app.monitor.lock().waiting_after, waiting_after);
     let is_stalled = waiting_after.is_some() && waiting_after == before;
     (is_stalled || relay.trouble.is_some() || relay.waiting_too_many).then_some(
-        "events wait for the broker. Check its disk and restart NATS; `holdfast events status` has the details",
+        "events wait for the broker. Check its disk and the links between its servers, and restart NATS; \
+         `holdfast events status` has the details",
     )
 }

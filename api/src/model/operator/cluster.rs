@@ -2,6 +2,7 @@
 
 use holdfast_events::wire::time::Rfc3339;
 use holdfast_raft::node::Problem;
+use holdfast_raft::spares::Spare;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -62,6 +63,25 @@ impl From<Problem> for ProblemView {
         let message =
             if message.starts_with(char::is_lowercase) { format!("Node {node_id}: {message}.") } else { message };
         ProblemView { node_id, kind: kind.name().into(), message }
+    }
+}
+
+/// Whether a part of the shop survives a failure.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[schema(as = SpareReport)]
+#[serde(rename_all = "camelCase")]
+pub struct SpareView {
+    /// Such as `links`, `brokers`, `payments` or `notifications`. Later releases may add parts.
+    pub part: String,
+    /// Whether what a failover needs was tried, and works.
+    pub has_spare: bool,
+    /// What was tried, or what is missing.
+    pub message: String,
+}
+
+impl From<Spare> for SpareView {
+    fn from(Spare { part, has_spare, message }: Spare) -> SpareView {
+        SpareView { part, has_spare, message }
     }
 }
 

@@ -43,8 +43,9 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
 /// Returns the effect of the next failure, or why nobody can tell, and the nodes that have problems. Their messages are
 /// left out, because they change with every poll.
 async fn outlook(reach: &OperatorArgs) -> String {
-    let (standing, problems) = tokio::join!(status::standing(reach), status::problems(reach));
-    let outlook = status::outlook(reach, &standing).await;
+    let (standing, problems, spares) =
+        tokio::join!(status::standing(reach), status::problems(reach), status::spares(reach));
+    let outlook = status::outlook(reach, &standing, &spares).await;
     if problems.is_empty() {
         return outlook;
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use comfy_table::{Table, presets};
 use holdfast_raft::membership_plan::{Change, MemberState, Plan, Side};
 use holdfast_raft::node::Problem;
+use holdfast_raft::spares::Spare;
 use holdfast_raft::types::Intent;
 
 use super::cut_off::CutOff;
@@ -72,8 +73,8 @@ pub fn has_quorum(plan: &Plan) -> bool {
     }
 }
 
-/// Describes the effect of the next failure, or of the last one.
-pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
+/// Describes the effect of the next failure, or of the last one. `spares` is empty if nothing is known of them.
+pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff, spares: &[Spare]) -> String {
     let (live, voters) = voters(plan);
     let is_away = |member: &&MemberState| !member.live && plan.before.voters.contains(&member.node_id);
     let mut stopped: BTreeSet<u64> = plan.members.iter().filter(is_away).map(|member| member.node_id).collect();
@@ -96,6 +97,7 @@ pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
             "NO QUORUM: {of} respond, and nothing can be changed. Start {away} again; if they are lost for good, see `holdfast cluster recover`.{links}"
         );
     }
+    let lacking: Vec<&str> = spares.iter().filter(|it| !it.has_spare).map(|it| it.part.as_str()).collect();
     let mut sentence = match plan.before.faults_tolerated_now {
         0 if live < voters => format!("One more failure would stop all changes: {of} respond."),
         0 if plan.before.faults_tolerated > 0 => {
@@ -103,8 +105,12 @@ pub fn outlook(plan: &Plan, emptied: &Emptied, cut_off: &CutOff) -> String {
         }
         0 if voters == 1 => "One failure would stop all changes: add two nodes with `holdfast cluster add`.".into(),
         0 => "One failure would stop all changes: add a node with `holdfast cluster add`.".into(),
+        _ if spares.is_empty() => "One more failure would leave a quorum.".into(),
+        _ if !lacking.is_empty() => {
+            format!("One more failure would leave a quorum, but these have no tried spare: {}.", lacking.join(", "))
+        }
         1 => "One more failure would change nothing; after it, the next one would stop all changes.".into(),
-        more => format!("The next {more} failures would change nothing."),
+        more => format!("The next {more} failures of voters would change nothing."),
     };
     if !stopped.is_empty() {
         sentence += &format!(" Start {away} again.");
@@ -204,6 +210,17 @@ mod tests {
         view.plan(None, 0)
     }
 
+    fn links(has_spare: bool) -> [Spare; 1] {
+        [Spare { part: "links".into(), has_spare, message: String::new() }]
+    }
+
+    #[test]
+    fn the_outlook_promises_no_spare_that_was_not_tried() {
+        let sentence = |spares: &[Spare]| outlook(&cluster(3, 3), &Emptied::new(), &CutOff::new(), spares);
+        assert_eq!(sentence(&[]), "One more failure would leave a quorum.");
+        assert!(sentence(&links(false)).ends_with("no tried spare: links."));
+    }
+
     #[test]
     fn the_outlook_names_the_effect_of_the_next_failure() {
         for (voters, live, words) in [
@@ -213,10 +230,10 @@ mod tests {
             (3, 2, "One more failure would stop all changes: 2 of 3 voters respond. Start node 3 again."),
             (3, 1, "NO QUORUM: 1 of 3 voters respond, and nothing can be changed. Start nodes 2 and 3 again"),
             (5, 2, "Start nodes 3, 4 and 5 again"),
-            (5, 5, "The next 2 failures would change nothing."),
+            (5, 5, "The next 2 failures of voters would change nothing."),
             (5, 4, "the next one would stop all changes. Start node 5 again."),
         ] {
-            let sentence = outlook(&cluster(voters, live), &Emptied::new(), &CutOff::new());
+            let sentence = outlook(&cluster(voters, live), &Emptied::new(), &CutOff::new(), &links(true));
             assert!(sentence.contains(words), "{live} of {voters}: {sentence}");
             assert!(!sentence.contains('9'), "a learner does not count: {sentence}");
         }
@@ -227,7 +244,7 @@ mod tests {
         let mut plan = cluster(3, 2);
         plan.members.iter_mut().for_each(|member| member.peer_addr = format!("host-{}", member.node_id.min(3)));
         plan.members.last_mut().unwrap().live = true;
-        let sentence = outlook(&plan, &Emptied::new(), &CutOff::new());
+        let sentence = outlook(&plan, &Emptied::new(), &CutOff::new(), &[]);
         let advice = "respond. Node 9 has joined at the address of node 3: `holdfast cluster replace 3 --by 9`.";
         assert!(sentence.ends_with(advice), "{sentence}");
     }
@@ -238,7 +255,7 @@ mod tests {
             (3, Some(2), "respond. Node 3 runs: repair its link to the leader, or run `holdfast cluster transfer 2`."),
             (2, None, "nothing can be changed. Node 2 runs: repair its link to the leader."),
         ] {
-            let sentence = outlook(&cluster(voters, voters - 1), &Emptied::new(), &[(voters, via)].into());
+            let sentence = outlook(&cluster(voters, voters - 1), &Emptied::new(), &[(voters, via)].into(), &[]);
             assert!(sentence.ends_with(advice), "{sentence}");
         }
     }

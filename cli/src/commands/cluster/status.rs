@@ -5,6 +5,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use holdfast_raft::membership_plan::Plan;
 use holdfast_raft::node::{Health, Problem, ProblemKind};
+use holdfast_raft::spares::Spare;
 use serde_json::{Value, json};
 
 use super::leader::planned;
@@ -20,9 +21,9 @@ const HEALTH_WAIT: Duration = Duration::from_secs(5);
 /// Shows the members. Without a quorum this fails, after it has shown the known state. In JSON, the error is part of
 /// the one object.
 pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
-    let (standing, problems, preferred, digests) =
-        tokio::join!(standing(reach), problems(reach), prefer::read(reach), digests::read(reach));
-    let outlook = outlook(reach, &standing).await;
+    let (standing, problems, spares, preferred, digests) =
+        tokio::join!(standing(reach), problems(reach), spares(reach), prefer::read(reach), digests::read(reach));
+    let outlook = outlook(reach, &standing, &spares).await;
     let (plan, failure) = match standing {
         Ok(plan) if show::has_quorum(&plan) => (Some(plan), None),
         Ok(plan) => {
@@ -34,6 +35,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
     if reach.json {
         let mut all = plan.as_ref().map_or_else(|| json!({}), |plan| json!(plan));
         all["problems"] = json!(problems);
+        all["spares"] = json!(spares);
         if let Some(preferred) = preferred {
             all["preferred"] = json!(preferred);
         }
@@ -53,6 +55,7 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
         say!("{}", show::members(plan));
         say!("{}", show::version(plan));
         say!("{}", show::tolerance(&plan.before));
+        spares.iter().for_each(|spare| say!("{}", spare.message));
         prefer::describe(&preferred.unwrap_or_default(), plan).into_iter().for_each(|sentences| say!("{sentences}"));
         show::plan(plan);
     }
@@ -65,11 +68,11 @@ pub async fn run(reach: &OperatorArgs) -> Result<(), Failure> {
 }
 
 /// Returns the effect of the next failure and what to do, or why nobody can tell.
-pub async fn outlook(reach: &OperatorArgs, standing: &Result<Plan, Failure>) -> String {
+pub async fn outlook(reach: &OperatorArgs, standing: &Result<Plan, Failure>, spares: &[Spare]) -> String {
     match standing {
         Ok(plan) => {
             let (emptied, cut_off) = tokio::join!(emptied::find(reach, plan), cut_off::find(reach, plan));
-            show::outlook(plan, &emptied, &cut_off)
+            show::outlook(plan, &emptied, &cut_off, spares)
         }
         Err(failure) => failure.message.clone(),
     }
@@ -96,6 +99,14 @@ pub async fn problems(reach: &OperatorArgs) -> Vec<Problem> {
     problems.sort_by_key(|problem| (problem.node_id, problem.kind));
     problems.dedup_by_key(|problem| (problem.node_id, problem.kind));
     problems
+}
+
+/// Returns the spares as the first node that responds finds them. Nodes of an older build report none.
+pub async fn spares(reach: &OperatorArgs) -> Vec<Spare> {
+    let Ok(operators) = Operators::with_timeout(reach, HEALTH_WAIT) else { return Vec::new() };
+    let query = |address| operators.request_at::<Vec<Spare>>(address, "/cluster/spares", None::<&Value>);
+    let reports = join_all(operators.addresses.iter().map(|address| query(address))).await;
+    reports.into_iter().flatten().next().unwrap_or_default()
 }
 
 fn stopped_at_entry(status: &StatusView) -> Option<Problem> {

@@ -214,6 +214,7 @@ pub const CATALOGUE: &[Metric] = &[
     ),
     counter("holdfast_tls_reloads_total", "Certificate reloads: done, failed").by(&["outcome"]),
     // Services.
+    gauge("holdfast_service_ready", "1 while this instance of a service passes its readiness check").of_services(),
     counter("holdfast_payments_steps_total", "Calls to the payment provider, by outcome")
         .by(&["step", "outcome"])
         .of_services(),

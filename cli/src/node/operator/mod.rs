@@ -80,6 +80,7 @@ pub fn router(node: Node, serving: Serving, sandbox: Option<Arc<Sandbox>>, token
     Router::new()
         .route("/cluster/status", get(status))
         .route("/cluster/health", get(health::show))
+        .route("/cluster/spares", get(health::spares))
         .route("/cluster/reach/{id}", get(health::reach))
         .route("/cluster/join", post(join))
         .route("/cluster/addresses", post(addresses::learn))

@@ -5,7 +5,8 @@
 //! belongs to the claimed node.
 //!
 //! Changed files are read again, so certificates are replaced without a restart. Open connections continue, and new
-//! ones use the new certificate. Unusable files are reported, and the old certificate stays.
+//! ones use the new certificate. If the files are unusable, or their own authorities reject their certificate, that
+//! is reported, and the old certificate stays.
 //!
 //! There is no revocation. Certificates should be short-lived. An authority that is no longer trusted is removed from
 //! the file.
@@ -54,6 +55,8 @@ pub enum TlsError {
     Somebody { ours: String, found: String },
     #[error("certificate and key cannot be used: {0}")]
     Unusable(String),
+    #[error("the authorities in {} reject the certificate: {error}", ca.display())]
+    Untrusted { ca: PathBuf, error: rustls::Error },
 }
 
 /// The identity of this process, read from its files. Clones share it.
@@ -63,6 +66,8 @@ pub struct Tls(Arc<Shared>);
 struct Shared {
     files: TlsFiles,
     loaded: RwLock<Arc<Loaded>>,
+    /// Why the files were not used at the last reload.
+    rejection: RwLock<Option<String>>,
 }
 
 struct Loaded {
@@ -72,6 +77,10 @@ struct Loaded {
     not_after_s: u64,
     authority_not_after_s: u64,
     stamps: FileStamps,
+    /// Why a peer with the same authorities would reject the certificate.
+    distrust: Option<rustls::Error>,
+    /// The number of certificates that this process had before.
+    reloads: u64,
 }
 
 /// The times of change and the lengths of the files when they were read.
@@ -82,19 +91,39 @@ impl Tls {
     pub fn load(files: TlsFiles) -> Result<Tls, TlsError> {
         let loaded = Arc::new(load(&files)?);
         show(&loaded);
-        Ok(Tls(Arc::new(Shared { files, loaded: RwLock::new(loaded) })))
+        Ok(Tls(Arc::new(Shared { files, loaded: RwLock::new(loaded), rejection: RwLock::default() })))
     }
 
     /// Reads the files again if they have changed. Returns whether there is a new certificate.
     pub fn reload(&self) -> Result<bool, TlsError> {
+        let replaced = self.replace_if_changed();
+        *self.0.rejection.write().expect("nothing panics while it holds this") =
+            replaced.as_ref().err().map(TlsError::to_string);
+        replaced
+    }
+
+    /// Returns why the files are not in use, if the last reload has failed.
+    pub fn rejection(&self) -> Option<String> {
+        self.0.rejection.read().expect("nothing panics while it holds this").clone()
+    }
+
+    /// Returns how often the certificate has been replaced.
+    pub fn reloads(&self) -> u64 {
+        self.loaded().reloads
+    }
+
+    fn replace_if_changed(&self) -> Result<bool, TlsError> {
         let old = self.loaded();
         if stamps(&self.0.files) == old.stamps {
             return Ok(false);
         }
-        let fresh = load(&self.0.files)?;
+        let fresh = Loaded { reloads: old.reloads + 1, ..load(&self.0.files)? };
         if fresh.principal != old.principal {
             let (ours, found) = (old.principal.to_string(), fresh.principal.to_string());
             return Err(TlsError::Somebody { ours, found });
+        }
+        if let Some(error) = fresh.distrust {
+            return Err(TlsError::Untrusted { ca: self.0.files.ca.clone(), error });
         }
         show(&fresh);
         *self.0.loaded.write().expect("nothing panics while it holds this") = Arc::new(fresh);
@@ -196,6 +225,7 @@ fn load(files: &TlsFiles) -> Result<Loaded, TlsError> {
     let unusable = |error: &dyn std::fmt::Display| TlsError::Unusable(error.to_string());
     let provider = Arc::new(aws_lc_rs::default_provider());
     let verifier = Verifier::new(roots, principal.cluster_id, provider.clone()).map_err(|error| unusable(&error))?;
+    let distrust = verifier.check_both_roles(&chain[0], &chain[1..]).err();
     let (server, client) = configs(provider, Arc::new(verifier), chain, key).map_err(|error| unusable(&error))?;
     Ok(Loaded {
         server: Arc::new(server),
@@ -204,6 +234,8 @@ fn load(files: &TlsFiles) -> Result<Loaded, TlsError> {
         not_after_s,
         authority_not_after_s,
         stamps,
+        distrust,
+        reloads: 0,
     })
 }
 

@@ -30,6 +30,17 @@ impl Verifier {
         Ok(Verifier { roots, clients, algorithms, cluster_id })
     }
 
+    /// Checks a node's certificate as its peers do, for which it is both a server and a client.
+    pub fn check_both_roles(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+    ) -> Result<(), Error> {
+        let name = ServerName::try_from(super::NAME).expect("a host name");
+        self.verify_server_cert(end_entity, intermediates, &name, &[], UnixTime::now())?;
+        self.verify_client_cert(end_entity, intermediates, UnixTime::now()).map(drop)
+    }
+
     fn check_cluster(&self, certificate: &CertificateDer<'_>) -> Result<(), Error> {
         let (principal, _) = super::holder(certificate).map_err(|_| CertificateError::BadEncoding)?;
         match principal {
