@@ -1,7 +1,14 @@
 #!/bin/sh
 # Makes the accounts of the units. It starts nothing, because a node first needs its settings.
-# An upgrade restarts the units that are running, the node first.
+# An upgrade restarts the units that are running, the node first, unless the quorum needs it.
 set -e
+
+# Succeeds if the cluster is built to survive a failure, and would not survive one now.
+lacks_a_spare() {
+    # A cluster that was set up by hand has the operator's variables in this file.
+    timeout 30 sh -c '[ ! -r "$0" ] || . "$0"; exec holdfast cluster status --json' /etc/profile.d/holdfast.sh 2>/dev/null |
+        grep '"faults_tolerated":[1-9]' | grep -q '"faults_tolerated_now":0'
+}
 
 if [ "$1" = configure ]; then
     if command -v systemd-sysusers >/dev/null; then
@@ -17,6 +24,11 @@ if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || true
     if [ "$1" = configure ] && [ -n "${2-}" ]; then
         for unit in holdfast holdfast-payments holdfast-notifications; do
+            if [ "$unit" = holdfast ] && lacks_a_spare; then
+                echo "holdfast has not restarted, because a voter is missing and sales could stop." \
+                    "See 'holdfast cluster status', and then run 'systemctl restart holdfast'." >&2
+                continue
+            fi
             systemctl try-restart "$unit" || echo "$unit has not restarted: see journalctl -u $unit" >&2
         done
     fi
