@@ -18,6 +18,9 @@ configMapGenerator:
   - name: nats-config
     files:
       - nats.conf
+  # Without the secrets holdfast-nats-clients and holdfast-nats-servers, which override these, the brokers have no password.
+  - name: nats-no-login
+    literals: [NATS_USER=, NATS_PASSWORD=]
 images:
   - name: holdfast
     newTag: 0.5.0

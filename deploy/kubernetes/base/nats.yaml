@@ -24,6 +24,12 @@ spec:
         - name: nats
           image: nats:2.15.1-alpine
           args: [--config, /etc/nats/nats.conf]
+          env:
+            - name: NATS_LOGIN
+              value: '{ user: "$(NATS_USER)", password: "$(NATS_PASSWORD)" }'
+          envFrom:
+            - configMapRef: { name: nats-no-login }
+            - secretRef: { name: holdfast-nats-servers, optional: true }
           ports:
             - { name: client, containerPort: 4222 }
             - { name: monitor, containerPort: 8222 }

@@ -56,7 +56,6 @@ spec:
             - --metrics=0.0.0.0:7000
             - --http-advertise=$(POD_NAME).holdfast:3000
             - --peer-advertise=$(POD_NAME).holdfast:4000
-            - --nats=nats://nats:4222
             - --tls-cert=/tls/tls.crt
             - --tls-key=/tls/tls.key
             - --tls-ca=/tls/ca.crt
@@ -69,9 +68,13 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: HOLDFAST_PUBLIC_URL
               value: http://localhost:3000
+            - name: HOLDFAST_NATS
+              value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
           envFrom:
             # AWS_ENDPOINT, AWS_ACCESS_KEY_ID and their like, for scheduled backups.
             - secretRef: { name: holdfast-backup, optional: true }
+            - configMapRef: { name: nats-no-login }
+            - secretRef: { name: holdfast-nats-clients, optional: true }
           ports:
             - { name: http, containerPort: 3000 }
             - { name: peer, containerPort: 4000 }

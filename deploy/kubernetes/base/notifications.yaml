@@ -19,6 +19,14 @@ spec:
         runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
+      # A spare belongs on another machine, but one on the same machine is better than none.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: notifications, app.kubernetes.io/component: service }
       containers:
         - name: notifications
           image: holdfast
@@ -26,7 +34,6 @@ spec:
           args:
             - notifications
             - --key=/secrets/notifications-key
-            - --nats=nats://nats:4222
             - --listen=0.0.0.0:6000
             - --log-format=json
           env:
@@ -42,6 +49,11 @@ spec:
             # The service picks a node itself. A Service would keep sending requests to a lost machine.
             - name: HOLDFAST_API
               value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
+            - name: HOLDFAST_NATS
+              value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
+          envFrom:
+            - configMapRef: { name: nats-no-login }
+            - secretRef: { name: holdfast-nats-clients, optional: true }
           ports: [{ name: http, containerPort: 6000 }]
           livenessProbe:
             httpGet: { path: /livez, port: http }
@@ -59,7 +71,10 @@ spec:
             - { name: mail, mountPath: /mail }
       volumes:
         - name: keys
-          secret: { secretName: holdfast-service-keys, defaultMode: 0440 }
+          secret:
+            secretName: holdfast-service-keys
+            defaultMode: 0440
+            items: [{ key: notifications-key, path: notifications-key }]
         - name: mail
           emptyDir: { sizeLimit: 64Mi }
 ---
@@ -74,3 +89,13 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: notifications, app.kubernetes.io/component: service }
   ports: [{ name: http, port: 6000, targetPort: http }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: notifications
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: { app.kubernetes.io/name: notifications, app.kubernetes.io/component: service }

@@ -19,12 +19,19 @@ spec:
         runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
+      # A spare belongs on another machine, but one on the same machine is better than none.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: payments, app.kubernetes.io/component: service }
       containers:
         - name: payments
           image: holdfast
           args:
             - payments
-            - --nats=nats://nats:4222
             - --listen=0.0.0.0:6000
             - --log-format=json
           env:
@@ -36,10 +43,14 @@ spec:
               value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
             # Variables also reach `kubectl exec deployment/payments -- holdfast payments reconcile`.
             - { name: HOLDFAST_SERVICE_KEY, value: /secrets/payments-key }
+            - name: HOLDFAST_NATS
+              value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
           envFrom:
             # The payment provider and its secrets: see `holdfast payments --help`. Without them, the sandbox is used.
             # Each instance has its own sandbox, so run only one then.
             - secretRef: { name: holdfast-bank, optional: true }
+            - configMapRef: { name: nats-no-login }
+            - secretRef: { name: holdfast-nats-clients, optional: true }
           ports: [{ name: http, containerPort: 6000 }]
           livenessProbe:
             httpGet: { path: /livez, port: http }
@@ -56,7 +67,10 @@ spec:
             - { name: keys, mountPath: /secrets, readOnly: true }
       volumes:
         - name: keys
-          secret: { secretName: holdfast-service-keys, defaultMode: 0440 }
+          secret:
+            secretName: holdfast-service-keys
+            defaultMode: 0440
+            items: [{ key: payments-key, path: payments-key }]
 ---
 apiVersion: v1
 kind: Service
@@ -78,3 +92,13 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: payments, app.kubernetes.io/component: service }
   ports: [{ name: http, port: 6000, targetPort: http }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: payments
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: { app.kubernetes.io/name: payments, app.kubernetes.io/component: service }

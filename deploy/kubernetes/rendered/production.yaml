@@ -5,6 +5,7 @@ data:
     server_name: $POD_NAME
     listen: 0.0.0.0:4222
     http: 0.0.0.0:8222
+    authorization: $NATS_LOGIN
     jetstream {
       store_dir: /data
       sync_interval: "10s"
@@ -13,13 +14,43 @@ data:
       name: nats
       listen: 0.0.0.0:6222
       no_advertise: true
-      routes: ["nats://nats-0.nats:6222", "nats://nats-1.nats:6222", "nats://nats-2.nats:6222"]
+      authorization: $NATS_LOGIN
+      routes: $NATS_ROUTES
     }
 kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/part-of: holdfast
-  name: nats-config-9fgh7ckhd4
+  name: nats-config-fkh968fbk4
+  namespace: holdfast
+---
+apiVersion: v1
+data:
+  NATS_PASSWORD: ""
+  NATS_USER: ""
+kind: ConfigMap
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: nats-no-login-k86thccttf
+  namespace: holdfast
+---
+apiVersion: v1
+data:
+  backup-to: s3://bucket/holdfast
+  help-address: help@tickets.example.org
+  image: registry.example.org/holdfast:0.5.0
+  ingress-class: traefik
+  nodes: "3"
+  privacy-url: https://tickets.example.org/privacy
+  public-url: https://tickets.example.org
+  storage-class: ssd
+  stripe-publishable-key: pk_live_of_yours
+  terms-url: https://tickets.example.org/terms
+  trusted-proxies: 10.0.0.0/8
+kind: ConfigMap
+metadata:
+  name: settings-b6c6mckhhg
   namespace: holdfast
 ---
 apiVersion: v1
@@ -172,24 +203,33 @@ spec:
       - args:
         - notifications
         - --key=/secrets/notifications-key
-        - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
-        - name: HOLDFAST_PUBLIC_URL
-          value: https://tickets.example.org
         - name: HOLDFAST_SMTP
           valueFrom:
             secretKeyRef:
               key: smtp
               name: holdfast-mail
+              optional: false
         - name: HOLDFAST_FROM
           valueFrom:
             secretKeyRef:
               key: from
               name: holdfast-mail
+              optional: false
+        - name: HOLDFAST_PUBLIC_URL
+          value: https://tickets.example.org
         - name: HOLDFAST_API
           value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
+        envFrom:
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
+            optional: true
         image: registry.example.org/holdfast:0.5.0
         livenessProbe:
           httpGet:
@@ -229,10 +269,23 @@ spec:
         runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: service
+            app.kubernetes.io/name: notifications
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - name: keys
         secret:
           defaultMode: 288
+          items:
+          - key: notifications-key
+            path: notifications-key
           secretName: holdfast-service-keys
       - emptyDir:
           sizeLimit: 64Mi
@@ -348,7 +401,6 @@ spec:
       containers:
       - args:
         - payments
-        - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
@@ -358,9 +410,16 @@ spec:
           value: http://holdfast-0.holdfast:3000,http://holdfast-1.holdfast:3000,http://holdfast-2.holdfast:3000
         - name: HOLDFAST_SERVICE_KEY
           value: /secrets/payments-key
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
         envFrom:
         - secretRef:
             name: holdfast-bank
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
+            optional: true
         image: registry.example.org/holdfast:0.5.0
         livenessProbe:
           httpGet:
@@ -397,10 +456,23 @@ spec:
         runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: service
+            app.kubernetes.io/name: payments
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - name: keys
         secret:
           defaultMode: 288
+          items:
+          - key: payments-key
+            path: payments-key
           secretName: holdfast-service-keys
 ---
 apiVersion: apps/v1
@@ -441,7 +513,6 @@ spec:
         - --metrics=0.0.0.0:7000
         - --http-advertise=$(POD_NAME).holdfast:3000
         - --peer-advertise=$(POD_NAME).holdfast:4000
-        - --nats=nats://nats:4222
         - --tls-cert=/tls/tls.crt
         - --tls-key=/tls/tls.key
         - --tls-ca=/tls/ca.crt
@@ -449,31 +520,54 @@ spec:
         - --drain-s=0
         - --log-format=json
         env:
+        - name: HOLDFAST_TRUSTED_PROXIES
+          value: 10.0.0.0/8
+        - name: HOLDFAST_PAYMENTS
+          value: stripe
+        - name: HOLDFAST_BACKUP_TO
+          value: s3://bucket/holdfast
+        - name: HOLDFAST_BACKUP_KEEP
+          value: "48"
+        - name: HOLDFAST_STRIPE_PUBLISHABLE_KEY
+          valueFrom:
+            configMapKeyRef:
+              key: stripe-publishable-key
+              name: settings-b6c6mckhhg
+              optional: true
+        - name: HOLDFAST_HELP_ADDRESS
+          valueFrom:
+            configMapKeyRef:
+              key: help-address
+              name: settings-b6c6mckhhg
+              optional: true
+        - name: HOLDFAST_TERMS_URL
+          valueFrom:
+            configMapKeyRef:
+              key: terms-url
+              name: settings-b6c6mckhhg
+              optional: true
+        - name: HOLDFAST_PRIVACY_URL
+          valueFrom:
+            configMapKeyRef:
+              key: privacy-url
+              name: settings-b6c6mckhhg
+              optional: true
         - name: POD_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
         - name: HOLDFAST_PUBLIC_URL
           value: https://tickets.example.org
-        - name: HOLDFAST_TRUSTED_PROXIES
-          value: 10.0.0.0/8
-        - name: HOLDFAST_PAYMENTS
-          value: stripe
-        - name: HOLDFAST_STRIPE_PUBLISHABLE_KEY
-          value: pk_live_of_yours
-        - name: HOLDFAST_BACKUP_TO
-          value: s3://bucket/holdfast
-        - name: HOLDFAST_BACKUP_KEEP
-          value: "48"
-        - name: HOLDFAST_HELP_ADDRESS
-          value: help@tickets.example.org
-        - name: HOLDFAST_TERMS_URL
-          value: https://tickets.example.org/terms
-        - name: HOLDFAST_PRIVACY_URL
-          value: https://tickets.example.org/privacy
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
         envFrom:
         - secretRef:
             name: holdfast-backup
+            optional: true
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
             optional: true
         image: registry.example.org/holdfast:0.5.0
         lifecycle:
@@ -608,6 +702,17 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        - name: NATS_ROUTES
+          value: '["nats://$(NATS_USER):$(NATS_PASSWORD)@nats-0.nats:6222", "nats://$(NATS_USER):$(NATS_PASSWORD)@nats-1.nats:6222",
+            "nats://$(NATS_USER):$(NATS_PASSWORD)@nats-2.nats:6222"]'
+        - name: NATS_LOGIN
+          value: '{ user: "$(NATS_USER)", password: "$(NATS_PASSWORD)" }'
+        envFrom:
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-servers
+            optional: true
         image: nats:2.15.1-alpine
         livenessProbe:
           httpGet:
@@ -657,9 +762,15 @@ spec:
         maxSkew: 1
         topologyKey: kubernetes.io/hostname
         whenUnsatisfiable: DoNotSchedule
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: nats
+        maxSkew: 1
+        topologyKey: topology.kubernetes.io/zone
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - configMap:
-          name: nats-config-9fgh7ckhd4
+          name: nats-config-fkh968fbk4
         name: config
   volumeClaimTemplates:
   - metadata:
@@ -699,6 +810,36 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: nats
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: notifications
+  namespace: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: service
+      app.kubernetes.io/name: notifications
+  unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: payments
+  namespace: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: service
+      app.kubernetes.io/name: payments
+  unhealthyPodEvictionPolicy: AlwaysAllow
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress

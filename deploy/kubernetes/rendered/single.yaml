@@ -4,6 +4,7 @@ data:
     # One broker. The ledger fills it again if it loses something: see docs/reference/EVENTS.md.
     listen: 0.0.0.0:4222
     http: 0.0.0.0:8222
+    authorization: $NATS_LOGIN
     jetstream {
       store_dir: /data
       sync_interval: "10s"
@@ -12,7 +13,18 @@ kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/part-of: holdfast
-  name: nats-config-28fd8hfh69
+  name: nats-config-78tdmff74m
+  namespace: holdfast
+---
+apiVersion: v1
+data:
+  NATS_PASSWORD: ""
+  NATS_USER: ""
+kind: ConfigMap
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: nats-no-login-k86thccttf
   namespace: holdfast
 ---
 apiVersion: v1
@@ -164,10 +176,11 @@ spec:
       - args:
         - notifications
         - --key=/secrets/notifications-key
-        - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
+        - name: HOLDFAST_API
+          value: http://holdfast-0.holdfast:3000
         - name: HOLDFAST_PUBLIC_URL
           value: http://localhost:3000
         - name: HOLDFAST_SMTP
@@ -182,8 +195,14 @@ spec:
               key: from
               name: holdfast-mail
               optional: true
-        - name: HOLDFAST_API
-          value: http://holdfast-0.holdfast:3000
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
+        envFrom:
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
+            optional: true
         image: holdfast:0.5.0
         livenessProbe:
           httpGet:
@@ -223,10 +242,23 @@ spec:
         runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: service
+            app.kubernetes.io/name: notifications
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - name: keys
         secret:
           defaultMode: 288
+          items:
+          - key: notifications-key
+            path: notifications-key
           secretName: holdfast-service-keys
       - emptyDir:
           sizeLimit: 64Mi
@@ -342,19 +374,25 @@ spec:
       containers:
       - args:
         - payments
-        - --nats=nats://nats:4222
         - --listen=0.0.0.0:6000
         - --log-format=json
         env:
-        - name: HOLDFAST_PUBLIC_URL
-          value: http://localhost:3000
         - name: HOLDFAST_API
           value: http://holdfast-0.holdfast:3000
+        - name: HOLDFAST_PUBLIC_URL
+          value: http://localhost:3000
         - name: HOLDFAST_SERVICE_KEY
           value: /secrets/payments-key
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
         envFrom:
         - secretRef:
             name: holdfast-bank
+            optional: true
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
             optional: true
         image: holdfast:0.5.0
         livenessProbe:
@@ -392,10 +430,23 @@ spec:
         runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: service
+            app.kubernetes.io/name: payments
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - name: keys
         secret:
           defaultMode: 288
+          items:
+          - key: payments-key
+            path: payments-key
           secretName: holdfast-service-keys
 ---
 apiVersion: apps/v1
@@ -436,7 +487,6 @@ spec:
         - --metrics=0.0.0.0:7000
         - --http-advertise=$(POD_NAME).holdfast:3000
         - --peer-advertise=$(POD_NAME).holdfast:4000
-        - --nats=nats://nats:4222
         - --tls-cert=/tls/tls.crt
         - --tls-key=/tls/tls.key
         - --tls-ca=/tls/ca.crt
@@ -451,9 +501,16 @@ spec:
               fieldPath: metadata.name
         - name: HOLDFAST_PUBLIC_URL
           value: http://localhost:3000
+        - name: HOLDFAST_NATS
+          value: nats://$(NATS_USER):$(NATS_PASSWORD)@nats:4222
         envFrom:
         - secretRef:
             name: holdfast-backup
+            optional: true
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-clients
             optional: true
         image: holdfast:0.5.0
         lifecycle:
@@ -566,6 +623,15 @@ spec:
       - args:
         - --config
         - /etc/nats/nats.conf
+        env:
+        - name: NATS_LOGIN
+          value: '{ user: "$(NATS_USER)", password: "$(NATS_PASSWORD)" }'
+        envFrom:
+        - configMapRef:
+            name: nats-no-login-k86thccttf
+        - secretRef:
+            name: holdfast-nats-servers
+            optional: true
         image: nats:2.15.1-alpine
         livenessProbe:
           httpGet:
@@ -608,7 +674,7 @@ spec:
           type: RuntimeDefault
       volumes:
       - configMap:
-          name: nats-config-28fd8hfh69
+          name: nats-config-78tdmff74m
         name: config
   volumeClaimTemplates:
   - metadata:
@@ -636,6 +702,36 @@ spec:
       app.kubernetes.io/component: node
       app.kubernetes.io/name: holdfast
   unhealthyPodEvictionPolicy: IfHealthyBudget
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: notifications
+  namespace: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: service
+      app.kubernetes.io/name: notifications
+  unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  labels:
+    app.kubernetes.io/part-of: holdfast
+  name: payments
+  namespace: holdfast
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: service
+      app.kubernetes.io/name: payments
+  unhealthyPodEvictionPolicy: AlwaysAllow
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -8,14 +8,12 @@ resources:
 configMapGenerator:
   - name: settings
     envs: [settings.env]
-    options:
-      # Read here, and not put into the cluster.
-      annotations: { config.kubernetes.io/local-config: "true" }
   - name: nats-config
     behavior: replace
     files: [nats.conf]
 patches:
   - path: nats-cluster.yaml
+  - path: variables.yaml
   - target: { kind: StatefulSet, name: holdfast }
     patch: |
       - op: replace
@@ -26,41 +24,6 @@ patches:
       - op: replace
         path: /spec/volumeClaimTemplates/0/spec/resources/requests/storage
         value: 200Gi
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_TRUSTED_PROXIES, value: trusted-proxies }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_PAYMENTS, value: stripe }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_STRIPE_PUBLISHABLE_KEY, value: stripe-publishable-key }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_BACKUP_TO, value: backup-to }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_BACKUP_KEEP, value: "48" }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_HELP_ADDRESS, value: help-address }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_TERMS_URL, value: terms-url }
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
-        value: { name: HOLDFAST_PRIVACY_URL, value: privacy-url }
-  # Pods wait for these secrets, instead of taking payments that nobody pays and writing emails that nobody gets.
-  - target: { kind: Deployment, name: payments }
-    patch: |
-      - op: remove
-        path: /spec/template/spec/containers/0/envFrom/0/secretRef/optional
-  - target: { kind: Deployment, name: notifications }
-    patch: |
-      - op: remove
-        path: /spec/template/spec/containers/0/env/1/valueFrom/secretKeyRef/optional
-      - op: remove
-        path: /spec/template/spec/containers/0/env/2/valueFrom/secretKeyRef/optional
 replacements:
   - source: { kind: ConfigMap, name: settings, fieldPath: data.public-url }
     targets:
@@ -94,26 +57,10 @@ replacements:
     targets:
       - select: { kind: StatefulSet, name: holdfast }
         fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_TRUSTED_PROXIES].value"]
-  - source: { kind: ConfigMap, name: settings, fieldPath: data.stripe-publishable-key }
-    targets:
-      - select: { kind: StatefulSet, name: holdfast }
-        fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_STRIPE_PUBLISHABLE_KEY].value"]
   - source: { kind: ConfigMap, name: settings, fieldPath: data.backup-to }
     targets:
       - select: { kind: StatefulSet, name: holdfast }
         fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_BACKUP_TO].value"]
-  - source: { kind: ConfigMap, name: settings, fieldPath: data.help-address }
-    targets:
-      - select: { kind: StatefulSet, name: holdfast }
-        fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_HELP_ADDRESS].value"]
-  - source: { kind: ConfigMap, name: settings, fieldPath: data.terms-url }
-    targets:
-      - select: { kind: StatefulSet, name: holdfast }
-        fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_TERMS_URL].value"]
-  - source: { kind: ConfigMap, name: settings, fieldPath: data.privacy-url }
-    targets:
-      - select: { kind: StatefulSet, name: holdfast }
-        fieldPaths: ["spec.template.spec.containers.0.env.[name=HOLDFAST_PRIVACY_URL].value"]
   - source: { kind: ConfigMap, name: settings, fieldPath: data.nodes }
     targets:
       - select: { kind: StatefulSet, name: holdfast }

@@ -14,11 +14,21 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: { app.kubernetes.io/name: nats }
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: nats }
       containers:
         - name: nats
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: NATS_ROUTES
+              value: >-
+                ["nats://$(NATS_USER):$(NATS_PASSWORD)@nats-0.nats:6222",
+                "nats://$(NATS_USER):$(NATS_PASSWORD)@nats-1.nats:6222",
+                "nats://$(NATS_USER):$(NATS_PASSWORD)@nats-2.nats:6222"]
           ports: [{ name: cluster, containerPort: 6222 }]
 ---
 apiVersion: v1

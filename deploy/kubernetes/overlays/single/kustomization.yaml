@@ -20,21 +20,7 @@ patches:
       - op: replace
         path: /spec/updateStrategy/type
         value: RollingUpdate
-  - target: { kind: Deployment, name: operator }
-    patch: |
-      - op: replace
-        path: /spec/template/spec/containers/0/env/0/value
-        value: holdfast-0.holdfast:5000
-  - target: { kind: Deployment, name: payments }
-    patch: |
-      - op: replace
-        path: /spec/template/spec/containers/0/env/1/value
-        value: http://holdfast-0.holdfast:3000
-  - target: { kind: Deployment, name: notifications }
-    patch: |
-      - op: replace
-        path: /spec/template/spec/containers/0/env/3/value
-        value: http://holdfast-0.holdfast:3000
+  - path: variables.yaml
   - target: { kind: Ingress, name: holdfast }
     patch: |
       $patch: delete

@@ -113,6 +113,10 @@ fn production_asks_for_each_setting_by_its_name() {
         let (name, _) = missing.split_once('=').expect("a setting");
         let others: Vec<String> = all.iter().filter(|setting| *setting != missing).cloned().collect();
         let Some(rejected) = render("production", &others) else { return crate::support::skip("no kubectl") };
+        if ["stripe-publishable-key", "help-address", "terms-url", "privacy-url"].contains(&name) {
+            assert!(rejected.status.success(), "{name} may be left to the shop's settings");
+            continue;
+        }
         assert!(!rejected.status.success(), "{name} is not asked for");
         assert!(text(&rejected.stderr).contains(&format!("data.{name}")), "{name}: {}", text(&rejected.stderr));
     }
@@ -212,6 +216,13 @@ fn secrets_are_named_and_not_kept_here() {
         }
     }
     assert_eq!(named.len(), 2);
+    let manifests = documents(&rendered("production"));
+    for service in ["payments", "notifications"] {
+        let workload = of_kind(&manifests, "Deployment").into_iter().find(|it| it["metadata"]["name"] == service);
+        let mounted = &workload.expect("the service")["spec"]["template"]["spec"]["volumes"][0]["secret"]["items"];
+        let key = format!("{service}-key");
+        assert_eq!(*mounted, serde_json::json!([{ "key": key, "path": key }]), "only its own key");
+    }
 }
 
 #[test]

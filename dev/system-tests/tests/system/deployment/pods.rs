@@ -28,7 +28,7 @@ impl Pod {
         let data = dir.join(format!("pod-{number}"));
         let own = |arg: &String| {
             let (flag, _) = arg.split_once('=').unwrap_or((arg, ""));
-            Some(match flag {
+            match flag {
                 "--data" => format!("--data={}", data.display()),
                 "--http" | "--http-advertise" => format!("{flag}={http}"),
                 "--peer" | "--peer-advertise" => format!("{flag}={peer}"),
@@ -37,11 +37,10 @@ impl Pod {
                 "--tls-cert" => format!("{flag}={}", authority.path("node.pem")),
                 "--tls-key" => format!("{flag}={}", authority.path("node-key.pem")),
                 "--tls-ca" => format!("{flag}={}", authority.path("ca.pem")),
-                "--nats" => return None,
                 _ => arg.clone(),
-            })
+            }
         };
-        let mut args: Vec<String> = args.iter().filter_map(own).collect();
+        let mut args: Vec<String> = args.iter().map(own).collect();
         args.extend(["--password-memory-kib=8", "--password-passes=1", "--stop-with-stdin"].map(str::to_string));
         Pod { args, http, operator, child: None }
     }

@@ -20,10 +20,7 @@ impl Site {
         let spec = template["spec"].clone();
         let container = spec["containers"][0].clone();
         let variables = self.variables(&container, name)?;
-        let expanded = |arg: &Value| {
-            let arg = arg.as_str().expect("a word").to_string();
-            variables.iter().fold(arg, |arg, (name, value)| arg.replace(&format!("$({name})"), value))
-        };
+        let expanded = |arg: &Value| expand(arg.as_str().expect("a word"), &variables);
         let args = container["args"].as_array().expect("arguments").iter().map(expanded).collect();
         let group = spec["securityContext"]["fsGroup"].as_u64().and_then(|group| u32::try_from(group).ok());
         let mut mounts = vec![Mount { from: self.trust(), at: "/etc/ssl/certs".into(), read_only: true }];
@@ -62,6 +59,10 @@ impl Site {
         let mut variables: Vec<(String, String)> = told.collect();
         variables.push(("KUBERNETES_SERVICE_HOST".into(), "kubernetes.invalid".into()));
         for source in container["envFrom"].as_array().into_iter().flatten() {
+            if let Some(map) = source.get("configMapRef") {
+                variables.extend(self.config_map(&map["name"]).iter().map(|(name, value)| (name.clone(), text(value))));
+                continue;
+            }
             let secret = &source["secretRef"];
             match self.secrets.get(secret["name"].as_str().expect("a name")) {
                 Some(data) => variables.extend(data.iter().map(|(name, value)| (name.clone(), text(value)))),
@@ -83,7 +84,7 @@ impl Site {
                     None => return None,
                 }
             } else {
-                variable["value"].as_str().expect("a value").to_string()
+                expand(variable["value"].as_str().expect("a value"), &variables)
             };
             variables.push((variable["name"].as_str().expect("a name").into(), value));
         }
@@ -113,10 +114,14 @@ impl Site {
         if source["emptyDir"].is_object() {
             return Some(shared(at, group));
         }
-        let files = match source["secret"]["secretName"].as_str() {
+        let mut files = match source["secret"]["secretName"].as_str() {
             Some(secret) => self.secrets.get(secret)?.clone(),
             None => self.config_map(&source["configMap"]["name"]),
         };
+        if let Some(items) = source["secret"]["items"].as_array() {
+            let file = |item: &Value| Some((item["path"].as_str()?.into(), files.get(item["key"].as_str()?)?.clone()));
+            files = items.iter().map(file).collect::<Option<_>>()?;
+        }
         let mode = source["secret"]["defaultMode"].as_u64().unwrap_or(0o644);
         let at = shared(at, group);
         for (name, content) in files {
@@ -138,6 +143,11 @@ impl Site {
     pub fn claim(&self, volume: &str, pod: &str) -> PathBuf {
         self.directory.join(format!("claim-{volume}-{pod}"))
     }
+}
+
+/// Replaces each `$(NAME)`. Of several sources of a variable, the last one counts (`envFrom` in Kubernetes' API reference).
+fn expand(text: &str, variables: &[(String, String)]) -> String {
+    variables.iter().rfold(text.into(), |text: String, (name, value)| text.replace(&format!("$({name})"), value))
 }
 
 /// Makes a directory that a group may write to.

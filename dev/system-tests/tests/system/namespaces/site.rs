@@ -87,7 +87,8 @@ impl Site {
     pub fn put_secret(&mut self, secret: &str, data: BTreeMap<String, Vec<u8>>) {
         let mounted = self.pods.values().flat_map(|pod| &pod.plan.secrets).filter(|(name, _)| name == secret);
         for (_, dir) in mounted {
-            for (name, content) in &data {
+            // A pod may mount only some of the keys.
+            for (name, content) in data.iter().filter(|(name, _)| dir.join(name).exists()) {
                 fs::write(dir.join(name), content).expect("written");
             }
         }
