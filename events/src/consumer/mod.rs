@@ -17,6 +17,7 @@
 
 mod inbox;
 mod outage;
+mod turns;
 mod work;
 
 #[cfg(not(madsim))]
@@ -43,9 +44,11 @@ pub struct Settings {
     pub filter: Option<String>,
     /// The start position, if the broker does not have this consumer yet.
     pub start: StartAt,
-    /// The maximum number of messages per fetch. Those of one entity are handled sequentially, and different entities
-    /// concurrently.
+    /// The maximum number of messages that a worker has fetched and not settled. It fetches more once a quarter of that
+    /// is free, so a slow event delays only the later ones of its entity.
     pub batch_max: usize,
+    /// The maximum number of events that a worker handles at a time, each of another entity.
+    pub handlers_max: usize,
     /// The maximum number of messages awaiting redelivery. At this limit the broker delivers no new ones.
     pub put_off_max: usize,
     /// The timeout for handling an event. After it the attempt is cancelled, and the event is redelivered.
@@ -70,6 +73,7 @@ impl Settings {
             filter: filter.into(),
             start: StartAt::First,
             batch_max: 32,
+            handlers_max: 32,
             put_off_max: 512,
             handle_timeout: Duration::from_secs(20),
             ack_wait: Duration::from_secs(30),
@@ -160,8 +164,8 @@ impl Consumer {
         Consumer { broker, settings, inbox, handler: Arc::new(handler) }
     }
 
-    /// Consumes until `stop` becomes true or its sender is dropped, and finishes the current events. Reconnects after a
-    /// broker failure.
+    /// Consumes until `stop` becomes true or its sender is dropped, and finishes the events that it has begun.
+    /// Reconnects after a broker failure.
     pub async fn run(&self, stop: watch::Receiver<bool>) {
         work::run(self, stop).await;
     }

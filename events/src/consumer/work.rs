@@ -1,17 +1,19 @@
-//! The loop of one worker: fetches events, groups them by entity, handles them, and acknowledges them.
+//! The loop of one worker: fetches events, handles them, and acknowledges them. It fetches while it handles.
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::sync::MutexGuard;
 use std::time::Duration;
 
-use futures_util::future::join;
+use futures_util::future::{Fuse, FusedFuture, FutureExt, join};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use holdfast_ledger::planted::{Bug, at_work};
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::inbox::{InboxError, Key, Position};
 use super::outage::Outage;
+use super::turns::{Turn, Turns};
 use super::{Consumer, HandlerError, OnGap, Received, Settings};
 use crate::backoff::{Backoff, jittered};
 use crate::broker::{
@@ -34,6 +36,11 @@ struct Work<'a> {
     consumer: &'a Consumer,
     connection: &'a dyn Connection,
     outage: &'a Outage,
+    stop: &'a watch::Receiver<bool>,
+    /// Set when one of the session's two loops ends. Then both do, because they share a connection.
+    ended: &'a watch::Sender<bool>,
+    /// One permit for each event that may be handled at a time.
+    handlers: &'a Semaphore,
     stream: String,
     /// Failure counts by sequence number.
     failures: std::sync::Mutex<BTreeMap<u64, u32>>,
@@ -106,23 +113,20 @@ async fn session(consumer: &Consumer, stop: &watch::Receiver<bool>, outage: &Out
     let replayed = pull(&consumer.settings, Some(dead::redo_subject(&consumer.settings.durable)), StartAt::First);
     let fresh = connection.pull(&stream, fresh).await?;
     let replayed = connection.pull(DEAD_STREAM, replayed).await?;
+    let handlers = Semaphore::new(consumer.settings.handlers_max);
+    let ended = watch::Sender::new(false);
     let work = |stream: String| Work {
         consumer,
         connection: &*connection,
         outage,
+        stop,
+        ended: &ended,
+        handlers: &handlers,
         stream,
         failures: std::sync::Mutex::default(),
     };
     let (main, redo) = (work(stream), work(DEAD_STREAM.into()));
-    // If one of them ends, both do, because their shared connection has failed.
-    let (over, ended) = watch::channel(false);
-    let until = |result: Result<(), BrokerError>| {
-        over.send_replace(true);
-        result
-    };
-    let main = async { until(main.follow(&*fresh, stop, &ended, Some(lineage)).await) };
-    let redo = async { until(redo.follow(&*replayed, stop, &ended, None).await) };
-    let (main, redo) = join(main, redo).await;
+    let (main, redo) = join(main.follow(&*fresh, Some(lineage)), redo.follow(&*replayed, None)).await;
     if is_raised(stop) {
         // Acknowledgements are only queued. Once a later request has its response, the process may exit.
         let _ = timeout(FETCH_WAIT, connection.streams()).await;
@@ -142,56 +146,81 @@ fn pull(settings: &Settings, filter: Option<String>, start: StartAt) -> PullSett
 
 impl Work<'_> {
     /// Handles events until it is time to stop, the other loop has ended, or a newer lineage than `lineage` exists.
-    async fn follow(
-        &self,
-        pull: &dyn Pull,
-        stop: &watch::Receiver<bool>,
-        ended: &watch::Receiver<bool>,
-        lineage: Option<u16>,
-    ) -> Result<(), BrokerError> {
-        loop {
-            let fetch = async {
-                while self.consumer.handler.stands_by() {
-                    sleep(STANDBY_POLL).await;
-                }
-                pull.fetch(self.consumer.settings.batch_max, FETCH_WAIT).await
+    async fn follow(&self, pull: &dyn Pull, lineage: Option<u16>) -> Result<(), BrokerError> {
+        let batch_max = self.consumer.settings.batch_max;
+        let mut turns = Turns::default();
+        let mut unsettled = FuturesUnordered::new();
+        // A fetch outlives the events that end meanwhile, because a dropped one would lose its messages.
+        let mut fetch = pin!(Fuse::terminated());
+        let mut result = loop {
+            let room = batch_max.saturating_sub(unsettled.len());
+            if fetch.is_terminated() && room >= batch_max.div_ceil(4) {
+                fetch.set(self.unless_ended(self.fetch(pull, room, lineage)).fuse());
+            }
+            let fetched = tokio::select! {
+                biased;
+                Some(settled) = unsettled.next() => match settled {
+                    Ok(()) => continue,
+                    Err(error) => break Err(error),
+                },
+                fetched = &mut fetch => fetched,
             };
-            let Some(Some(fetched)) = unless_stopped(stop, unless_stopped(ended, fetch)).await else { return Ok(()) };
-            let fetched = fetched?;
-            if lineage.is_some() && self.outage.ended() {
-                tracing::info!("consumer {}: the broker is available again", self.consumer.settings.durable);
+            let deliveries = match fetched {
+                Some(Ok(Some(deliveries))) => deliveries,
+                Some(Ok(None)) | None => break Ok(()),
+                Some(Err(error)) => break Err(error),
+            };
+            for (delivery, turn) in turns.assign(deliveries) {
+                unsettled.push(self.take_in_turn(delivery, turn, lineage.is_none()));
             }
-            if fetched.is_empty() {
-                let newest = newest_lineage(self.connection).await?;
-                // The older stream is read to its end first. Entities of postponed events are read again with the new
-                // lineage.
-                if lineage.is_some() && newest != lineage {
-                    return Ok(());
-                }
-            }
-            self.take_in_all(fetched, lineage.is_none()).await?;
+        };
+        fetch.set(Fuse::terminated());
+        if result.is_err() {
+            self.ended.send_replace(true);
         }
+        // A handler that is cut short would repeat its effect at the redelivery.
+        while let Some(settled) = unsettled.next().await {
+            result = result.and(settled);
+        }
+        self.ended.send_replace(true);
+        result
     }
 
-    /// Handles entities concurrently, and the events of each entity in stream order.
-    async fn take_in_all(&self, deliveries: Vec<Delivery>, replayed: bool) -> Result<(), BrokerError> {
-        let mut by_entity: BTreeMap<String, Vec<Delivery>> = BTreeMap::new();
-        for delivery in deliveries {
-            let entity = delivery.message.header(wire::header::CE_SUBJECT).unwrap_or_default().to_string();
-            by_entity.entry(entity).or_default().push(delivery);
+    /// Returns up to `limit` deliveries, or `None` at the end of a stream that a newer lineage has superseded.
+    async fn fetch(
+        &self,
+        pull: &dyn Pull,
+        limit: usize,
+        lineage: Option<u16>,
+    ) -> Result<Option<Vec<Delivery>>, BrokerError> {
+        while self.consumer.handler.stands_by() {
+            sleep(STANDBY_POLL).await;
         }
-        let entities = by_entity.into_values().map(|mut deliveries| async move {
-            deliveries.sort_by_key(|delivery| delivery.seq);
-            for delivery in &deliveries {
-                self.take_in(delivery, replayed).await?;
-            }
-            Ok(())
-        });
-        let mut entities = entities.collect::<FuturesUnordered<_>>();
-        while let Some(done) = entities.next().await {
-            done?;
+        let fetched = pull.fetch(limit, FETCH_WAIT).await?;
+        if lineage.is_some() && self.outage.ended() {
+            tracing::info!("consumer {}: the broker is available again", self.consumer.settings.durable);
         }
-        Ok(())
+        // Entities of postponed events are read again with the new lineage.
+        let is_superseded =
+            fetched.is_empty() && newest_lineage(self.connection).await? != lineage && lineage.is_some();
+        Ok((!is_superseded).then_some(fetched))
+    }
+
+    /// Returns the result of `work`, or `None` if the worker stops or its session ends first.
+    async fn unless_ended<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+        unless_stopped(self.stop, unless_stopped(&self.ended.subscribe(), work)).await.flatten()
+    }
+
+    /// Handles a delivery once it is its turn and a handler is free. A worker that ends before that hands it back.
+    async fn take_in_turn(&self, delivery: Delivery, mut turn: Turn, replayed: bool) -> Result<(), BrokerError> {
+        let wait = async {
+            turn.wait().await;
+            self.handlers.acquire().await
+        };
+        let Some(_handler) = self.keeping(&delivery, self.unless_ended(wait)).await else {
+            return delivery.nak(Duration::ZERO).await;
+        };
+        self.take_in(&delivery, replayed).await
     }
 
     /// Handles one delivery. Returns only errors of the broker.
@@ -204,7 +233,7 @@ impl Work<'_> {
         if at_work(Bug::AckBeforeHandled) {
             delivery.ack().await?;
         }
-        match self.settle_in_time(delivery, &received).await {
+        match self.keeping(delivery, self.settle(&received)).await {
             Ok(()) => {
                 self.failing().remove(&delivery.seq);
                 delivery.ack().await
@@ -226,8 +255,8 @@ impl Work<'_> {
         }
     }
 
-    /// Handles the event, and meanwhile sends in-progress acknowledgements so that no other worker gets it.
-    async fn settle_in_time(&self, delivery: &Delivery, received: &Received) -> Result<(), Unsettled> {
+    /// Runs `work`, and meanwhile sends in-progress acknowledgements so that no other worker gets the delivery.
+    async fn keeping<T>(&self, delivery: &Delivery, work: impl Future<Output = T>) -> T {
         let keep = async {
             loop {
                 tokio::time::sleep(self.consumer.settings.ack_wait / 3).await;
@@ -238,8 +267,8 @@ impl Work<'_> {
         };
         tokio::select! {
             biased;
-            settled = self.settle(received) => settled,
-            () = keep => unreachable!("it continues until the event is settled"),
+            done = work => done,
+            () = keep => unreachable!("it continues until the work is done"),
         }
     }
 

@@ -18,7 +18,7 @@ use holdfast_events::wire::{self, Body};
 use holdfast_ledger::event::{EventBody, EventType};
 use holdfast_ledger::id::{Id, UserId};
 use holdfast_measure::wait::until;
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 
 use super::servers::{Server, VERSIONS};
 use super::support::{Ledger, memory, quick, relay};
@@ -262,6 +262,78 @@ async fn consumers_wait_for_an_unreachable_party() {
     assert_eq!(dead::list(&*connection, 0, 10).await.unwrap(), []);
     moody.relent();
     until("it is handled", async || moody.handled().len() == 1).await;
+}
+
+/// Notes each event that it begins, with its delivery count. A title that begins with `slow` waits for a permit.
+#[derive(Clone)]
+struct Gated {
+    begun: Arc<Mutex<Vec<(String, u64)>>>,
+    gate: Arc<Semaphore>,
+}
+
+impl Gated {
+    fn start(workers: &Workers, broker: &SharedBroker) -> Gated {
+        let gated = Gated { begun: Arc::default(), gate: Arc::new(Semaphore::new(0)) };
+        let handle_timeout = Duration::from_secs(3_600);
+        let settings = Settings { batch_max: 8, handlers_max: 3, handle_timeout, ..settings("gated") };
+        workers.start(broker, settings, inbox(), gated.clone());
+        gated
+    }
+
+    /// Returns the titles that have begun once nothing more happens, without `quick`, and the number of all.
+    async fn at_rest(&self) -> (String, usize) {
+        tokio::time::sleep(Duration::from_secs(10)).await;
+        let begun = self.begun.lock().unwrap();
+        let titles: Vec<_> = begun.iter().map(|(title, _)| title.as_str()).filter(|title| *title != "quick").collect();
+        (titles.join(" "), begun.len())
+    }
+}
+
+impl Handler for Gated {
+    fn handle<'a>(&'a self, received: &'a Received) -> BoxFuture<'a, Result<(), HandlerError>> {
+        async move {
+            let Body::Ticket(ticket) = &received.message.body else { panic!("only tickets are followed") };
+            self.begun.lock().unwrap().push((ticket.title.clone(), received.deliveries));
+            if ticket.title.starts_with("slow") {
+                self.gate.acquire().await.unwrap().forget();
+            }
+            Ok(())
+        }
+        .boxed()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_event_delays_only_its_entity_until_all_handlers_are_busy() {
+    let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
+    let _relay = relay(&ledger, &broker, quick());
+    for slow in 1..=2 {
+        ledger.emit_ticket(Id::mint(0, slow, 0), 0, &format!("slow{slow}"));
+        (1..=20).for_each(|ordinal| ledger.emit_ticket(Id::mint(0, slow, ordinal), 0, "quick"));
+    }
+    ledger.emit_ticket(Id::mint(0, 1, 0), 1, "after1");
+    (3..=4).for_each(|slow| ledger.emit_ticket(Id::mint(0, slow, 0), 0, &format!("slow{slow}")));
+    let workers = Workers::new();
+    let gated = Gated::start(&workers, &broker);
+    assert_eq!(gated.at_rest().await, ("slow1 slow2 slow3".into(), 43));
+    gated.gate.add_permits(4);
+    assert_eq!(gated.at_rest().await.1, 45);
+    assert!(gated.begun.lock().unwrap().iter().all(|(_, deliveries)| *deliveries == 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stopping_worker_finishes_what_it_has_begun_and_hands_back_the_rest() {
+    let (ledger, (_, broker)) = (Ledger::new(1), memory(1));
+    let _relay = relay(&ledger, &broker, quick());
+    (1..=4).for_each(|slow| ledger.emit_ticket(Id::mint(0, slow, 0), 0, &format!("slow{slow}")));
+    let (stopping, staying) = (Workers::new(), Workers::new());
+    let first = Gated::start(&stopping, &broker);
+    assert_eq!(first.at_rest().await.1, 3);
+    let second = Gated::start(&staying, &broker);
+    assert_eq!(second.at_rest().await.1, 0, "an event that waits for a handler is not redelivered");
+    drop(stopping);
+    first.gate.add_permits(4);
+    assert_eq!((second.at_rest().await.0.as_str(), first.at_rest().await.1), ("slow4", 3));
 }
 
 /// Keeps the last version of every entity, and reads the ledger after a gap.

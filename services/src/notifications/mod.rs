@@ -80,6 +80,8 @@ const PUT_OFF_MAX: usize = 5_000;
 /// The fetch size of the consumer of all events. An email waits for several requests to the cluster, and only one event
 /// in thirteen leads to a confirmation. With fewer events at a time, the emails fall behind a busy shop.
 const BATCH_MAX: usize = 384;
+/// The maximum number of events whose emails one consumer writes at a time. More would only wait for the mail server.
+const HANDLERS_MAX: usize = 64;
 /// The fetch size of a consumer of one type of events.
 const FILTERED_BATCH_MAX: usize = 16;
 
@@ -219,6 +221,7 @@ impl Notifications {
         settings.ack_wait = self.retry_settings.ack_wait;
         (settings.retry_min, settings.retry_max) = (self.retry_settings.retry_min, self.retry_settings.retry_max);
         settings.batch_max = if only.is_some() { FILTERED_BATCH_MAX } else { BATCH_MAX };
+        settings.handlers_max = HANDLERS_MAX;
         Consumer::new(self.broker.clone(), settings, consumer::shared(Unordered::default()), Tracked(tracker, handler))
     }
 

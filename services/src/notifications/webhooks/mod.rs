@@ -58,8 +58,8 @@ const LIST_PAUSE: Duration = Duration::from_secs(5);
 const HANDLE_TIMEOUT: Duration = Duration::from_secs(25);
 /// How far the ledger's clock may be ahead of this machine's without a receiver missing its first events.
 const CLOCKS_APART_MAX: Duration = Duration::from_secs(600);
-/// The maximum number of events in flight to one receiver.
-const BATCH_MAX: usize = 8;
+/// The maximum number of fetched events for one receiver. Most are of other types or sellers, and are skipped.
+const BATCH_MAX: usize = 128;
 
 /// A webhook as the API lists it.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
@@ -201,6 +201,7 @@ impl Webhooks {
         let mut settings = consumer::Settings::new(durable(id), None);
         settings.start = StartAt::Since(endpoint.reads_back(now_ms()));
         settings.batch_max = BATCH_MAX;
+        settings.handlers_max = target::IN_FLIGHT_MAX;
         settings.handle_timeout = HANDLE_TIMEOUT;
         settings.put_off_max = PUT_OFF_MAX;
         // The age of an event decides when it is given up.

@@ -14,11 +14,17 @@ use reqwest::{Client, ClientBuilder, Url};
 
 /// The timeout of a whole request, including its response.
 const TIMEOUT: Duration = Duration::from_secs(15);
+/// The maximum number of requests in flight to one receiver.
+pub(super) const IN_FLIGHT_MAX: usize = 8;
 
 /// Returns a client that connects to public addresses only, unless `allow_private`.
 pub(super) fn client(allow_private: bool) -> Client {
     let builder = || {
-        let builder = Client::builder().timeout(TIMEOUT).redirect(Policy::none()).no_proxy().pool_max_idle_per_host(2);
+        let builder = Client::builder()
+            .timeout(TIMEOUT)
+            .redirect(Policy::none())
+            .no_proxy()
+            .pool_max_idle_per_host(IN_FLIGHT_MAX);
         if allow_private { builder } else { builder.dns_resolver(PublicOnly) }
     };
     let without_tls = |error: reqwest::Error| {
