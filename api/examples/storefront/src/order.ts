@@ -3,6 +3,7 @@
 import { renderSVG } from "uqr";
 import { api, hasCode, type Schemas, send, sleep } from "./api";
 import { mountCard } from "./card";
+import { questionField, readAnswer } from "./questions";
 import { form, h, money, notify, render, time } from "./ui";
 
 const readOrder = (id: string) => send(() => api.GET("/api/orders/{id}", { params: { path: { id } } }));
@@ -26,10 +27,12 @@ export async function orderPage(id: string, toBank = false): Promise<void> {
 
 async function checkoutPage(order: Schemas["Order"]) {
   const { id, currency } = order;
+  const asked = await send(() => api.GET("/api/orders/{id}/answers", { params: { path: { id } } }));
   let cardToken: (() => Promise<string>) | undefined;
   const pay = async (fields: FormData) => {
     const returnUrl = new URL(`?order=${id}`, location.href).href;
-    const body = { orderId: id, email: `${fields.get("email")}`, token: await cardToken?.(), returnUrl };
+    const answers = asked.length ? asked.map((answer) => readAnswer(answer, fields)) : undefined;
+    const body = { orderId: id, email: `${fields.get("email")}`, token: await cardToken?.(), returnUrl, answers };
     try {
       await send((header) => api.POST("/api/payments", { params: { header }, body }));
     } catch (error) {
@@ -43,7 +46,8 @@ async function checkoutPage(order: Schemas["Order"]) {
     send((header) => api.DELETE("/api/orders/{id}", { params: { path: { id }, header } })).then(() => location.assign("."), notify);
   const email = h("input", { name: "email", type: "email", required: true, autocomplete: "email" });
   const card = h("div", { id: "card" });
-  const checkout = form(`Pay ${money(order.total, currency)}`, pay, h("label", {}, "Email", email), card);
+  const questions = asked.map((answer) => questionField(answer, order));
+  const checkout = form(`Pay ${money(order.total, currency)}`, pay, h("label", {}, "Email", email), ...questions, card);
   const lines = order.tickets.map((line) => h("p", { className: "box" }, ...describe(line), money(line.price, currency)));
   const releasing = h("button", { type: "button", onclick: release }, "Release the tickets");
   render("Checkout", h("p", {}, `Locked for you until ${time(order.expiresAt)}.`), ...lines, checkout, releasing);

@@ -63,6 +63,11 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     let (client, seller) = (&shop.people.client, &shop.people.seller);
     let details = json!({
         "name": NAME, "venue": "Old Vic", "timeZone": "UTC", "startsAt": "2098-04-10T19:30", "currency": "USD",
+        "questions": [
+            { "label": "Company", "kind": "text", "required": true },
+            { "label": "I accept the rules", "kind": "tick", "required": true },
+            { "label": "Meal", "kind": "choice", "per": "ticket", "options": ["Fish", "Vegan"] },
+        ],
     });
     let show =
         format!("/api/shows/{}", id_of(&post(client, seller, "/api/shows", Some(details)).await.expect("a show")));
@@ -89,6 +94,8 @@ async fn the_example_sells_through_a_waiting_room_a_decline_and_3d_secure() {
     assert_eq!((&told["key"], &told["options"]["amount"]), (&json!("pk_test_stand_in"), &json!(2_800)));
 
     browser.fill("Email", "ada@example.com").await;
+    browser.fill("Company", "Engines Ltd").await;
+    browser.click("input[type=checkbox]").await;
     pay_with(&browser, "pm_card_chargeDeclined").await;
     browser.wait_for("declined").await;
     pay_with(&browser, "pm_card_authenticationRequired").await;
