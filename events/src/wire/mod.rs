@@ -27,6 +27,7 @@ mod transfers;
 pub mod types;
 mod typescript;
 mod values;
+mod webhook;
 
 use bytes::Bytes;
 use holdfast_ledger::event::{Event, EventType};
@@ -39,6 +40,7 @@ use time::rfc3339;
 pub use message::rewritten;
 pub use message::{Body, Envelope, Malformed, Message};
 pub use values::{Price, Time, name, named};
+pub use webhook::WebhookEvent;
 
 /// The prefix of every subject.
 pub const SUBJECT_PREFIX: &str = "ledger.v1";
@@ -147,6 +149,19 @@ pub fn structured(event: &Event, cluster: &str) -> Structured {
         version: event.version,
         lineage: event.lineage,
         log_index: event.index.to_string(),
+        data: Body::of(event),
+    }
+}
+
+/// Returns an event as an operator's webhook gets it.
+pub fn for_webhook(event: &Event, cluster: &str) -> WebhookEvent {
+    WebhookEvent {
+        event_type: event.event_type,
+        timestamp: Time { ms: event.time_ms },
+        id: ce_id(event, cluster),
+        subject: event.entity,
+        version: event.version,
+        seq: event.seq.to_string(),
         data: Body::of(event),
     }
 }

@@ -1,6 +1,5 @@
 //! Posts one event to one webhook.
 
-use std::borrow::Cow;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
 
@@ -8,9 +7,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_events::broker::SharedBroker;
 use holdfast_events::consumer::{Handler, HandlerError, Received};
-use holdfast_events::wire::{Body, Message, Time};
-use holdfast_ledger::id::Id;
-use serde::Serialize;
+use holdfast_events::wire::{Message, WebhookEvent};
 use serde_json::{Value, json};
 
 use super::gone::GoneReceivers;
@@ -51,21 +48,6 @@ struct ReceiverResponse {
     retry_after: Option<Duration>,
 }
 
-/// The body of a request: type, timestamp and data as Standard Webhooks defines them, and the event's position in the
-/// ledger.
-#[derive(Serialize)]
-struct Posted<'a> {
-    #[serde(rename = "type")]
-    event_type: &'static str,
-    timestamp: Time,
-    id: &'a str,
-    subject: Id,
-    version: u64,
-    /// A 64-bit number, hence a string.
-    seq: String,
-    data: &'a Body,
-}
-
 impl Deliverer {
     async fn deliver(&self, message: &Message) -> Result<(), HandlerError> {
         let (endpoint, envelope) = (&self.endpoint, &message.envelope);
@@ -76,11 +58,12 @@ impl Deliverer {
         if !endpoint.event_types.is_empty() && !endpoint.event_types.iter().any(|wanted| wanted == event_type) {
             return Ok(());
         }
-        let body = match endpoint.organiser_id {
-            Some(organiser) => self.sellers.part_for(&self.api, organiser, message).await?.map(Cow::Owned),
-            None => Some(Cow::Borrowed(&message.body)),
-        };
-        let Some(body) = body else { return Ok(()) };
+        let mut event = WebhookEvent::from(message);
+        if let Some(organiser) = endpoint.organiser_id {
+            let own = self.sellers.own(&self.api, organiser, event.goods()).await?;
+            let Some(part) = event.part_for(organiser, &own) else { return Ok(()) };
+            event = part;
+        }
         if self.gone.holds(&endpoint.id) {
             return Err(is_disabled());
         }
@@ -95,7 +78,7 @@ impl Deliverer {
         };
         let response = match target::refusal(&endpoint.url, self.allow_private) {
             Some(why) => Err(("refused", why.to_string())),
-            None => self.post(message, &body).await.map_err(|error| ("later", innermost(&error))),
+            None => self.post(&event).await.map_err(|error| ("later", innermost(&error))),
         };
         let at_ms = now_ms();
         // Other instances see the response as soon as it is recorded, so disable the webhook first.
@@ -125,26 +108,16 @@ impl Deliverer {
     }
 
     /// Posts the event, signed with the current time and each valid secret. The response body is not read.
-    async fn post(&self, message: &Message, data: &Body) -> Result<ReceiverResponse, reqwest::Error> {
-        let envelope = &message.envelope;
-        let posted = Posted {
-            event_type: envelope.event_type.name(),
-            timestamp: Time { ms: envelope.time_ms },
-            id: &envelope.id,
-            subject: envelope.entity,
-            version: envelope.version,
-            seq: envelope.seq.to_string(),
-            data,
-        };
-        let body = serde_json::to_vec(&posted).expect("our own types are JSON");
+    async fn post(&self, event: &WebhookEvent) -> Result<ReceiverResponse, reqwest::Error> {
+        let body = serde_json::to_vec(event).expect("our own types are JSON");
         let now_s = now_ms() / 1_000;
-        let signatures = self.endpoint.secrets().iter().map(|secret| sign(secret, &envelope.id, now_s, &body).0);
+        let signatures = self.endpoint.secrets().iter().map(|secret| sign(secret, &event.id, now_s, &body).0);
         let signatures: Vec<String> = signatures.collect();
         let request = self
             .http
             .post(&self.endpoint.url)
             .header("content-type", "application/json")
-            .header("webhook-id", &envelope.id)
+            .header("webhook-id", &event.id)
             .header("webhook-timestamp", now_s.to_string())
             .header("webhook-signature", signatures.join(" "))
             .body(body);
@@ -245,7 +218,7 @@ mod tests {
     use holdfast_events::wire;
     use holdfast_ledger::command::Service;
     use holdfast_ledger::event::{Event, EventBody, EventType};
-    use holdfast_ledger::id::OrderId;
+    use holdfast_ledger::id::{Id, OrderId};
 
     use super::*;
     use crate::client::{Api, Unreachable};
