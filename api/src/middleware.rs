@@ -19,6 +19,7 @@ use crate::app::request_record::{self, RequestRecord};
 use crate::app::route_rules::RouteRules;
 use crate::cors;
 use crate::extract::csrf;
+use crate::extract::overdraft::Overdraft;
 use crate::extract::session::credential::Credential;
 use crate::extract::session::{self, Caller, Identity};
 use crate::routes::health;
@@ -326,19 +327,23 @@ async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitt
     if let Some(peer) = peer.filter(|_| is_new_visitor(parts, rules)) {
         app.visitor_addresses.note(peer);
     }
-    let (mut budget, mut charged) = (None, None);
-    let mut count = |taken: Budget| {
-        budget = Some(taken);
-        taken.check().map_err(|error| (error, budget))
-    };
     let service = match limited {
         Some(_) => session::service(app, &parts.headers).await,
         None => None,
     };
+    let charged = match limited.filter(|_| service.is_none()) {
+        Some(peer) => Some(session::client::of(app, peer, parts).await),
+        None => None,
+    };
+    let may_overdraw = rules.ends_holds && charged.is_some_and(|client| client.is_approved);
+    let mut budget: Option<Budget> = None;
+    let mut count = |taken: Budget| {
+        budget = budget.filter(|earlier| earlier.exceeded).or(Some(taken));
+        if may_overdraw { Ok(()) } else { taken.check().map_err(|error| (error, budget)) }
+    };
     if let Some(service) = service {
         count(app.limiter.service(service))?;
-    } else if let Some(peer) = limited {
-        let client = *charged.insert(session::client::of(app, peer, parts).await);
+    } else if let Some((peer, client)) = limited.zip(charged) {
         let processing = app.limiter.processing(client, 0);
         let counted = count(if processing.exceeded { processing } else { app.limiter.address(client) });
         let counted =
@@ -356,8 +361,8 @@ async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitt
     };
     let mut renewed = None;
     if let Some(caller) = identity.caller() {
-        if !parts.method.is_safe() && limited.is_some() {
-            count(app.limiter.account(caller.signed_in.user))?;
+        if let Some(client) = charged.filter(|_| !parts.method.is_safe()) {
+            count(app.limiter.account(client, caller.signed_in.user))?;
         }
         // API clients may keep using an old token, and signing costs more than most requests.
         if is_old(app, caller) && app.renewals.is_due(caller.signed_in.session, app.now_s()) {
@@ -368,6 +373,9 @@ async fn admit(app: &App, parts: &mut Parts, rules: RouteRules) -> Result<Admitt
                 renewed = Some(cookie);
             }
         }
+    }
+    if budget.is_some_and(|budget| budget.exceeded) {
+        parts.extensions.insert(Overdraft(budget));
     }
     // A request without an identity is anonymous.
     if !matches!(identity, Identity::Anonymous) {

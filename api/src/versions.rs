@@ -175,3 +175,13 @@ pub fn has_replaced_orders(version: Version) -> bool {
 pub fn has_languages(version: Version) -> bool {
     Feature::Languages.enabled(version)
 }
+
+/// Without them, an order of the box office has the organiser's language, whatever its request names.
+pub fn has_hold_changes(version: Version) -> bool {
+    Feature::HoldChanges.enabled(version)
+}
+
+/// Without them, the cluster's version alone decides the price of a ticket that names none.
+pub fn has_standard_prices(version: Version) -> bool {
+    Feature::StandardPrices.enabled(version)
+}

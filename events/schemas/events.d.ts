@@ -98,10 +98,14 @@ export interface OrderCreated {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -147,10 +151,14 @@ export interface OrderCancelled {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -233,10 +241,14 @@ export interface OrderUpdated {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -282,10 +294,14 @@ export interface OrderCompleted {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -331,10 +347,14 @@ export interface OrderReinstated {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -634,10 +654,14 @@ export interface OrderRefunded {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;
@@ -1311,10 +1335,14 @@ export interface OrderExchanged {
   ticket?: {
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   };
   tickets: Array<{
     id: string;
     price: number;
+    /** The ticket's organised show. Since cluster version 10. */
+    showId?: string;
   }>;
   /** The buyer. */
   userId: string;

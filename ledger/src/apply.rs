@@ -3,7 +3,7 @@
 //! An entry moves ledger time forward, runs its commands one by one, sweeps a bounded number of due rows, and writes
 //! the meta row. Each command's rules are in `commands/`.
 //!
-//! A command checks first and writes afterwards, so a refusal leaves nothing half-done. Only `ReplaceOrder` needs a
+//! A command checks first and writes afterwards, so a refusal leaves nothing half-done. Only a replacement needs a
 //! rollback. A [`StoreError`] in the middle of an entry stops the node, which applies the entry again to the stored state.
 
 use crate::command::{Batch, Submitted};
@@ -47,11 +47,13 @@ impl<S: Write> Entry<'_, S> {
             }
         };
         let key = match (&caller, &submitted.idempotency) {
-            (Caller::User { id, .. }, Some(key)) => Some((*id, key)),
+            (Caller::User { id, .. }, Some(key)) => {
+                Some((*id, key, !self.is_of_approved_box_office(&caller, &submitted.command)?))
+            }
             _ => None,
         };
-        if let Some((user, key)) = key
-            && let Some(outcome) = self.remembered(user, key)?
+        if let Some((user, key, is_counted)) = key
+            && let Some(outcome) = self.remembered(user, key, is_counted)?
         {
             if let Ok(Reply::Order { order, .. }) = outcome.settled {
                 self.number_again(order)?;
@@ -71,8 +73,8 @@ impl<S: Write> Entry<'_, S> {
         self.review_touched()?;
         let settled = self.hide_draft(&caller, command, settled)?;
         self.audit(&caller, command, &settled)?;
-        if let Some((user, key)) = key {
-            self.remember(user, key, &settled)?;
+        if let Some((user, key, is_counted)) = key {
+            self.remember(user, key, is_counted, &settled)?;
         }
         Ok(self.outcome(settled))
     }

@@ -12,7 +12,6 @@ use crate::id::CategoryId;
 use crate::limits::{PARTY_MAX, PREFERRED_CATEGORIES_MAX, RUN_CLASSES};
 use crate::money::Currency;
 use crate::outcome::{Field, PriceRefusal, Refusal, Unavailable};
-use crate::version::{Feature, Version};
 
 /// The number of following segments among which the rest of a row is looked for.
 const ROW_LOOKAHEAD: u32 = 4;
@@ -153,18 +152,18 @@ pub(crate) fn choose_category(
     currency: Currency,
     categories: &[(CategoryId, &Category)],
     access: PriceAccess,
-    version: Version,
+    has_current: bool,
 ) -> Result<(CategoryId, Vec<Option<String>>), Refusal> {
     check_quantity(party.quantity)?;
     let preferred = preferred(&party.preference, categories)?;
-    let names = |category| price_names(category, party.quantity, &party.price_names, access.now_ms(), version);
+    let names = |category| price_names(category, party.quantity, &party.price_names, access.now_ms(), has_current);
     let mut quotes: Vec<_> =
         preferred.iter().filter_map(|(id, category)| Quote::new(*id, category, names(category))).collect();
     if party.price_names.len() > party.quantity as usize || (quotes.is_empty() && !preferred.is_empty()) {
         return Err(Refusal::Invalid { field: Field::PriceName });
     }
     let is_by_total = party.preference == Preference::Cheapest && party.price_names.is_empty();
-    if is_by_total && Feature::CurrentPrices.enabled(version) {
+    if is_by_total && has_current {
         quotes.sort_by_key(|quote| quote.total_minor);
     }
     // A missing code is the reason only if no category has another one.
@@ -209,15 +208,15 @@ pub(crate) fn shortage<'a>(quantity: u32, mut categories: impl Iterator<Item = &
 }
 
 /// Returns the name of the price of each of a party's tickets: first those that it has `named`, and then the current ones.
+/// Without `has_current`, the rest have the standard price.
 pub(crate) fn price_names(
     category: &Category,
     quantity: u32,
     named: &[String],
     now_ms: u64,
-    version: Version,
+    has_current: bool,
 ) -> Vec<Option<String>> {
     let mut names: Vec<_> = named.iter().take(quantity as usize).cloned().map(Some).collect();
-    let has_current = Feature::CurrentPrices.enabled(version);
     while names.len() < quantity as usize {
         names.push(if has_current { category.current_price(now_ms, None, &names) } else { None });
     }

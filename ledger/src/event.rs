@@ -112,6 +112,11 @@ pub enum More {
     },
     /// The fields within, for a change by an import of which the buyer is not told. Since version 9 of the cluster.
     Silent(Box<More>),
+    /// The fields in `more`, and the organised show of each line of an order. Since version 10 of the cluster.
+    LineShows {
+        shows: Vec<Option<ShowId>>,
+        more: Box<More>,
+    },
 }
 
 /// What has happened to a user's payouts, or to a ticket that its seller sends.

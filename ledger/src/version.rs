@@ -254,6 +254,14 @@ features! {
     ReceiptCustomers = 10,
     /// The cluster can offer the administrator's role although it has an administrator.
     ForcedClaims = 10,
+    /// The idempotency keys of an approved organiser's box office do not count against their account.
+    ApprovedKeys = 10,
+    /// Staff extend and replace holds, and give them a language and another name. An erasure covers ended holds.
+    HoldChanges = 10,
+    /// An order can ask for the standard price in place of the current one.
+    StandardPrices = 10,
+    /// The event of an order names the organised show of each line.
+    LineShows = 10,
 }
 
 impl Feature {

@@ -7,6 +7,8 @@
 //! An address has a debt: the time that it has used, less its share since then. A request begins only while the debt is
 //! small, and requests in flight count with a deposit, so that concurrent ones cannot overdraw it. A crowd consists of
 //! addresses with next to no debt, so one heavy client never makes a rush by itself.
+//!
+//! The server of an approved organiser sells to that crowd, so only its bulk work has a share.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -148,7 +150,8 @@ impl FairShares {
         let mut usage = self.usage();
         let is_rush = now < usage.rush_ends;
         let debt = usage.debt(key, self.share, now);
-        if is_rush && debt.owed + DEPOSIT * debt.in_flight > BURST {
+        let is_exempt = key.0.is_approved && key.1 == Work::Requests;
+        if is_rush && !is_exempt && debt.owed + DEPOSIT * debt.in_flight > BURST {
             return None;
         }
         debt.in_flight += 1;
@@ -197,7 +200,8 @@ mod tests {
     use super::*;
     use crate::app::limits::ClientKind;
 
-    const HEAVY: DebtKey = (Client { network: [0xff; 8], kind: ClientKind::Visitor }, Work::Requests);
+    const HEAVY: DebtKey =
+        (Client { network: [0xff; 8], kind: ClientKind::Visitor, is_approved: false }, Work::Requests);
     const MS: Duration = Duration::from_millis(1);
 
     /// Returns the shares of a node with two cores and the default budget.
@@ -230,6 +234,17 @@ mod tests {
         assert_eq!(heavy_time(false), Duration::from_secs(60));
         let beside_crowd = heavy_time(true);
         assert!((1_950..=2_050).contains(&beside_crowd.as_millis()), "{beside_crowd:?}");
+    }
+
+    #[test]
+    fn only_the_bulk_work_of_an_approved_organiser_waits_in_a_rush() {
+        let (shares, now) = (shares(), Instant::now());
+        (0..100).for_each(|visitor| visit(&shares, visitor, now));
+        for (work, begins) in [(Work::Requests, true), (Work::Bulk, false)] {
+            let key = (Client { is_approved: true, ..HEAVY.0 }, work);
+            shares.charge_at(key, 5 * BURST, now);
+            assert_eq!(shares.try_turn(key, now).is_some(), begins);
+        }
     }
 
     #[test]

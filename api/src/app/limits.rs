@@ -41,6 +41,8 @@ impl Peer {
 pub struct Client {
     pub network: [u8; 8],
     pub kind: ClientKind,
+    /// Whether it works for an organiser whom an operator has approved, and so has [`RateLimits::approved`].
+    pub is_approved: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -53,7 +55,7 @@ pub enum ClientKind {
 
 impl From<Peer> for Client {
     fn from(peer: Peer) -> Client {
-        Client { network: peer.network(), kind: ClientKind::Visitor }
+        Client { network: peer.network(), kind: ClientKind::Visitor, is_approved: false }
     }
 }
 
@@ -71,6 +73,8 @@ pub struct RateLimits {
     pub per_address: Quota,
     /// Writes of one account.
     pub per_account: Quota,
+    /// Replaces both of the above for the staff and keys of approved organisers, unless they are higher.
+    pub approved: Quota,
     /// Sign-ups, sign-ins and requests for emails of one address.
     pub credentials: Quota,
     /// Tokens of anonymous waiting rooms for one address.
@@ -92,6 +96,7 @@ impl Default for RateLimits {
         RateLimits {
             per_address: Quota { requests: 6_000, window_s: 60 },
             per_account: Quota { requests: 1_200, window_s: 60 },
+            approved: Quota { requests: 300_000, window_s: 60 },
             credentials: Quota { requests: 60, window_s: 60 },
             room_tokens: Quota { requests: 300, window_s: 60 },
             guesses: Quota { requests: 30, window_s: 300 },
@@ -173,34 +178,55 @@ impl Table {
     }
 }
 
+/// The budgets that an operator's approval raises.
+struct Tier {
+    per_address: Table,
+    per_account: Table,
+    processing: Table,
+}
+
+impl Tier {
+    fn new(per_address: Quota, per_account: Quota, processing_ms_per_request: u32) -> Tier {
+        let processing_ms = per_address.requests.saturating_mul(processing_ms_per_request);
+        let processing = Quota { requests: processing_ms.max(PROCESSING_MS_MIN), ..per_address };
+        Tier {
+            per_address: Table::new("address", "requests from one address", per_address),
+            per_account: Table::new("account", "writes of one account", per_account),
+            processing: Table::new("processing", "milliseconds of processing for one address", processing),
+        }
+    }
+}
+
 /// Counts requests.
 pub struct Limiter {
     started: Instant,
     keys: RandomState,
     limit_loopback: bool,
-    per_address: Table,
-    per_account: Table,
+    usual: Tier,
+    approved: Tier,
     credentials: Table,
     room_tokens: Table,
     guesses: Table,
     /// The whole hash of the last wrong code in each slot, so that a new code is never mistaken for a repeated one.
     wrong_codes: Box<[AtomicU64]>,
     bulk_rows: Table,
-    processing: Table,
     emails: Table,
     per_service: Table,
 }
 
 impl Limiter {
     pub fn new(limits: RateLimits) -> Limiter {
-        let processing_ms = limits.per_address.requests.saturating_mul(limits.processing_ms_per_request);
-        let processing = Quota { requests: processing_ms.max(PROCESSING_MS_MIN), ..limits.per_address };
+        let raised = |usual: Quota| if usual.requests > limits.approved.requests { usual } else { limits.approved };
         Limiter {
             started: Instant::now(),
             keys: RandomState::new(),
             limit_loopback: limits.limit_loopback,
-            per_address: Table::new("address", "requests from one address", limits.per_address),
-            per_account: Table::new("account", "writes of one account", limits.per_account),
+            usual: Tier::new(limits.per_address, limits.per_account, limits.processing_ms_per_request),
+            approved: Tier::new(
+                raised(limits.per_address),
+                raised(limits.per_account),
+                limits.processing_ms_per_request,
+            ),
             credentials: Table::new(
                 "credentials",
                 "sign-ins, sign-ups and guests from one address",
@@ -210,7 +236,6 @@ impl Limiter {
             guesses: Table::new("guesses", "attempts for one account", limits.guesses),
             wrong_codes: empty_slots(),
             bulk_rows: Table::new("bulk", "tickets and seats sent in bulk by one account", limits.bulk_rows),
-            processing: Table::new("processing", "milliseconds of processing for one address", processing),
             // The cluster sets its size.
             emails: Table::new(
                 "emails",
@@ -228,7 +253,8 @@ impl Limiter {
 
     /// Counts a request of an address.
     pub fn address(&self, client: impl Into<Client>) -> Budget {
-        self.per_address.take(self.keys.hash_one(client.into()), 1, self.now_s())
+        let client = client.into();
+        self.tier(client).per_address.take(self.keys.hash_one(client), 1, self.now_s())
     }
 
     /// Counts a sign-up or sign-in of an address.
@@ -242,8 +268,8 @@ impl Limiter {
     }
 
     /// Counts a write of an account.
-    pub fn account(&self, user: holdfast_ledger::id::UserId) -> Budget {
-        self.per_account.take(self.keys.hash_one(user), 1, self.now_s())
+    pub fn account(&self, client: Client, user: holdfast_ledger::id::UserId) -> Budget {
+        self.tier(client).per_account.take(self.keys.hash_one(user), 1, self.now_s())
     }
 
     /// Counts a request of a service.
@@ -272,12 +298,13 @@ impl Limiter {
 
     /// Counts the time that a request of an address has taken to process.
     pub fn processing(&self, client: impl Into<Client>, cost_ms: u32) -> Budget {
-        self.processing.take(self.keys.hash_one(client.into()), cost_ms, self.now_s())
+        let client = client.into();
+        self.tier(client).processing.take(self.keys.hash_one(client), cost_ms, self.now_s())
     }
 
     /// Returns the milliseconds of processing that an address has in a window.
     pub fn processing_quota(&self) -> Quota {
-        self.processing.quota
+        self.usual.processing.quota
     }
 
     /// Counts a request for an email, of which an address has `max` in an hour.
@@ -285,6 +312,10 @@ impl Limiter {
         let budget = self.emails.take(self.keys.hash_one(network(peer.0)), 1, self.now_s());
         let (used, quota) = (budget.quota.requests - budget.left, Quota { requests: max, ..budget.quota });
         Budget { quota, left: max.saturating_sub(used), exceeded: used > max, ..budget }
+    }
+
+    fn tier(&self, client: Client) -> &Tier {
+        if client.is_approved { &self.approved } else { &self.usual }
     }
 
     fn now_s(&self) -> u64 {

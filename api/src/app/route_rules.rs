@@ -26,7 +26,7 @@ pub enum Need {
     SellOrRead,
     /// The scope `buy`.
     Buy,
-    /// The scope `buy` for an order of the key's user, or `sell` for a hold. The handler checks which.
+    /// The scope `buy` for an order of the key's user, or `sell` for one of their box office. The handler checks which.
     BuyOrSell,
     /// No API key may send it: it needs a session or a service token.
     SignIn,
@@ -51,11 +51,13 @@ pub struct RouteRules {
     pub is_original: bool,
     /// It checks a password, sends an email or creates a user, and so has a lower rate limit.
     pub takes_credentials: bool,
+    /// It can confirm or release a hold. So its handler applies an approved organiser's rate limits, as an `Overdraft`.
+    pub ends_holds: bool,
 }
 
 impl RouteRules {
     pub fn new(need: Need, load: Load) -> RouteRules {
-        RouteRules { need, load, is_original: false, takes_credentials: false }
+        RouteRules { need, load, is_original: false, takes_credentials: false, ends_holds: false }
     }
 
     pub fn arrival(self) -> Option<Arrival> {

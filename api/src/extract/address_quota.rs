@@ -37,7 +37,7 @@ pub async fn propose(
         match app.address_locks.reserve(&app.node, peer, &claim).await? {
             Ok(reservation) => _reservation = Some(reservation),
             // A retry locks nothing new, and must get the original response.
-            Err(_) if is_retry(app, user, headers).await? => {}
+            Err(_) if is_retry(app, user, headers, Consistency::Linearizable).await? => {}
             Err(exceeded) => return Err(rejection(exceeded)),
         }
     }
@@ -51,9 +51,43 @@ pub async fn take_email(app: &App, Limited(peer): Limited) -> Result<(), ApiErro
     quotas.emails_per_address_max.map_or(Ok(()), |max| app.limiter.emails(peer, max).check())
 }
 
-async fn is_retry(app: &App, user: UserId, headers: &HeaderMap) -> Result<bool, ApiError> {
+/// Like [`take_email`], for a request whose command has its `Idempotency-Key`. A retry sends no email, and uses none.
+pub async fn take_email_once(
+    app: &App,
+    caller: &Caller,
+    limited: Limited,
+    headers: &HeaderMap,
+) -> Result<(), ApiError> {
+    let user = caller.signed_in.user;
+    if limited.0.is_none() || is_retry(app, user, headers, Consistency::Stale).await? {
+        return Ok(());
+    }
+    match take_email(app, limited).await {
+        // This node may not have applied the first attempt yet.
+        Err(_) if is_retry(app, user, headers, Consistency::Linearizable).await? => Ok(()),
+        taken => taken,
+    }
+}
+
+/// Returns the address against which the emails of a show's box office count: none for the staff of an
+/// organiser whom an operator has approved.
+pub async fn of_box_office(app: &App, caller: &Caller, limited: Limited, show: ShowId) -> Result<Limited, ApiError> {
+    let is_exempt = limited.0.is_some() && is_approved(app, caller, show).await?;
+    Ok(if is_exempt { Limited(None) } else { limited })
+}
+
+/// Returns whether the caller is on the staff of a show whose organiser an operator has approved.
+pub async fn is_approved(app: &App, caller: &Caller, show: ShowId) -> Result<bool, ApiError> {
+    let read = |state: &Ledger| {
+        let organiser = query::show(state, show)?.and_then(|show| show.organiser);
+        organiser.map_or(Ok(false), |organiser| query::issues_for_approved(state, caller.principal(), organiser))
+    };
+    Ok(app.read(Consistency::Stale, read).await?.value)
+}
+
+async fn is_retry(app: &App, user: UserId, headers: &HeaderMap, consistency: Consistency) -> Result<bool, ApiError> {
     let Some(key) = idempotency::key(headers, &[])? else { return Ok(false) };
-    Ok(app.read(Consistency::Linearizable, |state| query::is_remembered(state, user, &key.key)).await?.value)
+    Ok(app.read(consistency, |state| query::is_remembered(state, user, &key.key)).await?.value)
 }
 
 /// Returns what a command would add to its address; `None` if no limit applies to it.

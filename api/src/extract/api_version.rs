@@ -105,8 +105,9 @@ fn of_category(body: &mut RawObject) {
     }
 }
 
-/// A ticket kept its details only if the request had none of them.
+/// A ticket kept its details only if the request had none of them. Its title and price were required.
 fn of_ticket(body: &mut RawObject) {
+    remove(body, &["title", "price"]);
     let details = ["eventName", "venue", "section", "row", "seat", "startsAt", "saleEndsAt"];
     if details.iter().any(|member| body.contains_key(*member)) {
         remove(body, &details);
@@ -120,7 +121,7 @@ fn of_next_price(body: &mut RawObject) {
     }
 }
 
-/// The version of a request, for the changes of shows, whose older meaning no body can express.
+/// The version of a request, for orders and the changes of shows, whose older meaning no body can express.
 #[derive(Clone, Copy, Default)]
 pub struct Meaning(ApiVersion);
 
@@ -133,6 +134,16 @@ impl FromRequestParts<App> for Meaning {
 }
 
 impl Meaning {
+    /// Returns whether a ticket that names no price is to have the standard one, as in 0.3.0.
+    pub fn has_standard_prices(self, app: &App) -> bool {
+        self.0 == ApiVersion::V0_3 && versions::has_standard_prices(app.cluster_version())
+    }
+
+    /// Returns whether a refunded seat that is relisted is no longer kept back. In 0.3.0, its sale had ended that.
+    pub fn relists_kept_seats(self, app: &App) -> bool {
+        self.0 == ApiVersion::V0_3 && versions::has_sold_seats(app.cluster_version())
+    }
+
     /// Returns the dates that get a change. In 0.3.0, no date kept a value of its own.
     pub fn dates(self, all_dates: bool) -> Dates {
         match (all_dates, self.0) {

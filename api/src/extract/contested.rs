@@ -30,7 +30,7 @@ pub async fn refusal(
             if let Some(refusal) = query::refusal_without_pass(state, caller.signed_in.user, key, command, now_ms)? {
                 return Ok(Some(refusal));
             }
-            let Some(OrderRequest { items, code, replaces }) = order else { return Ok(None) };
+            let Some(OrderRequest { items, code, replaces, has_standard_prices }) = order else { return Ok(None) };
             // The orders that it replaces may hold the very tickets.
             if *replaces && may_hold_tickets(state, caller)? {
                 return Ok(None);
@@ -39,7 +39,7 @@ pub async fn refusal(
                 OrderItems::Seats(seats) if seats.len() == 1 && seats[0].price_name.is_none() => {
                     query::refusal_of_order(state, &caller.signed_in, key, &seats[0].wanted, now_ms)
                 }
-                OrderItems::Parties(parties) if parties.len() == 1 => {
+                OrderItems::Parties(parties) if parties.len() == 1 && !has_standard_prices => {
                     query::refusal_of_party(state, &caller.signed_in, key, (&parties[0], *code), now_ms)
                 }
                 _ => Ok(None),

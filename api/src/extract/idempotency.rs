@@ -4,6 +4,7 @@
 //! original response from any node, even after a failover.
 
 use holdfast_ledger::command::{Command, IdempotencyKey, RefundPart, Submitted};
+use holdfast_ledger::compat::OrderRequest;
 use holdfast_ledger::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use holdfast_ledger::outcome::Refusal;
 use holdfast_ledger::storage::codec;
@@ -84,12 +85,15 @@ pub async fn once_after(
     .await
 }
 
-/// Returns the command that the same request becomes in a cluster below version 6, or for a code below version 10.
+/// Returns the command that the same request becomes in a cluster below version 6, or for an order below version 10.
 fn superseded(command: &Command) -> Option<Command> {
     match command {
         Command::RefundLines { order, part: RefundPart::All } => Some(Command::RequestRefund { order: *order }),
         Command::AskTicketRefund { order, tickets: None, reason } => {
             Some(Command::AskRefund { order: *order, reason: reason.clone() })
+        }
+        Command::PlaceAtStandardPrices { .. } => {
+            Some(OrderRequest { has_standard_prices: false, ..OrderRequest::of(command)? }.into_command())
         }
         Command::PlaceCodedSeats { seats, .. } if seats.iter().all(|seat| seat.price_name.is_none()) => {
             Some(Command::PlaceOrder { tickets: seats.iter().map(|seat| seat.wanted.clone()).collect() })

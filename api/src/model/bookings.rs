@@ -165,6 +165,9 @@ pub struct BookingView {
     pub method: MethodView,
     #[schema(value_type = EntityId)]
     pub order_id: OrderId,
+    /// The organiser's own id of the order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external_id: Option<String>,
     #[schema(value_type = Time)]
     pub booked_at: Rfc3339,
     /// The label of its receipt or credit note, if it has one.

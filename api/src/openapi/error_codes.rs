@@ -75,6 +75,7 @@ const API_CODES: &[(&str, &str)] = &[
     ("cross_site", "The request is cross-site"),
     ("currency_differs", "A ticket or show keeps its currency"),
     ("currency_not_charged", "Cards cannot be charged in this currency"),
+    ("cursor_expired", "The cursor is too old, or from before a restore; reload everything"),
     ("events_trimmed", "Some of the events are no longer retained; see `firstKept`"),
     ("file_not_found", "There is no such file"),
     ("internal_error", "A bug in the node, which its log reports"),

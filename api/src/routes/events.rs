@@ -127,7 +127,8 @@ fn wants_stream(headers: &HeaderMap) -> bool {
     accepts.iter().any(|value| value.to_str().is_ok_and(|text| text.contains("text/event-stream")))
 }
 
-fn cluster(app: &App) -> String {
+/// Returns the name of the cluster in the ids of its events.
+pub(super) fn cluster(app: &App) -> String {
     format!("{:032x}", app.node.status().cluster_id)
 }
 

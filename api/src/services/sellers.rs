@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::Service;
-use holdfast_ledger::id::{Id, ShowId, TicketId};
+use holdfast_ledger::id::Id;
 use holdfast_ledger::limits::ORDER_TICKETS_MAX;
 use holdfast_ledger::query;
 use http::StatusCode;
@@ -45,11 +45,7 @@ pub async fn sellers(
     let read = |state: &Ledger| {
         let mut sellers = BTreeMap::new();
         for id in &ids {
-            let seller = match query::ticket(state, TicketId(*id))? {
-                Some(ticket) => Some(ticket.seller),
-                None => query::show(state, ShowId(*id))?.and_then(|show| show.organiser),
-            };
-            sellers.extend(seller.map(|seller| (id.to_string(), seller)));
+            sellers.extend(query::seller_of(state, *id)?.map(|seller| (id.to_string(), seller)));
         }
         Ok(sellers)
     };

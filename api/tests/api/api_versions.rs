@@ -1,7 +1,7 @@
 //! Requests that have the meaning of release 0.3.0, by a header or by their API key.
 
 use holdfast_testkit::client::Client;
-use holdfast_testkit::shows::{Show, rejected};
+use holdfast_testkit::shows::{Show, rejected, segment};
 use holdfast_testkit::world::World;
 use serde_json::{Value, json};
 
@@ -130,4 +130,55 @@ async fn an_unknown_version_is_rejected_on_every_route() {
         "invalid",
         Some("Holdfast-Version"),
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_needs_its_title_and_price() {
+    let mut seller = Client::new().await;
+    let path = format!("/api/tickets/{}", seller.ticket("20").await);
+    for (body, missing) in [(json!({"title": "Gala"}), "price"), (json!({"price": 9}), "title")] {
+        assert_eq!(
+            seller.with(HEADER, "0.3").put(&path, body.clone()).await.is(400).body["errors"][0]["field"],
+            missing
+        );
+        seller.put(&path, body).await.is(200);
+    }
+}
+
+/// Publishes a row of seats at 18 dollars, or 10 for students. Returns the show and its first seat.
+async fn with_student_price(version: &str) -> (Show, String) {
+    let mut show = Show::draft(&Client::new().await.with(HEADER, version), json!({})).await;
+    let prices = json!([{"name": "Student", "price": 10, "limit": 20}]);
+    let stalls = show.category(json!({"name": "Stalls", "price": 18, "prices": prices})).await;
+    show.send("POST", "/seats", json!({"segments": [segment(&stalls, "Front", "A", 20)]})).await.is(200);
+    show.publish().await;
+    let seat = show.send("GET", "/tickets", Value::Null).await.body[0]["id"].as_str().unwrap().to_string();
+    (show, seat)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_ticket_that_names_no_price_has_the_standard_one() {
+    for (version, price) in [("0.3", 18), ("0.4", 10)] {
+        let (mut show, seat) = with_student_price(version).await;
+        let mut buyer = Client::new().await.with(HEADER, version);
+        assert_eq!(buyer.post("/api/orders", json!({"ticketId": seat})).await.is(201).body["total"], price);
+        let party = json!({"quantity": 2, "priceNames": ["Student"], "replace": true});
+        assert_eq!(show.order(&buyer, party).await.is(201).body["total"], 10 + price);
+        for issue in [json!({"quantity": 1, "method": "cash"}), json!({"quantity": 1, "hold": true})] {
+            assert_eq!(show.send("POST", "/issue", issue).await.is(201).body["total"], price);
+        }
+        assert_eq!(show.stock().await, [16, 3, 1]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refunded_house_seat_is_relisted() {
+    for (version, free) in [("0.3", 20), ("0.4", 19)] {
+        let (mut show, seat) = with_student_price(version).await;
+        show.organiser.delete(&format!("/api/tickets/{seat}")).await;
+        let order = show.send("POST", "/issue", json!({"ticketIds": [seat], "method": "cash"})).await.is(201).id();
+        show.send("POST", &format!("/orders/{order}/refund"), Value::Null).await.is(202);
+        show.send("POST", &format!("/orders/{order}/relist"), json!({"ticketIds": [seat]})).await.is(200);
+        assert_eq!(show.stock().await, [free, 0, 0]);
+    }
 }

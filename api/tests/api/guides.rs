@@ -10,14 +10,15 @@ use holdfast_ledger::entities::ShopSetting::{CorsOrigins, PublishableKey};
 use holdfast_ledger::version::Versions;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_testkit::client::{Client, TestResponse};
+use holdfast_testkit::people::Person;
 use holdfast_testkit::shows::Show;
-use holdfast_testkit::world::{self, carry_payments, with_flags};
+use holdfast_testkit::world::{self, World, carry_payments, with_flags};
 use holdfast_testkit::{clock, network, node, read_until};
 use serde_json::{Value, json};
 
 const SITE: &str = "https://theatre.example";
 /// The request headers that the guides may use.
-const HEADERS: [&str; 2] = ["authorization", "idempotency-key"];
+const HEADERS: [&str; 3] = ["authorization", "content-language", "idempotency-key"];
 
 /// The real value of each example.
 #[derive(Clone, Default)]
@@ -48,7 +49,10 @@ impl Examples {
                 let (shown, real) = (text(shown), text(real));
                 let is_example = match shown.split_once('…') {
                     Some((start, _)) => real.starts_with(start),
-                    None => ["id", "expiresAt", "issuedAtMs"].contains(&name) && shown.len() == real.len(),
+                    None => {
+                        ["id", "orderId", "showId", "expiresAt", "issuedAtMs"].contains(&name)
+                            && shown.len() == real.len()
+                    }
                 };
                 if is_example { *self.0.entry(shown).or_insert_with(|| real.clone()) == real } else { shown == real }
             }
@@ -154,11 +158,16 @@ async fn the_guide_to_a_storefront_runs_as_written() {
 #[tokio::test(start_paused = true)]
 async fn the_guide_to_an_inventory_runs_as_written() {
     const BROWSERS_ORDER: &str = "000000000000001b00000000";
-    let url = shop().await;
-    let mut organiser = Client::signed_up(&url).await;
+    let world = World::fresh().await;
+    let url = world.url.clone();
+    let Person { client: mut organiser, id, .. } = Person::at(&url).await;
+    let token = |client: &Client| json!(client.cookie.as_ref().and_then(|it| it.split_once('=')).expect("a session").1);
     let key = organiser.post("/api/users/me/keys", json!({"name": "Server", "scopes": ["sell"]})).await.is(201);
     let mut guide = Guide::open("INVENTORY.md", Client::anonymous(&url));
     guide.examples.set("…sell", &key.body["token"]);
+    guide.examples.set("000000000000000200000000", &json!(id));
+    guide.examples.set("…organiser", &token(&organiser));
+    guide.examples.set("…operator", &token(&Person::operator(&world).await.client));
     guide.run_up_to("cart-1043-confirm").await;
     clock::advance(clock::LOCK).await;
     guide.run_up_to(BROWSERS_ORDER).await;

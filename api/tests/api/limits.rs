@@ -2,7 +2,10 @@
 
 use futures_util::future::join_all;
 use holdfast_api::{Quota, RateLimits, Settings, TrustedProxies};
+use holdfast_ledger::command::Command;
+use holdfast_ledger::entities::VisitorQuotas;
 use holdfast_testkit::client::{Client, PASSWORD, TestResponse, new_email};
+use holdfast_testkit::people::STAFF;
 use holdfast_testkit::shows::Show;
 use holdfast_testkit::world::{World, settings};
 use serde_json::json;
@@ -120,5 +123,53 @@ async fn gates_staff_and_sellers_keys_work_after_the_audience_has_used_up_their_
     buyer.with("gate-token", format!("{token}0")).get(&door).await.is(429);
     for mut client in [buyer.with("gate-token", token), organiser.key(&["sell"]).await, organiser] {
         client.get(&door).await.is(200);
+    }
+}
+
+/// Publishes a show, and returns it with its organiser's key. Both clients use an address that has these limits.
+async fn with_a_server(world: &World, limits: RateLimits, approved: bool) -> (Show, Client) {
+    let mut show = Show::standing(&world.url, 40, 50).await;
+    let user = show.organiser.user_id().await.parse().unwrap();
+    world.as_system(Command::SetOrganiser { user, approved, shows_max: None }).await;
+    let url = world.with(Settings { rate_limits: RateLimits { limit_loopback: true, ..limits }, ..settings() });
+    let server = show.organiser.key(&["sell"]).await.at(&url);
+    show.organiser = show.organiser.at(&url);
+    (show, server)
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_approved_organiser_has_larger_budgets_and_ends_holds_beyond_them() {
+    let world = World::fresh().await;
+    let limits =
+        RateLimits { per_address: hourly(3), per_account: hourly(2), approved: hourly(6), ..RateLimits::default() };
+    for (approved, budget, ends) in [(false, 2, [429, 429]), (true, 6, [200, 204])] {
+        let (show, mut server) = with_a_server(&world, limits.clone(), approved).await;
+        let (issue, hold) = (show.path("/issue"), json!({"quantity": 1, "hold": true}));
+        let mut holds = Vec::new();
+        for _ in 0..budget {
+            holds.push(server.post(&issue, hold.clone()).await.is(201).id());
+        }
+        assert_eq!(server.post(&issue, hold).await.is(429).body["max"], budget);
+        server.post(&issue, json!({"orderId": holds[0], "method": "external"})).await.is(ends[0]);
+        server.delete(&format!("/api/orders/{}", holds[1])).await.is(ends[1]);
+        server.delete(&format!("/api/orders/{}", show.id)).await.is(429);
+        server.get(&show.path("/orders")).await.is(429);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn neither_retries_nor_an_approved_organisers_tickets_count_as_emails() {
+    let world = World::fresh().await;
+    let quotas = VisitorQuotas { emails_per_address_max: Some(2), ..VisitorQuotas::default() };
+    world.as_system(Command::SetVisitorQuotas(quotas)).await;
+    for (approved, third, invitations) in [(false, 429, [429; 3]), (true, 201, [201, 201, 429])] {
+        let (mut show, server) = with_a_server(&world, RateLimits::default(), approved).await;
+        let sale = json!({"quantity": 1, "method": "external", "email": new_email()});
+        for (key, status) in [("a", 201), ("a", 201), ("b", 201), ("c", third), ("a", 201)] {
+            server.with("idempotency-key", key).post(&show.path("/issue"), sale.clone()).await.is(status);
+        }
+        for status in invitations {
+            show.organiser.post(STAFF, json!({"email": new_email(), "role": "manager"})).await.is(status);
+        }
     }
 }

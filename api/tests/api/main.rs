@@ -30,6 +30,7 @@ mod openapi;
 mod operator_accounts;
 mod operators;
 mod orders;
+mod organiser_feed;
 mod organisers;
 mod partial_refunds;
 mod payments;

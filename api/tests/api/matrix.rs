@@ -415,6 +415,9 @@ fn check_rule(route: &Route, caller: &str, status: u16) -> Result<(), &'static s
         _ if caller == "key:sell" && route.path == "/api/orders/{id}/answers" => {
             must(is_refused, "this scope has only the answers of the key's buyers")
         }
+        _ if caller == "key:sell" && ["/api/orders/{id}/extend", "/api/orders/{id}/name"].contains(&&*route.path) => {
+            must(is_refused, "this scope changes only the orders of the key's box office")
+        }
         _ if caller.starts_with("key:") => {
             must(is_refused != route.scopes.contains(&json!([&caller[4..]])), "a key gets what its scope allows")
         }

@@ -157,6 +157,12 @@ impl Body {
             }
             return self.add(more);
         }
+        if let (Body::Order(body), More::LineShows { shows, more }) = (&mut *self, more) {
+            for (line, show) in body.tickets.iter_mut().zip(shows).chain(body.ticket.iter_mut().zip(shows)) {
+                line.show_id = *show;
+            }
+            return self.add(more);
+        }
         if let (Body::Order(body), More::StaffOrder { is_hold, external_id, more }) = (&mut *self, more) {
             body.hold = is_hold.then_some(true);
             body.external_id.clone_from(external_id);
@@ -269,8 +275,11 @@ fn order_body(
     tickets: &[(TicketId, u64)],
     reason: Option<entities::CancelReason>,
 ) -> Order {
-    let ticket =
-        |(id, price_minor): &(TicketId, u64)| OrderTicket { id: *id, price: Price::new(*price_minor, currency) };
+    let ticket = |(id, price_minor): &(TicketId, u64)| OrderTicket {
+        id: *id,
+        price: Price::new(*price_minor, currency),
+        show_id: None,
+    };
     let tickets: Vec<OrderTicket> = tickets.iter().map(ticket).collect();
     Order {
         id: OrderId(event.entity),

@@ -99,6 +99,10 @@ pub struct OrderTicket {
     #[schemars(with = "IdText")]
     pub id: TicketId,
     pub price: Price,
+    /// The ticket's organised show. Since cluster version 10.
+    #[serde(rename = "showId", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<IdText>")]
+    pub show_id: Option<ShowId>,
 }
 
 /// The decision on a buyer's refund request.

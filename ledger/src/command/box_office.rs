@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::entities::{ImportFile, ImportKey, IssueMethod};
+use crate::entities::{ImportFile, ImportKey, IssueMethod, Language};
 use crate::id::{CategoryId, OrderId, ShowId, TicketId};
 use crate::money::Decimal;
 use crate::secret::Secret;
@@ -61,6 +61,12 @@ tagged_fields! {
         2 => code: Secret, since Feature::Discounts.since();
         /// The total as the member of staff saw it. A confirmation and complimentary tickets ignore it.
         3 => total: Decimal, since Feature::Discounts.since();
+        /// The order replaces the show's live holds with its external id. A confirmation ignores it, like the next.
+        4 => replaces: (), since Feature::HoldChanges.since();
+        /// A ticket that names no price has the standard one, and not the current one.
+        5 => standard_prices: (), since Feature::StandardPrices.since();
+        /// The buyer's language. A buyer's own order keeps the one that it has.
+        6 => language: Language, since Feature::HoldChanges.since();
     }
 }
 

@@ -1243,6 +1243,19 @@ pub enum Command {
         token_hash: Secret<Vec<u8>>,
         tagged: NoFields,
     },
+    /// Extends a live hold. Replies `Order`. Actor: the show's staff who may issue.
+    ExtendHold {
+        order: OrderId,
+        tagged: NoFields,
+    },
+    /// Places an order whose tickets have the standard price unless they name another. Replies `Order`. Actor: a user.
+    PlaceAtStandardPrices {
+        choice: OrderChoice,
+        code: Option<Secret>,
+        /// Whether it replaces unpaid orders, as `ReplaceOrder` does.
+        replaces: bool,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

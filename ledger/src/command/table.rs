@@ -373,6 +373,8 @@ impl Command {
             ForceClaimToken { .. } => {
                 since(Feature::ForcedClaims).audited_as(Action::SetBootstrapToken, Subject::Cluster)
             }
+            ExtendHold { order, .. } => since(Feature::HoldChanges).changes(Target::Order(*order)),
+            PlaceAtStandardPrices { .. } => since(Feature::StandardPrices).begins(),
             #[cfg(feature = "next-version")]
             ForgetLocks { .. } => Properties::of_version(crate::version::Versions::SHIPPED.max + 1),
         }

@@ -74,11 +74,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         | Command::PlaceCodedSeats { .. }
         | Command::PlaceBestOrder(_)
         | Command::PlaceParties { .. }
+        | Command::PlaceAtStandardPrices { .. }
         | Command::ReplaceOrder { .. } => {
             let request = OrderRequest::of(command).expect("these commands place an order");
             let place = |entry: &mut Entry<S>| match &request.items {
-                OrderItems::Seats(seats) => orders::place_order::run(entry, caller, seats, request.code),
-                OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, parties, request.code),
+                OrderItems::Seats(seats) => orders::place_order::run(entry, caller, seats, &request),
+                OrderItems::Parties(parties) => orders::place_best_order::run(entry, caller, parties, &request),
             };
             if request.replaces {
                 orders::replace_order::run(entry, caller, &request.items, place)
@@ -300,10 +301,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         Command::IssueTickets(issue) => {
             box_office::issue_tickets::run(entry, caller, &(**issue).clone().into(), &Default::default())
         }
+        Command::IssueOrHold { order, tagged } if tagged.replaces.is_some() => {
+            box_office::replace_holds::run(entry, caller, order, tagged)
+        }
         Command::IssueOrHold { order, tagged } => box_office::issue_tickets::run(entry, caller, order, tagged),
         Command::ConfirmHold { confirmation, tagged } => {
             box_office::confirm_hold::run(entry, caller, confirmation, tagged)
         }
+        Command::ExtendHold { order, .. } => box_office::extend_hold::run(entry, caller, *order),
         Command::ReleaseHold { order, version, .. } => box_office::release_hold::run(entry, caller, *order, *version),
         Command::SetBuyerName { order, name } => box_office::set_buyer_name::run(entry, caller, *order, name),
         Command::RefundShowOrder { show, order, part } => {

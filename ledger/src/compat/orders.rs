@@ -1,9 +1,10 @@
-//! The six commands that place an order.
+//! The seven commands that place an order.
 
 use std::borrow::Cow;
 
 use crate::command::{Command, OrderChoice, Party, WantedSeat};
 use crate::secret::Secret;
+use crate::version::{Feature, Version};
 
 /// A buyer's request to lock tickets, all or none.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,6 +14,8 @@ pub struct OrderRequest<'a> {
     pub code: Option<&'a str>,
     /// Whether it replaces the buyer's unpaid orders for the same production.
     pub replaces: bool,
+    /// Whether a ticket that names no price has the standard one, and not the current one.
+    pub has_standard_prices: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,26 +38,39 @@ impl<'a> OrderRequest<'a> {
             Command::PlaceCodedSeats { seats, code } => (OrderItems::Seats(seats.into()), Some(&**code)),
             Command::PlaceBestOrder(party) => (OrderItems::Parties(std::slice::from_ref(party).into()), None),
             Command::PlaceParties { parties, code } => (OrderItems::Parties(parties.into()), code.as_deref()),
-            Command::ReplaceOrder { choice: OrderChoice::Seats(seats), code, .. } => {
-                (OrderItems::Seats(seats.into()), code.as_deref())
-            }
-            Command::ReplaceOrder { choice: OrderChoice::Parties(parties), code, .. } => {
-                (OrderItems::Parties(parties.into()), code.as_deref())
+            Command::ReplaceOrder { choice, code, .. } | Command::PlaceAtStandardPrices { choice, code, .. } => {
+                let items = match choice {
+                    OrderChoice::Seats(seats) => OrderItems::Seats(seats.into()),
+                    OrderChoice::Parties(parties) => OrderItems::Parties(parties.into()),
+                };
+                (items, code.as_deref())
             }
             _ => return None,
         };
-        Some(OrderRequest { items, code, replaces: matches!(command, Command::ReplaceOrder { .. }) })
+        let replaces =
+            matches!(command, Command::ReplaceOrder { .. } | Command::PlaceAtStandardPrices { replaces: true, .. });
+        let has_standard_prices = matches!(command, Command::PlaceAtStandardPrices { .. });
+        Some(OrderRequest { items, code, replaces, has_standard_prices })
+    }
+
+    /// Returns whether a ticket that names no price gets the current one, in a cluster at `version`.
+    pub(crate) fn has_current_prices(&self, version: Version) -> bool {
+        !self.has_standard_prices && Feature::CurrentPrices.enabled(version)
     }
 
     /// Returns the command to store. Seats without a named price need no code, so it is left out for them.
     pub fn into_command(self) -> Command {
         match (self.items, self.code.map(Secret::from)) {
-            (items, code) if self.replaces => {
+            (items, code) if self.replaces || self.has_standard_prices => {
                 let choice = match items {
                     OrderItems::Seats(seats) => OrderChoice::Seats(seats.into_owned()),
                     OrderItems::Parties(parties) => OrderChoice::Parties(parties.into_owned()),
                 };
-                Command::ReplaceOrder { choice, code, tagged: Default::default() }
+                let tagged = Default::default();
+                match self.has_standard_prices {
+                    true => Command::PlaceAtStandardPrices { choice, code, replaces: self.replaces, tagged },
+                    false => Command::ReplaceOrder { choice, code, tagged },
+                }
             }
             (OrderItems::Seats(seats), _) if seats.iter().all(|seat| seat.price_name.is_none()) => {
                 Command::PlaceOrder { tickets: seats.into_owned().into_iter().map(|seat| seat.wanted).collect() }

@@ -140,4 +140,13 @@ pub struct IdempotencyRecord {
     /// The index of the entry that decided.
     pub index: u64,
     pub recorded_ms: u64,
+    #[serde(skip)]
+    pub tagged: IdempotencyFields,
+}
+
+crate::storage::tagged::tagged_fields! {
+    pub struct IdempotencyFields {
+        /// It is from an approved organiser's box office, so its user's counter leaves it out.
+        1 => uncounted: (), since crate::version::Feature::ApprovedKeys.since();
+    }
 }

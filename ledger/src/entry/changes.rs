@@ -223,7 +223,7 @@ impl<S: Write> Entry<'_, S> {
         self.insert_deadline(order.deadline_ms, id.0)?;
         self.meta().orders += 1;
         let created = order_event(EventType::OrderCreated, id, &order);
-        self.emit_before_row(created, None, &mut order.last_changes)?;
+        self.emit_order(created, &mut order)?;
         self.state.insert(Table::Orders, id.as_bytes(), &order)
     }
 
@@ -324,7 +324,7 @@ impl<S: Write> Entry<'_, S> {
             }
             None => order_event(event_type, id, order),
         };
-        self.emit_before_row(event, None, &mut order.last_changes)?;
+        self.emit_order(event, order)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
 
@@ -341,7 +341,7 @@ impl<S: Write> Entry<'_, S> {
         let (refunded_minor, asked_ms) = (order.refunded_minor, request.asked_ms);
         let more = More::RefundRequest { refunded_minor, asked_ms, answer: request.answer.clone() };
         let updated = order_event_with(EventType::OrderUpdated, id, order, more);
-        self.emit_before_row(updated, None, &mut order.last_changes)?;
+        self.emit_order(updated, order)?;
         self.state.put(Table::Orders, id.as_bytes(), order)
     }
 

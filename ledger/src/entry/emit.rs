@@ -9,6 +9,7 @@ use crate::id::{CategoryId, OrderId, PaymentId, PlaceId, ShowId, TicketId, UserI
 use crate::money::Currency;
 pub(crate) use crate::storage::event_row::Emitted;
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 impl<S: Write> Entry<'_, S> {
     /// Emits the event that the original application sends along with `order:cancelled`. It repeats the order's version,
@@ -17,6 +18,25 @@ impl<S: Write> Entry<'_, S> {
         let body = EventBody::Expiration { order: id };
         let event_type = EventType::ExpirationComplete;
         self.add_event(Emitted { event_type, entity: id.0, version: order.version, body, more: More::Nothing })
+    }
+
+    /// Writes the event and the history of an order's change, with the shows of its lines. The caller writes the order.
+    pub fn emit_order(&mut self, mut emitted: Emitted, order: &mut Order) -> Result<(), StoreError> {
+        if self.has(Feature::LineShows) && !order.shows.is_empty() {
+            emitted.more = More::LineShows { shows: self.line_shows(order)?, more: Box::new(emitted.more) };
+        }
+        self.emit_before_row(emitted, None, &mut order.last_changes)
+    }
+
+    fn line_shows(&self, order: &Order) -> Result<Vec<Option<ShowId>>, StoreError> {
+        // The usual order has one show and no loose ticket, so its tickets need not be read.
+        if let [show] = order.shows[..]
+            && order.terms.iter().filter(|terms| terms.category.is_some()).count() == order.lines.len()
+        {
+            return Ok(vec![Some(show); order.lines.len()]);
+        }
+        let show_of = |ticket: Ticket| ticket.allocation.and(ticket.show);
+        order.lines.iter().map(|line| Ok(self.ticket(line.ticket)?.and_then(show_of))).collect()
     }
 
     /// Writes the event and the history of a change. The entity's row has no changes.

@@ -5,11 +5,13 @@
 //! But it keeps each of them for at least `lock_ttl_ms` and `payment_grace_ms` together. So a buyer can safely retry
 //! the order while its lock lives, also during the first payment.
 //!
+//! Each user has a bound too, for which the keys of an approved organiser's box office are not counted.
+//!
 //! Refusals that do not depend on the request itself (not signed in, too many …, try later) are not recorded. The same
 //! key may be retried.
 
 use crate::command::{IdempotencyKey, Submitted};
-use crate::entities::{IdempotencyRecord, SignedIn, Workplace};
+use crate::entities::{IdempotencyFields, IdempotencyRecord, SignedIn, Workplace};
 use crate::entry::{Entry, settle};
 use crate::id::UserId;
 use crate::limits::IDEMPOTENCY_KEY_BYTES_MAX;
@@ -43,7 +45,12 @@ impl<S: Read> State<S> {
 
 impl<S: Write> Entry<'_, S> {
     /// Returns the recorded outcome of a key, or the refusal if the key cannot be used.
-    pub fn remembered(&mut self, user: UserId, key: &IdempotencyKey) -> Result<Option<Outcome>, StoreError> {
+    pub fn remembered(
+        &mut self,
+        user: UserId,
+        key: &IdempotencyKey,
+        is_counted: bool,
+    ) -> Result<Option<Outcome>, StoreError> {
         if key.key.is_empty() || key.key.len() > IDEMPOTENCY_KEY_BYTES_MAX {
             return Ok(Some(self.refused(Refusal::Invalid { field: Field::IdempotencyKey })));
         }
@@ -63,7 +70,7 @@ impl<S: Write> Entry<'_, S> {
             self.forget(&row_key, record.recorded_ms)?;
         }
         let max = self.state.meta.policy.idempotency_keys_per_user_max;
-        let used_up = self.user_required(user)?.idempotency_records >= max;
+        let used_up = is_counted && self.user_required(user)?.idempotency_records >= max;
         Ok(used_up.then(|| self.refused(Refusal::TooManyIdempotencyKeys { max })))
     }
 
@@ -85,19 +92,30 @@ impl<S: Write> Entry<'_, S> {
     }
 
     /// Records the decision under a key that [`Entry::remembered`] found free.
-    pub fn remember(&mut self, user: UserId, key: &IdempotencyKey, settled: &Settled) -> Result<(), StoreError> {
+    pub fn remember(
+        &mut self,
+        user: UserId,
+        key: &IdempotencyKey,
+        is_counted: bool,
+        settled: &Settled,
+    ) -> Result<(), StoreError> {
         let version = self.state.meta.version;
         if settled.as_ref().is_err_and(|refusal| may_be_tried_again(refusal, version)) || at_work(Bug::IgnoreKeys) {
             return Ok(());
         }
         let recorded_ms = self.now_ms();
         let index = self.state.meta.index;
-        let record = IdempotencyRecord { request_hash: key.request_hash, settled: settled.clone(), index, recorded_ms };
+        let tagged = IdempotencyFields { uncounted: (!is_counted).then_some(()) };
+        let record =
+            IdempotencyRecord { request_hash: key.request_hash, settled: settled.clone(), index, recorded_ms, tagged };
         let row_key = keys::text(user.0, &key.key);
         self.state.insert(Table::Idempotency, &row_key, &record)?;
         self.state.mark(Table::IdempotencyByAge, &keys::aged(recorded_ms, &row_key))?;
         self.state.fronts.idempotency_ms.get_or_insert(recorded_ms);
         self.meta().idempotency_records += 1;
+        if !is_counted {
+            return Ok(());
+        }
         let mut account = self.user_required(user)?;
         account.idempotency_records += 1;
         self.put_user(user, &account);
@@ -116,9 +134,13 @@ impl<S: Write> Entry<'_, S> {
 
     /// Drops one record.
     fn forget(&mut self, row_key: &[u8], recorded_ms: u64) -> Result<(), StoreError> {
+        let record: IdempotencyRecord = self.state.row_required(Table::Idempotency, row_key)?;
         self.state.remove(Table::Idempotency, row_key)?;
         self.state.unmark(Table::IdempotencyByAge, &keys::aged(recorded_ms, row_key))?;
         self.meta().idempotency_records -= 1;
+        if record.tagged.uncounted.is_some() {
+            return Ok(());
+        }
         let user = keys::id_at(row_key, 0).ok_or_else(|| corrupt(Table::Idempotency, row_key, "short key"))?;
         let mut account = self.user_required(UserId(user))?;
         account.idempotency_records -= 1;

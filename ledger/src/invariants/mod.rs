@@ -341,11 +341,22 @@ impl<S: Read> Scan<'_, S> {
     }
 
     fn count(&self, table: Table, prefix: &[u8]) -> Result<u64, StoreError> {
+        self.count_if(table, prefix, |_, _| Ok(true))
+    }
+
+    fn count_if(
+        &self,
+        table: Table,
+        prefix: &[u8],
+        counts: fn(&[u8], &[u8]) -> Result<bool, StoreError>,
+    ) -> Result<u64, StoreError> {
         let (mut from, to) = (prefix.to_vec(), prefix_end(prefix));
         let mut count = 0;
         loop {
             let rows = self.state.store().range(table, &from, to.as_deref(), Direction::Ascending, CHUNK)?;
-            count += rows.len() as u64;
+            for (key, row) in &rows {
+                count += u64::from(counts(key, row)?);
+            }
             match rows.last() {
                 Some((key, _)) if rows.len() == CHUNK => from = [key, &[0][..]].concat(),
                 _ => return Ok(count),
@@ -430,7 +441,9 @@ impl<S: Read> Scan<'_, S> {
             });
         }
         let sessions = self.count(Table::Sessions, id.as_bytes())?;
-        let records = self.count(Table::Idempotency, id.as_bytes())?;
+        let records = self.count_if(Table::Idempotency, id.as_bytes(), |key, row| {
+            Ok(decode::<IdempotencyRecord>(Table::Idempotency, key, row)?.tagged.uncounted.is_none())
+        })?;
         let requests = self.count(Table::Requests, id.as_bytes())?;
         let watches = self.count(Table::WatchesByUser, id.as_bytes())?;
         let places = self.count(Table::PlacesByUser, id.as_bytes())?;

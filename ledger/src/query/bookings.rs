@@ -21,6 +21,8 @@ pub struct BookingRecord {
     pub discounts: Vec<Option<String>>,
     /// The provider's id of the order's charge.
     pub intent_id: Option<String>,
+    /// The organiser's own id of the order.
+    pub external_id: Option<String>,
 }
 
 impl<S: Read> State<S> {
@@ -75,7 +77,7 @@ pub fn booking_record<S: Read>(state: &State<S>, id: OrderId, booking: Booking) 
         sales.push((sale, terms));
     }
     let discounts = booking.lines.iter().map(|line| order.discount_of(line.ticket).map(|it| it.name.clone())).collect();
-    Ok(BookingRecord { order: id, booking, sales, discounts, intent_id })
+    Ok(BookingRecord { order: id, booking, sales, discounts, intent_id, external_id: order.tagged.external_id })
 }
 
 /// Like [`booking_record`], with the tickets that the order had when it got its booking with this number.

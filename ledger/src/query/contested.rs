@@ -15,6 +15,7 @@ use crate::state::State;
 use crate::storage::keys;
 use crate::storage::store::{Read, StoreError};
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 /// Returns the refusal of an order for this ticket, if somebody has the ticket at `now_ms`. `None` means that the order
 /// has to be placed to know its outcome. `key`: the request's idempotency key.
@@ -68,7 +69,8 @@ pub fn refusal_of_party<S: Read>(
     let categories = super::categories(state, &show)?;
     let categories: Vec<_> = categories.iter().map(|(id, category)| (*id, category)).collect();
     let access = PriceAccess::Buyer { now_ms, code };
-    let refusal = match best_available::choose_category(party, show.currency, &categories, access, state.meta.version) {
+    let has_current = Feature::CurrentPrices.enabled(state.meta.version);
+    let refusal = match best_available::choose_category(party, show.currency, &categories, access, has_current) {
         Err(refusal) if best_available::is_shortage(&refusal) => refusal,
         _ => return Ok(None),
     };

@@ -88,8 +88,8 @@ pub use operators::{
 };
 pub use orders::{order, orders_of_user, payment, payments_open, unseen_changes};
 pub use organisers::{
-    Organisers, door_of_user, may, memberships, organiser_logo, organiser_logo_file, organisers, permit, profile,
-    staff, staff_member, test_email, workplace,
+    Organisers, door_of_user, issues_for_approved, may, memberships, organiser_logo, organiser_logo_file, organisers,
+    permit, profile, seller_of, staff, staff_member, test_email, workplace,
 };
 pub use pages::{Cursor, CursorError, Page};
 pub use payment_methods::{methods_of_order, payment_methods};
@@ -115,7 +115,7 @@ pub use seating::{
 pub use seating::{best_seats, segment_stock, venue_picture};
 pub use services::{node_key, node_keys, progress, service_key, service_keys, webhooks};
 pub use show_jobs::{Stake, show_job, show_jobs, stakes};
-pub use show_orders::{buyer_name, order_of_show, orders_by_external_id, orders_of_show};
+pub use show_orders::{buyer_name, order_of_show, orders_by_external_id, orders_by_reference, orders_of_show};
 pub use shows::{
     ShowFilter, closed, has_section, is_section_word, organiser, picture, show, show_words, shows, shows_are_ready,
     shows_by_section, shows_named, shows_of_seller, shows_running,

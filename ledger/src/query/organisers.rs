@@ -1,7 +1,7 @@
 //! An organiser's profile and staff, and what a user may do for them.
 
 use crate::entities::{Door, LogoInfo, Membership, Organiser, Permission, Picture, Principal, Profile, StaffMember};
-use crate::id::{RequestId, ShowId, UserId};
+use crate::id::{Id, RequestId, ShowId, TicketId, UserId};
 use crate::limits::PAGE_SCAN_MAX;
 use crate::outcome::Refusal;
 use crate::state::State;
@@ -30,9 +30,26 @@ pub fn may<S: Read>(
     Ok(state.permit(principal, organiser, permission)?.is_ok())
 }
 
+/// Returns whether an operator has approved an organiser, and a user may issue their tickets.
+pub fn issues_for_approved<S: Read>(
+    state: &State<S>,
+    principal: Principal,
+    organiser: UserId,
+) -> Result<bool, StoreError> {
+    Ok(state.is_approved(organiser)? && may(state, principal, organiser, Permission::Issue)?)
+}
+
 /// Returns the organiser for whom a request acts. That gives it no rights.
 pub fn workplace<S: Read>(state: &State<S>, principal: Principal) -> Result<UserId, StoreError> {
     state.workplace(principal)
+}
+
+/// Returns the seller of a ticket, or the organiser of a show.
+pub fn seller_of<S: Read>(state: &State<S>, id: Id) -> Result<Option<UserId>, StoreError> {
+    Ok(match super::tickets::ticket(state, TicketId(id))? {
+        Some(ticket) => Some(ticket.seller),
+        None => super::shows::show(state, ShowId(id))?.and_then(|show| show.organiser),
+    })
 }
 
 /// Returns the door of a show at which a user works. [`show_of_door`](super::show_of_door) says whether it exists.

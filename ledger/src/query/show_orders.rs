@@ -12,7 +12,7 @@ use crate::email;
 use crate::entities::{Order, Personal};
 use crate::entry::accounts::email_index::{SUFFIX_BYTES_MIN, search_prefixes};
 use crate::entry::box_office::buyer_names::{name_words, other_spelling, word_prefix};
-use crate::entry::box_office::external_ids::external_id_prefix;
+use crate::entry::box_office::external_ids::{external_id_key, external_id_prefix};
 use crate::id::{Id, OrderId, ShowId};
 use crate::limits::{PAGE_ROWS_MAX, PAGE_SCAN_MAX};
 use crate::state::State;
@@ -130,6 +130,34 @@ pub fn orders_by_external_id<S: Read>(
         let id = OrderId(id_at_end(list.table, key)?);
         Ok(order_of_show(state, show, id)?.map(|order| (id, order)))
     })
+}
+
+/// Like [`orders_by_external_id`], and with the show's order whose number the same text is.
+pub fn orders_by_reference<S: Read>(
+    state: &State<S>,
+    show: ShowId,
+    (external_id, numbered): (&str, Option<OrderId>),
+    after: Option<&Cursor>,
+    limit: usize,
+) -> Result<Page<(OrderId, Order)>, StoreError> {
+    let mut page = orders_by_external_id(state, show, external_id, after, limit)?;
+    let organiser = super::shows::show(state, show)?.and_then(|show| show.organiser).unwrap_or_default();
+    let key = |id: OrderId| external_id_key(organiser, external_id, id);
+    let is_in_page = |id: &OrderId| {
+        after.is_none_or(|after| key(*id)[..] < *after.key())
+            && page.next.as_ref().is_none_or(|next| key(*id)[..] >= *next.key())
+    };
+    if let Some(id) = numbered.filter(is_in_page)
+        && let Err(at) = page.rows.binary_search_by(|(other, _)| id.cmp(other))
+        && let Some(order) = order_of_show(state, show, id)?
+    {
+        page.rows.insert(at, (id, order));
+        if page.rows.len() > limit.clamp(1, PAGE_ROWS_MAX) {
+            page.rows.pop();
+            page.next = page.rows.last().map(|(last, _)| Cursor::at(&key(*last)));
+        }
+    }
+    Ok(page)
 }
 
 /// Returns the sold orders of an organised show, the newest first. Each term of `search` must begin a word of the

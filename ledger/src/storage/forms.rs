@@ -115,7 +115,6 @@ of_one_form!(
     Bootstrap,
     Change,
     Quotas,
-    IdempotencyRecord,
     NodeKey,
     Personal,
     Place,
@@ -207,6 +206,7 @@ of_several_forms! {
 as_shipped!(Deployment, Event, Meta, RefundRequest, Webhook);
 with_tagged_fields!(LostCharge, Order, OrderRefund, Payment, Show, User);
 with_tagged_fields!(ApiKey, Branding, Issuer, Profile, StaffMember: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
+with_tagged_fields!(IdempotencyRecord: |row, _, bytes| codec::encode_into(bytes, row), codec::decode);
 as_shipped!(Room);
 #[cfg(not(feature = "next-version"))]
 with_tagged_fields!(Ticket);

@@ -211,6 +211,7 @@ impl CsvRows for BookingRows {
         "provider_id",
         "provider_refund_id",
         "discount",
+        "external_id",
     ];
 
     fn rows(&mut self, booking: &BookingView) -> Vec<Vec<String>> {
@@ -247,6 +248,7 @@ impl CsvRows for BookingRows {
                 text(booking.provider_id.as_deref()),
                 text(booking.provider_refund_id.as_deref()),
                 text(line.discount.as_deref()),
+                text(booking.external_id.as_deref()),
             ]);
         }
         rows

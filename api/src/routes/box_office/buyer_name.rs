@@ -17,6 +17,7 @@ use utoipa::ToSchema;
 
 use crate::app::{App, Ledger};
 use crate::extract::body::JsonBody;
+use crate::extract::declared::Need;
 use crate::extract::holder::Holder;
 use crate::extract::{PathText, idempotency};
 use crate::routes::orders::owned;
@@ -49,7 +50,7 @@ pub fn read_name(raw: Raw<'_>, errors: &mut FieldErrors) -> Option<String> {
 
 /// `PUT /api/orders/:orderId/name`: sets the buyer's name in one of the caller's orders of an organised show. The
 /// show's staff and gates see it. Send it before the payment if the show has `asksName`. Requires cluster version 7.
-/// Since version 8, signed-in staff can correct the name in a sold order.
+/// Since version 8, staff can correct the name in a sold order, and since version 10 in a hold.
 #[utoipa::path(
     put, path = "/api/orders/{id}/name", tag = "orders", security(("session" = [])), params(IdempotencyParam),
     request_body = NameBody,
@@ -76,10 +77,14 @@ pub async fn set_buyer_name(
         errors.settle(name)?
     };
     let order = path_id(&id, "orderId")?;
-    // The scope that opens this route lets a key buy, and not work as staff.
+    // A key needs `buy` for its user's own order, and `sell` to work as staff.
     if caller.is_program() {
         let seen = app.read(Consistency::Linearizable, |state| query::order(state, order)).await?;
-        owned(seen.value, &caller, seen.index)?;
+        if seen.value.as_ref().is_some_and(|order| order.user == caller.signed_in.user) {
+            caller.check_scope(Need::Buy)?;
+        } else if caller.check_scope(Need::Sell).is_err() {
+            owned(seen.value, &caller, seen.index)?;
+        }
     }
     if !name.is_empty() && !versions::rejects_erased_names(app.cluster_version()) {
         let principal = caller.principal();

@@ -116,7 +116,8 @@ pub async fn exchange_tickets(
     let exchange = body.parse_known::<ExchangeBody>()?.read()?;
     let reader = Reader::new(exchange.to, &caller);
     let command = Command::ExchangeTickets { show, order, exchange, tagged: Default::default() };
-    address_quota::take_email(&app, limited).await?;
+    let limited = address_quota::of_box_office(&app, &caller, limited, show).await?;
+    address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     let done = idempotency::once(&app, &caller, &headers, command).await?.map_err(as_conflict)?;
     respond_to_command(&app, StatusCode::OK, (reader, order), &done).await
 }

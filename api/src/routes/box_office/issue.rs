@@ -3,10 +3,11 @@
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_ledger::command::{Command, Confirmation, Issue, IssueFields, IssueItem, IssueStock, StaffOrder};
-use holdfast_ledger::entities::{IssueMethod, Permission};
+use holdfast_ledger::entities::{IssueMethod, Language, Permission};
 use holdfast_ledger::id::{OrderId, ShowId};
 use holdfast_ledger::limits::{EXTERNAL_ID_CHARS_MAX, ORDER_TICKETS_MAX, PARTY_MAX};
 use holdfast_ledger::outcome::Reply;
+use holdfast_ledger::storage::codec;
 use http::{HeaderMap, StatusCode};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -14,12 +15,15 @@ use utoipa::ToSchema;
 use super::buyer_name::read_name;
 use super::view::{Reader, precheck, respond_to_command};
 use crate::app::App;
+use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
+use crate::extract::overdraft::Overdraft;
 use crate::extract::session::Caller;
-use crate::extract::{Limited, PathText, address_quota, idempotency};
+use crate::extract::{Limited, PathText, address_quota, idempotency, language};
 use crate::model::orders::OrderView;
 use crate::routes::price_codes::read_code;
 use crate::routes::users::new_email;
+use crate::versions;
 use crate::wire::choices;
 use crate::wire::error::ApiError;
 use crate::wire::fields::{self, FieldErrors, Members, Raw, path_id};
@@ -65,6 +69,10 @@ pub struct IssueBody<'a> {
     /// `true`: only locks the tickets, until the order is confirmed, is released or expires. Requires cluster version 9.
     #[schema(value_type = Option<bool>)]
     hold: Raw<'a>,
+    /// `true`: the hold replaces the show's live holds with its `externalId`, which stay if it is rejected. Requires
+    /// cluster version 10.
+    #[schema(value_type = Option<bool>)]
+    replace: Raw<'a>,
     /// The hold to confirm, or a buyer's own order of this show. Requires cluster version 9.
     #[schema(value_type = Option<EntityId>)]
     order_id: Raw<'a>,
@@ -138,7 +146,12 @@ impl IssueBody<'_> {
         let email = self.email.and_then(|_| new_email(self.email, &mut errors));
         let code = read_code(self.code, &mut errors).map(|code| code.as_str().into());
         let total = errors.optional(self.total, fields::decimal, "total", "Must be an amount such as 10.50");
-        let tagged = IssueFields { external_id: self.external_id(&mut errors), code, total };
+        let replaces = errors.flag(self.replace, "replace").then_some(());
+        if replaces.is_some() && (method.is_some() || self.external_id.is_none()) {
+            errors.add("replace", "invalid", "Only a hold with an externalId replaces others");
+        }
+        let external_id = self.external_id(&mut errors);
+        let tagged = IssueFields { external_id, code, total, replaces, ..IssueFields::default() };
         if self.order_id.is_some() {
             let order = self.order_to_confirm(&mut errors);
             let (order, method) = errors.settle(order.zip(method))?;
@@ -205,12 +218,27 @@ impl IssueBody<'_> {
     }
 }
 
+/// Adds what the headers of its request say to a command.
+fn with_headers(mut command: Command, has_standard_prices: bool, language: Option<Language>) -> Command {
+    if !has_standard_prices && language.is_none() {
+        return command;
+    }
+    if let Command::IssueTickets(issue) = command {
+        command = Command::IssueOrHold { order: Box::new((*issue).into()), tagged: IssueFields::default() };
+    }
+    if let Command::IssueOrHold { tagged, .. } | Command::ConfirmHold { tagged, .. } = &mut command {
+        tagged.standard_prices = has_standard_prices.then_some(());
+        tagged.language = language;
+    }
+    command
+}
+
 /// `POST /api/shows/:id/issue`: issues tickets without the payment provider, or holds and later confirms them. It
 /// ignores the period of the sale, the waiting room and the limit for each buyer, but never the stock. An order that has
 /// expired is confirmed if its stock is still free. Send an `Idempotency-Key`, so that a retry is carried out once. For
 /// the show's staff. Requires cluster version 7.
 #[utoipa::path(
-    post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam),
+    post, path = "/api/shows/{id}/issue", tag = "box office", security(("session" = [])), params(IdempotencyParam, VersionParam),
     request_body = IssueBody,
     responses(
         (status = 200, description = "The order is confirmed", body = OrderView),
@@ -224,13 +252,17 @@ impl IssueBody<'_> {
 pub async fn issue_tickets(
     State(app): State<App>,
     caller: Caller,
-    limited: Limited,
+    (limited, overdraft): (Limited, Overdraft),
+    meaning: Meaning,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let show = path_id(&id, "id")?;
     let sent = body.parse_known::<IssueBody>()?;
+    if sent.order_id.is_none() {
+        overdraft.check()?;
+    }
     let command = sent.command(show)?;
     precheck(&app, &caller, show, Permission::Issue).await?;
     let (status, tickets) = match &command {
@@ -239,13 +271,22 @@ pub async fn issue_tickets(
         _ => (StatusCode::OK, 0),
     };
     // A sale at the counter must not wait for the bulk work of colleagues at the same address.
-    if tickets > PARTY_MAX {
+    if tickets > PARTY_MAX && !address_quota::is_approved(&app, &caller, show).await? {
         limited.bulk_rows(&app, &caller, tickets).await?;
     }
     if sent.email.is_some() {
-        address_quota::take_email(&app, limited).await?;
+        let limited = address_quota::of_box_office(&app, &caller, limited, show).await?;
+        address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     }
-    let done = idempotency::once(&app, &caller, &headers, command).await??;
+    // A session that sells at the counter names its own language, and not the buyer's.
+    let is_for_buyer = caller.is_program() || sent.method.is_none() || sent.order_id.is_some();
+    let language = language::of_request(&app, &headers)
+        .filter(|_| is_for_buyer && versions::has_hold_changes(app.cluster_version()))
+        .and_then(|language| language::installed(language.as_str()));
+    // The key covers only the body, so that a retry matches after the cluster's version was raised.
+    let request = codec::encode(&command);
+    let command = with_headers(command, meaning.has_standard_prices(&app), language);
+    let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;
     let Reply::Order { order, .. } = done.reply else { unreachable!("issuing replies with its order") };
     let response = respond_to_command(&app, status, (Reader::new(show, &caller), order), &done).await?;
     Ok(if status == StatusCode::OK {

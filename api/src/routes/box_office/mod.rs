@@ -4,6 +4,7 @@
 mod actions;
 mod buyer_name;
 mod exchange;
+mod extend;
 mod group_seats;
 mod import;
 mod issue;
@@ -12,15 +13,22 @@ mod totals;
 mod view;
 
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
-use crate::wire::error::code_groups::{OUT_OF_STOCK, REFUNDS};
+use crate::wire::error::code_groups::{ENDED_ORDERS, OUT_OF_STOCK, REFUNDS};
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default()
         .route(routes!(issue::issue_tickets), Need::Sell, Load::Exempt)
         .errors(&["all_held category_not_found counter_price_changed line_closed managed_by_show no_adjacent_seats"])
         .errors(&["outbox_full price_not_available sale_suspended seller_banned show_cancelled show_not_published"])
-        .errors(&["sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold"])
+        .errors(&[
+            "sold_out ticket_is_listing ticket_not_found ticket_reserved ticket_resold ticket_sold too_many_tickets",
+        ])
         .errors(&["order_cancelled order_complete order_expired order_not_found order_refunded payment_in_progress"])
+        .ends_holds()
+        .route(routes!(extend::extend), Need::BuyOrSell, Load::Exempt)
+        .takes_if_match()
+        .errors(&["extensions_used_up", ENDED_ORDERS])
+        .original()
         .route(routes!(import::import_sales), Need::Sell, Load::Begin)
         .errors(&["all_held barcode_twice category_full category_not_found outbox_full sale_suspended seat_taken"])
         .errors(&["seat_twice seller_banned seller_not_approved show_cancelled show_not_published shows_not_ready"])
@@ -55,7 +63,7 @@ pub fn routes() -> ApiRoutes {
         .errors(&["address_not_correctable user_not_found"])
         .route(routes!(actions::resend_order), Need::Sell, Load::Exempt)
         .errors(&["email_required user_not_found"])
-        .route(routes!(buyer_name::set_buyer_name), Need::Buy, Load::Exempt)
+        .route(routes!(buyer_name::set_buyer_name), Need::BuyOrSell, Load::Exempt)
         .takes_if_match()
         .errors(&["order_cancelled order_expired show_not_found user_not_found"])
 }

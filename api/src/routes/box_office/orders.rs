@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::Permission;
+use holdfast_ledger::entities::{Order, Permission};
 use holdfast_ledger::id::{OrderId, ShowId};
 use holdfast_ledger::query::{self, Cursor, Page};
 use holdfast_ledger::storage::store::StoreError;
@@ -32,6 +32,9 @@ pub struct ShowOrdersQuery {
     /// An order's number, its `externalId`, which also finds holds, a seat such as `C12` or `Stalls C 12`, or words.
     /// Each word must begin a word of the buyer's name, or be at least 3 characters of their email address.
     q: Option<String>,
+    /// Only the orders and holds with exactly this `externalId`, also holds that have ended.
+    #[serde(rename = "externalId")]
+    external_id: Option<String>,
     /// `due`: only the orders whose buyers the box office has to repay, the oldest first.
     #[param(value_type = Option<choices::RepaymentDue>, inline)]
     repayment: Option<String>,
@@ -58,11 +61,26 @@ pub async fn show_orders(
         Some("due") if typed.is_empty() => true,
         Some(_) => return Err(ApiError::bad_field("repayment", "invalid", "repayment must be due, and without q")),
     };
+    let external_id = asked.external_id.as_deref().map(str::trim);
+    if external_id.is_some() && (only_due || !typed.is_empty()) {
+        return Err(ApiError::bad_field("externalId", "ambiguous", "Give externalId without q and repayment"));
+    }
     permitted(&app, &caller, show, Permission::FindOrders).await?;
     // An address is stored with its domain in Punycode.
     let search = holdfast_intake::email::read(typed).unwrap_or_else(|_| typed.to_string());
     let (number, reader) = (named_order(typed), Reader::new(show, &caller));
     let find = |state: &Ledger, after: Option<&Cursor>, limit: usize| -> Result<Page<ShowOrder>, StoreError> {
+        let shown = |Page { rows, next }: Page<(OrderId, Order)>| {
+            let rows =
+                rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, StoreError>>()?;
+            Ok(Page { rows, next })
+        };
+        if let Some(external_id) = external_id {
+            return shown(query::orders_by_external_id(state, show, external_id, after, limit)?);
+        }
+        if is_external_id(state, show, typed)? {
+            return shown(query::orders_by_reference(state, show, (typed, number), after, limit)?);
+        }
         if let Some(order) = number.map_or(Ok(None), |id| ShowOrder::find(state, reader, id))? {
             return Ok(Page { rows: vec![order], next: None });
         }
@@ -70,21 +88,16 @@ pub async fn show_orders(
         for id in query::orders_at_seat(state, show, typed)? {
             at_seat.extend(ShowOrder::find(state, reader, id)?);
         }
-        if !at_seat.is_empty() && !is_external_id(state, show, typed)? {
+        if !at_seat.is_empty() {
             return Ok(Page { rows: at_seat, next: None });
         }
-        let Page { rows, next } = if only_due {
-            query::repayments_due(state, show, after, limit)?
-        } else if is_external_id(state, show, typed)? {
-            query::orders_by_external_id(state, show, typed, after, limit)?
-        } else {
-            query::orders_of_show(state, show, &search, after, limit)?
-        };
-        let rows = rows.into_iter().map(|row| ShowOrder::read(state, reader, row)).collect::<Result<_, _>>()?;
-        Ok(Page { rows, next })
+        shown(match only_due {
+            true => query::repayments_due(state, show, after, limit)?,
+            false => query::orders_of_show(state, show, &search, after, limit)?,
+        })
     };
     let seen = listing.read_long(&app, find).await?;
-    Ok(listing.respond(&seen, |order| order.view(seen.now_ms)))
+    Ok(listing.respond(&seen, |order| order.view(seen.now_ms, seen.extensions_max)))
 }
 
 fn is_external_id(state: &Ledger, show: ShowId, typed: &str) -> Result<bool, StoreError> {

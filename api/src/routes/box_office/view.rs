@@ -117,8 +117,8 @@ impl ShowOrder {
         order.map(|order| ShowOrder::read(state, reader, (id, order))).transpose()
     }
 
-    pub fn view(&self, now_ms: u64) -> OrderView<'_> {
-        let mut view = OrderView::new(self.id, &self.order, now_ms, 0).with(&self.details);
+    pub fn view(&self, now_ms: u64, extensions_max: u32) -> OrderView<'_> {
+        let mut view = OrderView::new(self.id, &self.order, now_ms, extensions_max).with(&self.details);
         view.email = self.email.as_deref().map(Cow::from);
         view.issued_by = self.issued_by.as_deref().map(Cow::from);
         view.may_refund = self.may_refund;
@@ -158,7 +158,7 @@ impl ShowOrder {
 
 pub fn respond(status: StatusCode, seen: &Reading<Option<ShowOrder>>) -> Result<Response, ApiError> {
     let order = seen.value.as_ref().ok_or_else(|| ApiError::not_found("order_not_found").log_index(seen.index))?;
-    Ok(json(status, &order.view(seen.now_ms), seen.index))
+    Ok(json(status, &order.view(seen.now_ms, seen.extensions_max), seen.index))
 }
 
 /// Responds with the order that a command has issued or changed.

@@ -1,4 +1,4 @@
-//! Orders: locking tickets, reading orders, extending and cancelling them.
+//! Orders: locking tickets, reading orders, and cancelling them.
 
 mod body;
 mod view;
@@ -19,9 +19,11 @@ use utoipa::IntoParams;
 use self::body::PlaceBody;
 pub use self::body::{OrderOptions, Placing, seen_price};
 use crate::app::{App, Done, Ledger, Reading};
+use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::declared::{ApiRoutes, Load, Need, routes};
 use crate::extract::holder::Holder;
+use crate::extract::overdraft::Overdraft;
 use crate::extract::paging::{LongListing, Paging};
 use crate::extract::precondition::if_match;
 use crate::extract::session::Caller;
@@ -30,7 +32,7 @@ use crate::model::orders::OrderView;
 use crate::routes::order_details::OrderDetails;
 use crate::routes::price_codes;
 use crate::wire::error::ApiError;
-use crate::wire::error::code_groups::{ENDED_ORDERS, LOCKS, PASSES};
+use crate::wire::error::code_groups::{LOCKS, PASSES};
 use crate::wire::fields::path_id;
 use crate::wire::headers::{Tag, json, located, marked, no_content};
 use crate::wire::shapes::{IdempotencyParam, IfMatchParam, IfNoneMatchParam, Problem};
@@ -49,16 +51,13 @@ pub fn routes() -> ApiRoutes {
         .takes_if_match()
         .errors(&["order_complete order_refunded payment_in_progress"])
         .original()
-        .route(routes!(extend), Need::Buy, Load::Exempt)
-        .takes_if_match()
-        .errors(&["extensions_used_up", ENDED_ORDERS])
-        .original()
+        .ends_holds()
 }
 
 /// `POST /api/orders`: locks all requested tickets, or none. If the total is 0 and the caller has an account, the order
 /// completes immediately, unless its show has a required question.
 #[utoipa::path(
-    post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam),
+    post, path = "/api/orders", tag = "orders", security(("session" = [])), params(IdempotencyParam, VersionParam),
     request_body = PlaceBody,
     responses(
         (
@@ -74,11 +73,12 @@ pub async fn place(
     State(app): State<App>,
     caller: Caller,
     limited: Limited,
+    meaning: Meaning,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let placing = body.parse_known::<PlaceBody>()?.placing(app.cluster_version())?;
-    lock(&app, &caller, limited, &headers, placing).await
+    lock(&app, &caller, limited, &headers, placing.with_meaning(&app, meaning)).await
 }
 
 /// Proposes a command that locks tickets, and responds with the new order.
@@ -106,25 +106,6 @@ pub async fn lock(
     Ok(located(response, &format!("/api/orders/{id}")))
 }
 
-/// `POST /api/orders/:orderId/extend`: extends a live lock, as often as the policy allows.
-#[utoipa::path(
-    post, path = "/api/orders/{id}/extend", tag = "orders", security(("session" = [])), params(IdempotencyParam),
-    responses(
-        (status = 200, description = "The order, with its new deadline", body = OrderView),
-        (status = 409, description = "The lock cannot be extended", body = Problem),
-    )
-)]
-pub async fn extend(
-    State(app): State<App>,
-    Holder(caller): Holder,
-    PathText(id): PathText,
-    headers: HeaderMap,
-) -> Result<Response, ApiError> {
-    let command = Command::ExtendLock { order: path_id(&id, "orderId")? };
-    let done = idempotency::once(&app, &caller, &headers, command).await??;
-    respond_to_command(&app, StatusCode::OK, &done).await
-}
-
 /// `DELETE /api/orders/:orderId`: cancels the order and releases its tickets. Also returns 204 if the order is already
 /// cancelled or expired. The show's staff release a hold in this way, which then cannot be confirmed.
 #[utoipa::path(
@@ -138,15 +119,17 @@ pub async fn extend(
 )]
 pub async fn cancel(
     State(app): State<App>,
+    overdraft: Overdraft,
     Holder(caller): Holder,
     PathText(id): PathText,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let (order, version) = (path_id(&id, "orderId")?, if_match(&headers)?);
-    let command = if is_hold(&app, order).await? {
+    let command = if hold(&app, order).await?.is_some() {
         caller.check_scope(Need::Sell)?;
         Command::ReleaseHold { order, version, tagged: Default::default() }
     } else {
+        overdraft.check()?;
         caller.check_scope(Need::Buy)?;
         Command::CancelOrder { order, version }
     };
@@ -160,13 +143,13 @@ pub async fn cancel(
     Ok(marked(no_content(decided_at), replayed))
 }
 
-/// Returns whether an order is a hold. That never changes, so only a node that lacks the order contacts the leader.
-async fn is_hold(app: &App, id: OrderId) -> Result<bool, ApiError> {
+/// Returns an order if it is a hold. That never changes, so only a node that lacks the order contacts the leader.
+pub async fn hold(app: &App, id: OrderId) -> Result<Option<Order>, ApiError> {
     let mut seen = app.read(Consistency::Stale, |state| query::order(state, id)).await?;
     if seen.value.is_none() && seen.index < id.0.log_index() {
         seen = app.read(Consistency::Linearizable, |state| query::order(state, id)).await?;
     }
-    Ok(seen.value.is_some_and(|order| order.is_hold()))
+    Ok(seen.value.filter(Order::is_hold))
 }
 
 /// Returns the entity tag of an order. It covers the seats and the policy, which can change without a new order

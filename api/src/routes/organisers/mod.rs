@@ -1,8 +1,9 @@
-//! Organisers: their profile, their staff and their discounts. Requires cluster version 7.
+//! Organisers: their profile, their staff, their discounts and their events. Requires cluster version 7.
 //!
 //! `me` is the organiser for whom the caller works: their own account, unless they have joined a staff.
 
 mod discounts;
+mod feed;
 pub mod links;
 mod logo;
 mod profile;
@@ -34,6 +35,8 @@ pub fn routes() -> ApiRoutes {
         .errors(&["discount_not_found"])
         .route(routes!(discounts::change_discount), Need::Sell, Load::Exempt)
         .errors(&["discount_not_found limit_too_low"])
+        .route(routes!(feed::own_events), Need::Sell, Load::Exempt)
+        .errors(&["cursor_expired"])
         .route(routes!(staff::list_staff), Need::SignIn, Load::Exempt)
         .route(routes!(staff::invite_staff), Need::SignIn, Load::Exempt)
         .errors(&["already_staff too_many_invitations too_many_staff"])

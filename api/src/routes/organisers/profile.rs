@@ -178,7 +178,7 @@ pub async fn put_profile(
     let edit = body.without_read_only::<ProfileBody, ProfileView>().parse_known::<ProfileBody>()?.edit()?;
     let contact = edit.contact_email.as_ref().or(saved.as_ref().map(|saved| &saved.details.contact_email));
     if saved.as_ref().and_then(Profile::confirmed_contact).unwrap_or_default() != contact.map_or("", String::as_str) {
-        address_quota::take_email(&app, limited).await?;
+        address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     }
     let command = change::command(&app, &caller, Edit::Profile(edit)).await?;
     let done = idempotency::once_for(&app, &caller, &headers, &request, command).await??;

@@ -110,7 +110,7 @@ pub async fn invite_staff(
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let (email, role) = body.parse_known::<InvitationBody>()?.read()?;
-    address_quota::take_email(&app, limited).await?;
+    address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     let command = Command::InviteStaff { email: email.clone(), role: role.into() };
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Request { user, request, expires_ms } = done.reply else {

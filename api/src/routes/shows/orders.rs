@@ -13,6 +13,7 @@ use serde::Deserialize;
 use utoipa::ToSchema;
 
 use crate::app::App;
+use crate::extract::api_version::{Meaning, VersionParam};
 use crate::extract::body::JsonBody;
 use crate::extract::session::Caller;
 use crate::extract::{Limited, PathText};
@@ -174,7 +175,7 @@ impl PartyBody<'_> {
 /// `POST /api/shows/:id/orders`: locks the best available adjacent seats, or standing tickets. A party is never split.
 /// The result is an ordinary order.
 #[utoipa::path(
-    post, path = "/api/shows/{id}/orders", tag = "shows", security(("session" = [])), params(IdempotencyParam),
+    post, path = "/api/shows/{id}/orders", tag = "shows", security(("session" = [])), params(IdempotencyParam, VersionParam),
     request_body = PartyBody,
     responses(
         (
@@ -188,10 +189,11 @@ pub async fn place(
     State(app): State<App>,
     caller: Caller,
     limited: Limited,
+    meaning: Meaning,
     PathText(id): PathText,
     headers: HeaderMap,
     body: JsonBody,
 ) -> Result<Response, ApiError> {
     let placing = body.parse_known::<PartyBody>()?.placing(path_id(&id, "id")?, app.cluster_version())?;
-    lock(&app, &caller, limited, &headers, placing).await
+    lock(&app, &caller, limited, &headers, placing.with_meaning(&app, meaning)).await
 }

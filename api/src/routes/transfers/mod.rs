@@ -97,7 +97,7 @@ async fn offer(
     let caller = holder::of(&app, caller, first.map(|ticket| ticket.0)).await?;
     let wants_email = matches!(command, Command::OfferTransfer { email: Some(_), .. });
     if wants_email {
-        address_quota::take_email(&app, limited).await?;
+        address_quota::take_email_once(&app, &caller, limited, &headers).await?;
     }
     let done = idempotency::once(&app, &caller, &headers, command).await??;
     let Reply::Transfer { transfer } = done.reply else { unreachable!("an offer replies with its transfer") };

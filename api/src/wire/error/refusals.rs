@@ -136,7 +136,10 @@ fn status_and_message(refusal: &Refusal) -> (StatusCode, &'static str) {
         Refusal::Price(refusal) => super::price_refusals::status_and_message(refusal),
 
         IdempotencyKeyReused => (StatusCode::UNPROCESSABLE_ENTITY, "This Idempotency-Key was used for another request"),
-        TooManyIdempotencyKeys { .. } => (StatusCode::TOO_MANY_REQUESTS, "Too many live idempotency keys"),
+        TooManyIdempotencyKeys { .. } => (
+            StatusCode::TOO_MANY_REQUESTS,
+            "Too many live idempotency keys. An operator's approval of an organiser lifts this limit for their box office",
+        ),
         OutboxFull => (StatusCode::SERVICE_UNAVAILABLE, "No new orders are taken at the moment"),
         EntryTooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "The request is too large"),
     }

@@ -6,19 +6,22 @@
 //!   are deleted.
 //! - Since version 7, so are an organiser's profile and staff. An organiser with sold tickets for a coming show is not
 //!   erased before that show is cancelled. Since version 8, no seller is erased while they owe a refund.
+//! - Since version 10, the guests of ended holds with the same address are erased too. The user must have proved the
+//!   address, or an operator must erase them.
 //! - Live orders are cancelled. Orders and tickets remain, under an id without a name. Nobody can lock the user's
 //!   tickets, as with a banned seller.
 //!
-//! Stories: "erased user leaves orders and no name", "a ban or an erasure ends the places".
+//! Stories: "erased user leaves orders and no name", "a ban or an erasure ends the places", "an ended hold loses its name".
 
 use crate::email;
 use crate::entities::{CancelReason, LeftReason, Personal};
-use crate::entry::{Caller, Decided, Entry, unchanged};
+use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::event::EventType;
-use crate::id::UserId;
+use crate::id::{OrderId, UserId};
 use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 use crate::storage::tables::Table;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -> Decided {
     if caller.user() != Ok(id) {
@@ -30,7 +33,25 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: UserId) -
     entry.check_no_sold_show(id)?;
     entry.check_owes_nothing(id)?;
     entry.check_balances_settled(id)?;
+    if entry.has(Feature::HoldChanges) && (entry.user_required(id)?.verified || caller.user() != Ok(id)) {
+        erase_ended_holds(entry, id)?;
+    }
     erase(entry, id)
+}
+
+/// Erases the other guests of a user's address who have nothing but a hold that has ended. No link leads to them.
+fn erase_ended_holds<S: Write>(entry: &mut Entry<S>, id: UserId) -> Result<(), Stop> {
+    for guest in entry.state.guests_at(&entry.state.address_of(id)?)? {
+        let [order] = entry.state.ids_under(Table::OrdersByUser, guest.as_bytes(), 2)?[..] else { continue };
+        if guest == id || !entry.order_required(OrderId(order))?.is_hold() || entry.state.has_purchases(guest)? {
+            continue;
+        }
+        entry.reclaim_user(guest)?;
+        if entry.live_order_of(guest)?.is_none() {
+            erase(entry, guest)?;
+        }
+    }
+    Ok(())
 }
 
 /// `EraseGuest`, since version 7 of the cluster: rejects a guest who has become an account meanwhile.

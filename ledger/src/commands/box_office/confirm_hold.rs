@@ -72,6 +72,10 @@ pub(crate) fn run<S: Write>(
         let before = order.tagged.external_id.replace(external_id.clone());
         entry.index_external_id((tickets[0].seller, id), before.as_deref(), external_id)?;
     }
+    if let Some(language) = tagged.language.filter(|_| order.is_hold()) {
+        order.tagged.language = Some(language);
+        entry.set_language(buyer, language)?;
+    }
     order.tagged.confirmed_ms = Some(entry.now_ms());
     order.tagged.failed_payments = Some(std::mem::take(&mut order.payments)).filter(|failed| !failed.is_empty());
     complete(entry, id, order, Issued { method, staff })

@@ -11,6 +11,7 @@
 //! - The buyer is a new guest, so the tickets are ordinary ones. They join whoever proves the guest's address.
 //! - Without a method, the order stays a live lock: a *hold*. A seat that was kept back is kept back again when it ends.
 //! - Since version 9, a seat also stays kept back while it is sold, and the order has the organiser's language.
+//! - Since version 10, the command can name another language, and ask for standard prices in place of current ones.
 //!
 //! Stories: "the box office issues tickets", "a hold is confirmed or released".
 
@@ -44,16 +45,27 @@ pub(crate) fn run<S: Write>(
     issue: &StaffOrder,
     tagged: &IssueFields,
 ) -> Decided {
+    run_before_waiting(entry, caller, issue, tagged, &[])
+}
+
+/// Like [`run`]. In the categories `ahead`, the order goes before the parties that wait.
+pub(super) fn run_before_waiting<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    issue: &StaffOrder,
+    tagged: &IssueFields,
+    ahead: &[CategoryId],
+) -> Decided {
     let staff = caller.user()?;
     let show = entry.permitted_show(caller, issue.show, Permission::Issue)?;
     let name = checked_buyer(&issue.name, issue.email.as_deref(), tagged)?;
     check_items(&issue.items)?;
     check_open(entry, issue.show, &show)?;
-    let plan = plan(entry, issue, &show)?;
+    let plan = plan(entry, issue, &show, ahead)?;
     let is_free = issue.method == Some(IssueMethod::Complimentary);
     let mut price_names = Vec::new();
     for (category, items) in &plan {
-        price_names.extend(checked_prices(entry, *category, items, &show, is_free)?);
+        price_names.extend(checked_prices(entry, *category, items, &show, is_free, tagged)?);
     }
     let is_quoted = !is_free && (tagged.code.is_some() || tagged.total.is_some());
     let quotes = if is_quoted { checked_quotes(entry, issue.show, &plan, &price_names, tagged)? } else { Vec::new() };
@@ -65,6 +77,9 @@ pub(crate) fn run<S: Write>(
     }
     let organiser = picks[0].ticket.seller;
     let buyer = new_buyer(entry, organiser, issue.email.as_deref())?;
+    if let Some(language) = tagged.language {
+        entry.set_language(buyer, language)?;
+    }
     let hold = issue.method.is_none().then_some(());
     let fields = OrderFields { hold, external_id: tagged.external_id.clone(), ..OrderFields::default() };
     let id = entry.lock_tagged(buyer, picks, entry.state.meta.policy.lock_ttl_ms, fields)?;
@@ -152,13 +167,18 @@ pub(super) fn check_published<S: Write>(entry: &mut Entry<S>, id: ShowId, show: 
 }
 
 /// Finds the category of each item, and checks the stock.
-fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a StaffOrder, show: &Show) -> Result<Plan<'a>, Stop> {
+fn plan<'a, S: Write>(
+    entry: &mut Entry<S>,
+    issue: &'a StaffOrder,
+    show: &Show,
+    ahead: &[CategoryId],
+) -> Result<Plan<'a>, Stop> {
     let unplaced = issue.items.iter().filter(|item| item.stock == IssueStock::Best(None)).count() as u32;
-    let best = if unplaced > 0 { Some(best_category(entry, show, unplaced)?) } else { None };
+    let best = if unplaced > 0 { Some(best_category(entry, show, unplaced, ahead)?) } else { None };
     let mut plan = Plan::new();
     for item in &issue.items {
         let category = match item.stock {
-            IssueStock::Seat(id) => Some(check_seat(entry, issue.show, id)?),
+            IssueStock::Seat(id) => Some(check_seat_before_waiting(entry, issue.show, id, ahead)?),
             IssueStock::Best(category) => category.or(best),
         };
         let category = category.filter(|id| show.categories.contains(id)).ok_or(Refusal::CategoryNotFound)?;
@@ -166,7 +186,7 @@ fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a StaffOrder, show: &Show) 
     }
     for (id, items) in plan.iter().filter(|(_, items)| seat_of(items[0]).is_none()) {
         let (category, quantity) = (entry.category_required(*id)?, items.len() as u32);
-        if !has_room(category, quantity) {
+        if !has_room_before_waiting(category, quantity, ahead.contains(id)) {
             return Err(shortage(quantity, std::iter::once(category)).into());
         }
     }
@@ -174,21 +194,42 @@ fn plan<'a, S: Write>(entry: &mut Entry<S>, issue: &'a StaffOrder, show: &Show) 
 }
 
 pub(super) fn has_room(category: &Category, quantity: u32) -> bool {
-    !category.is_promised() && category.largest_order() >= quantity
+    has_room_before_waiting(category, quantity, false)
 }
 
-fn best_category<S: Write>(entry: &mut Entry<S>, show: &Show, quantity: u32) -> Result<CategoryId, Stop> {
+fn has_room_before_waiting(category: &Category, quantity: u32, is_ahead: bool) -> bool {
+    (is_ahead || !category.is_promised()) && category.largest_order() >= quantity
+}
+
+fn best_category<S: Write>(
+    entry: &mut Entry<S>,
+    show: &Show,
+    quantity: u32,
+    ahead: &[CategoryId],
+) -> Result<CategoryId, Stop> {
     show.categories.iter().try_for_each(|id| entry.category_required(*id).map(drop))?;
     let cached = |id: &CategoryId| Some((*id, entry.cached.categories.peek(*id.as_bytes())?));
     let all: Vec<_> = show.categories.iter().filter_map(cached).collect();
     let mut open = preferred(&Preference::Best, &all)?;
     open.retain(|(_, category)| !category.code_only);
-    let found = open.iter().find(|(_, category)| has_room(category, quantity)).map(|(id, _)| *id);
+    let found = open
+        .iter()
+        .find(|(id, category)| has_room_before_waiting(category, quantity, ahead.contains(id)))
+        .map(|(id, _)| *id);
     Ok(found.ok_or_else(|| shortage(quantity, open.iter().map(|(_, category)| *category)))?)
 }
 
 /// Checks that a seat of the show is free or kept back, and returns its category.
 pub(super) fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: TicketId) -> Result<CategoryId, Stop> {
+    check_seat_before_waiting(entry, show, id, &[])
+}
+
+fn check_seat_before_waiting<S: Write>(
+    entry: &mut Entry<S>,
+    show: ShowId,
+    id: TicketId,
+    ahead: &[CategoryId],
+) -> Result<CategoryId, Stop> {
     let ticket = entry.ticket_seen(id)?.filter(|ticket| ticket.show == Some(show));
     let ticket = ticket.ok_or(Refusal::TicketNotFound { ticket: id })?;
     let category = ticket.allocation.ok_or(Refusal::TicketNotFound { ticket: id })?.category;
@@ -208,7 +249,7 @@ pub(super) fn check_seat<S: Write>(entry: &mut Entry<S>, show: ShowId, id: Ticke
         Holding::Offered { deadline_ms, .. } => Refusal::TicketReserved { ticket: id, deadline_ms },
         Holding::Sold { .. } => Refusal::TicketSold { ticket: id },
         Holding::Free if ticket.closing => Refusal::LineClosed { ticket: id },
-        Holding::Free if ticket.withdrawn => return Ok(category),
+        Holding::Free if ticket.withdrawn || ahead.contains(&category) => return Ok(category),
         Holding::Free => match entry.category(category)? {
             Some(row) if row.is_promised() => Refusal::AllHeld { largest: 0 },
             _ => return Ok(category),
@@ -224,12 +265,16 @@ fn checked_prices<S: Write>(
     items: &[&IssueItem],
     show: &Show,
     is_free: bool,
+    tagged: &IssueFields,
 ) -> Result<Vec<Option<String>>, Stop> {
     // Prices that are named use a limit before the current price does.
     let mut names: Vec<_> = items.iter().map(|item| item.price_name.clone()).collect();
     for (at, item) in items.iter().enumerate() {
         let seen_minor = item.price_seen.and_then(|seen| seen.to_minor(show.currency).ok());
-        let name = entry.price_name(id, (item.price_name.as_deref(), seen_minor), &names)?;
+        let name = match tagged.standard_prices {
+            Some(()) => item.price_name.clone(),
+            None => entry.price_name(id, (item.price_name.as_deref(), seen_minor), &names)?,
+        };
         let price_minor = entry.category_required(id)?.price_of(name.as_deref());
         let price_minor = price_minor.ok_or(Refusal::Invalid { field: Field::PriceName })?;
         if item.price_seen.is_some_and(|seen| seen.compared_with(price_minor, show.currency).is_ne()) {

@@ -4,7 +4,7 @@
 //!
 //! Story: "a hold is confirmed or released".
 
-use crate::entities::{CancelReason, OrderStatus, Permission};
+use crate::entities::{CancelReason, OrderStatus};
 use crate::entry::{Caller, Decided, Entry};
 use crate::event::EventType;
 use crate::id::OrderId;
@@ -12,12 +12,7 @@ use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId, version: Option<u64>) -> Decided {
-    caller.user()?;
-    let order = entry.order(id)?.ok_or(Refusal::OrderNotFound)?;
-    let show = order.shows.first().copied().filter(|_| order.is_hold()).ok_or(Refusal::NotOwner)?;
-    entry.permitted_show(caller, show, Permission::Issue)?;
-    entry.reclaim_user(order.user)?;
-    let mut order = entry.order_required(id)?;
+    let mut order = entry.permitted_hold(caller, id)?;
     if !matches!(order.status, OrderStatus::Created | OrderStatus::Cancelled(CancelReason::Expired)) {
         return Err(order.status.refusal(id).into());
     }

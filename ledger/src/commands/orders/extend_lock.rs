@@ -3,20 +3,10 @@
 //! Story: "extension once".
 
 use crate::entry::{Caller, Decided, Entry};
-use crate::event::EventType;
 use crate::id::OrderId;
-use crate::outcome::{Refusal, Reply};
 use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: OrderId) -> Decided {
-    let mut order = entry.own_lock(caller, id)?;
-    let (max, extension_ms) = (entry.state.meta.policy.lock_extensions_max, entry.state.meta.policy.lock_extension_ms);
-    if order.extensions >= max {
-        return Err(Refusal::ExtensionsUsedUp { max }.into());
-    }
-    entry.update_order(id, &mut order, EventType::OrderUpdated, |order| {
-        order.deadline_ms += extension_ms;
-        order.extensions += 1;
-    })?;
-    Ok(Reply::Order { order: id, version: order.version })
+    let order = entry.own_lock(caller, id)?;
+    entry.extend_lock(id, order)
 }

@@ -6,6 +6,7 @@
 //!   refusal names the largest that fits. `best_available.rs` chooses the seats.
 //! - Several parties of one show become one order, all or none. Each gets a category of its own.
 //! - Since version 9, tickets without the name of a price get the current one. `current_price.rs` chooses it.
+//!   With `PlaceAtStandardPrices`, since version 10, they get the standard one.
 //! - A named price must be within its period and its limit, and needs its code. Before the show's sale starts, only
 //!   prices with a code and a start of their own can be locked.
 //! - Since version 10, the code of a discount lowers the prices after they were compared with the buyer's.
@@ -18,6 +19,7 @@
 
 use crate::best_available::{check_quantity, choose_category};
 use crate::command::Party;
+use crate::compat::OrderRequest;
 use crate::entities::PriceAccess;
 use crate::entry::{Caller, Decided, Entry};
 use crate::id::CategoryId;
@@ -25,7 +27,14 @@ use crate::limits::PARTIES_PER_ORDER_MAX;
 use crate::outcome::{Field, Refusal};
 use crate::storage::store::Write;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, parties: &[Party], code: Option<&str>) -> Decided {
+pub(crate) fn run<S: Write>(
+    entry: &mut Entry<S>,
+    caller: &Caller,
+    parties: &[Party],
+    request: &OrderRequest,
+) -> Decided {
+    let code = request.code;
+    let has_current = request.has_current_prices(entry.state.meta.version);
     let user = caller.user()?;
     let invalid = Refusal::Invalid { field: Field::Categories };
     let Some(id) = parties.first().map(|party| party.show) else { return Err(invalid.into()) };
@@ -45,7 +54,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, parties: &[Pa
         ids.into_iter().filter_map(|id| Some((id, entry.cached.categories.peek(*id.as_bytes())?))).collect();
     let mut chosen: Vec<(CategoryId, Vec<Option<String>>)> = Vec::with_capacity(parties.len());
     for party in parties {
-        let (category, names) = choose_category(party, currency, &categories, access, entry.state.meta.version)?;
+        let (category, names) = choose_category(party, currency, &categories, access, has_current)?;
         if chosen.iter().any(|(other, _)| *other == category) {
             return Err(invalid.into());
         }

@@ -7,7 +7,7 @@
 //! - The policy limits tickets per order and live locks per user. It applies a cool-down after expired locks, and
 //!   rejects new locks while the outbox is full.
 //! - A seat of an organised show takes a price of its category. Since version 9 that is the current one, unless the buyer
-//!   names another or its amount.
+//!   names another or its amount. With `PlaceAtStandardPrices` it is the standard one.
 //! - The show must be on sale, and its limit for each buyer applies. Its waiting room requires a pass. Standing tickets
 //!   cannot be named.
 //! - Named prices and discounts have the rules that `place_best_order.rs` lists.
@@ -18,6 +18,7 @@
 use std::collections::BTreeMap;
 
 use crate::command::{Seen, Wanted, WantedSeat};
+use crate::compat::OrderRequest;
 use crate::entities::{Holding, PriceAccess, Ticket};
 use crate::entry::orders::discounts::{Quote, check_chargeable};
 use crate::entry::orders::locks::{Pick, count_by_show};
@@ -35,8 +36,9 @@ pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
     caller: &Caller,
     seats: &[WantedSeat],
-    code: Option<&str>,
+    request: &OrderRequest,
 ) -> Decided {
+    let code = request.code;
     let user = caller.user()?;
     let wanted: Vec<_> = seats.iter().map(|seat| (&seat.wanted, seat.price_name.as_deref())).collect();
     check_list(&wanted)?;
@@ -59,7 +61,9 @@ pub(crate) fn run<S: Write>(
             let earlier = names.entry(allocation.category).or_default();
             let amount_minor =
                 if let Seen::Price(price) = wanted.seen { price.to_minor(ticket.currency).ok() } else { None };
-            price_name = entry.price_name(allocation.category, (named, amount_minor), earlier)?;
+            if request.has_current_prices(entry.state.meta.version) {
+                price_name = entry.price_name(allocation.category, (named, amount_minor), earlier)?;
+            }
             earlier.push(price_name.clone());
         }
         let ticket = checked_in_show(entry, user, (wanted, &price_name), code, ticket)?;

@@ -28,7 +28,7 @@ impl<S: Read> State<S> {
     }
 
     /// Returns the ids at the end of the last keys under `prefix`, the last first.
-    fn newest_under(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Id>, StoreError> {
+    pub(crate) fn newest_under(&self, table: Table, prefix: &[u8], limit: usize) -> Result<Vec<Id>, StoreError> {
         let rows = self.store.range(table, prefix, prefix_end(prefix).as_deref(), Direction::Descending, limit)?;
         let id =
             |key: &[u8]| key.last_chunk().map(|id| Id::from_bytes(*id)).ok_or_else(|| corrupt(table, key, "short key"));

@@ -31,6 +31,10 @@ impl<S: Write> Entry<'_, S> {
             (Some((Some(user), language)), Ok(_)) => (user, language),
             _ => return Ok(()),
         };
+        self.set_language(id, language)
+    }
+
+    pub fn set_language(&mut self, id: UserId, language: Language) -> Result<(), StoreError> {
         if let Some(mut user) = self.user(id)?.filter(|user| user.tagged.language != Some(language)) {
             user.tagged.language = Some(language);
             self.put_user(id, &user);

@@ -1,5 +1,6 @@
 //! What the box office's commands share. Since version 7 of the cluster.
 
+mod approval;
 pub(crate) mod buyer_names;
 mod exchanges;
 pub(crate) mod external_ids;
@@ -33,6 +34,16 @@ impl<S: Write> Entry<'_, S> {
         self.permitted_show(caller, show, permission)?;
         let order = self.order(id)?.filter(|order| order.is_sold() && order.shows.contains(&show));
         Ok(order.ok_or(Refusal::OrderNotFound)?)
+    }
+
+    /// Returns a hold, for staff who may issue its tickets. It has expired if it was due.
+    pub fn permitted_hold(&mut self, caller: &Caller, id: OrderId) -> Result<Order, Stop> {
+        caller.user()?;
+        let order = self.order(id)?.ok_or(Refusal::OrderNotFound)?;
+        let show = order.shows.first().copied().filter(|_| order.is_hold()).ok_or(Refusal::NotOwner)?;
+        self.permitted_show(caller, show, Permission::Issue)?;
+        self.reclaim_user(order.user)?;
+        Ok(self.order_required(id)?)
     }
 
     /// Returns whether the caller may find a sold order in all its shows, and so correct its names and answers.

@@ -8,6 +8,7 @@ use crate::entities::{
 use crate::entry::orders::discounts::{Quote, check_chargeable};
 use crate::entry::shows::why_closed;
 use crate::entry::{Decided, Entry, Stop};
+use crate::event::EventType;
 use crate::id::{CategoryId, OrderId, ShowId, TicketId, UserId};
 use crate::outcome::{Field, Refusal, Reply};
 use crate::planted::{Bug, at_work};
@@ -134,6 +135,20 @@ impl<S: Write> Entry<'_, S> {
         }
         picks.iter_mut().zip(quotes).for_each(|(pick, quote)| pick.take_discount(quote));
         Ok(self.lock(user, picks, ttl_ms)?)
+    }
+
+    /// Extends a live lock, unless it has had all extensions that the policy allows.
+    pub fn extend_lock(&mut self, id: OrderId, mut order: Order) -> Decided {
+        let max = self.state.meta.policy.lock_extensions_max;
+        if order.extensions >= max {
+            return Err(Refusal::ExtensionsUsedUp { max }.into());
+        }
+        let extension_ms = self.state.meta.policy.lock_extension_ms;
+        self.update_order(id, &mut order, EventType::OrderUpdated, |order| {
+            order.deadline_ms += extension_ms;
+            order.extensions += 1;
+        })?;
+        Ok(Reply::Order { order: id, version: order.version })
     }
 
     /// Creates an order that holds these tickets for `ttl_ms`. The caller has made all checks.

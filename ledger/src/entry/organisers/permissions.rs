@@ -75,8 +75,12 @@ impl<S: Read> State<S> {
 
     /// Returns whether the policy lets an organiser put tickets on sale.
     pub fn may_sell(&self, organiser: UserId) -> Result<bool, StoreError> {
-        Ok(self.sellers()? == Sellers::Anybody
-            || self.row::<Organiser>(Table::Organisers, organiser.as_bytes())?.is_some_and(|it| it.approved))
+        Ok(self.sellers()? == Sellers::Anybody || self.is_approved(organiser)?)
+    }
+
+    /// Returns whether an operator has approved an organiser.
+    pub(crate) fn is_approved(&self, organiser: UserId) -> Result<bool, StoreError> {
+        Ok(self.row::<Organiser>(Table::Organisers, organiser.as_bytes())?.is_some_and(|it| it.approved))
     }
 }
 

@@ -159,7 +159,7 @@ impl<S: Write> Entry<'_, S> {
         let category = self.category_required(id)?;
         let show = category.show;
         let prices = if Feature::CurrentPrices.enabled(version) {
-            price_names(category, quantity, &[], now_ms, version)
+            price_names(category, quantity, &[], now_ms, true)
         } else {
             let price = category.price_for_whole_party(quantity, now_ms, !Feature::PriceMeanings.enabled(version));
             vec![price.map(|price| price.name.clone()); quantity as usize]

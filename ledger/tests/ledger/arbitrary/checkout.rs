@@ -63,6 +63,9 @@ pub fn commands() -> BoxedStrategy<Command> {
             code,
             tagged: tagged()
         }),
+        (choice(), maybe(secret(name())), any::<bool>()).prop_map(move |(choice, code, replaces)| {
+            Command::PlaceAtStandardPrices { choice, code, replaces, tagged: tagged() }
+        }),
     ]
     .boxed()
 }

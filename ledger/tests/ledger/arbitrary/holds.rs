@@ -4,7 +4,7 @@ use holdfast_ledger::command::{
     Command, Confirmation, Import, ImportFields, ImportStock, ImportedOrder, ImportedTicket, IssueFields, IssueItem,
     IssueStock, LateBarcode, NewLogo, StaffOrder,
 };
-use holdfast_ledger::entities::{ImportFile, ImportKey, IssueMethod, Picture};
+use holdfast_ledger::entities::{ImportFile, ImportKey, IssueMethod, Language, Picture};
 use holdfast_ledger::id::{CategoryId, Id, ShowId};
 use proptest::collection::vec;
 use proptest::option::weighted;
@@ -17,10 +17,10 @@ pub fn commands() -> BoxedStrategy<Command> {
     let method = || prop::sample::select(IssueMethod::ALL.to_vec());
     let fields = || {
         let code = weighted(0.2, secret(name()));
-        (maybe(name()), code, weighted(0.1, decimal())).prop_map(|(external_id, code, total)| IssueFields {
-            external_id,
-            code,
-            total,
+        let flags = (weighted(0.2, Just(())), weighted(0.2, Just(())), weighted(0.2, Just("de")));
+        (maybe(name()), code, weighted(0.1, decimal()), flags).prop_map(|(external_id, code, total, flags)| {
+            let (replaces, standard_prices, tag) = flags;
+            IssueFields { external_id, code, total, replaces, standard_prices, language: tag.and_then(Language::parse) }
         })
     };
     let buyer = || (name(), weighted(0.3, text()), fields());
@@ -42,6 +42,7 @@ pub fn commands() -> BoxedStrategy<Command> {
         version,
         tagged: Default::default(),
     });
+    let extend = order().prop_map(|order| Command::ExtendHold { order, tagged: Default::default() });
     let file = || (0..2_u8).prop_map(|byte| ImportFile([byte; 16]));
     let late = (key(), key()).prop_map(|(known, barcode)| LateBarcode { known, barcode });
     let fields =
@@ -63,6 +64,7 @@ pub fn commands() -> BoxedStrategy<Command> {
         hold.boxed(),
         confirm.boxed(),
         release.boxed(),
+        extend.boxed(),
         import.boxed(),
         undo.boxed(),
         keep.boxed(),

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `ann: issue s1 cash "2" [in=c1] [named=Child] [seen=20] [name=…] [email=…]` | the best available; `t1 t2` in place of the quantity names seats, and `"t1 Child"` has a price of its own |
 //! | `ann: hold s1 "2" [external=…] …` | like `issue`, which also takes an external id |
+//! | `ann: hold s1 "2" external=… replace=true`, `ann: extend_hold o1` | changes of a hold |
 //! | `ann: confirm_hold s1 o1 cash [name=…] [email=…] [external=…]`, `ann: release_hold o1 [version=N]` | the end of a hold |
 //! | `ann: exchange s1 o1 t1 t2 to=s2 for="t7 t8"` | an exchange; `for=c2` takes the best of a category |
 //! | `bob: buyer_name o1 "Bob Miller"` | the name in an order |
@@ -32,6 +33,7 @@ pub const COMMANDS: &[&str] = &[
     "hold",
     "confirm_hold",
     "release_hold",
+    "extend_hold",
     "exchange",
     "buyer_name",
     "order_email",
@@ -51,6 +53,9 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
     if name == "order_email" {
         let order = OrderId(subject(arguments, story)?);
         return Ok(Command::SetOrderEmail { order, email: text(arguments)?, tagged: Default::default() });
+    }
+    if name == "extend_hold" {
+        return Ok(Command::ExtendHold { order: OrderId(subject(arguments, story)?), tagged: Default::default() });
     }
     if name == "release_hold" {
         let (order, version) = (OrderId(subject(arguments, story)?), number(arguments, "version")?);
@@ -116,7 +121,8 @@ fn buyer(arguments: &mut Arguments) -> (String, Option<String>, IssueFields) {
     let [name, email, external_id] = ["name", "email", "external"].map(|key| arguments.take_key(key).map(String::from));
     let code = arguments.take_key("code").map(Into::into);
     let total = arguments.take_key("total").map(|total| total.parse().expect("an amount"));
-    (name.unwrap_or_default(), email, IssueFields { external_id, code, total })
+    let replaces = arguments.take_key("replace").map(|_| ());
+    (name.unwrap_or_default(), email, IssueFields { external_id, code, total, replaces, ..IssueFields::default() })
 }
 
 fn issue<S: Write>(

@@ -261,6 +261,7 @@ impl Names {
         };
         let (more, silent) =
             if let More::Silent(more) = &event.more { (&**more, ", silent") } else { (&event.more, "") };
+        let more = if let More::LineShows { more, .. } = more { more } else { more };
         let (more, of_staff) = match more {
             More::StaffOrder { is_hold, external_id, more } => {
                 (&**more, format!("{}{}", if *is_hold { ", hold" } else { "" }, optional(", id", external_id.as_ref())))

@@ -58,6 +58,7 @@ const EXPECTED: &[&str] = &[
     "a discounted order is exchanged",
     "a discounted order is refunded",
     "a discounted order is sold late",
+    "a hold is replaced",
     "an expired hold is released",
     "an expired order is confirmed",
     "an import is undone",

@@ -86,6 +86,9 @@ impl Tally {
                 continue;
             };
             self.meet(&name);
+            if matches!(&line.submitted.command, Command::IssueOrHold { tagged, .. } if tagged.replaces.is_some()) {
+                self.meet("a hold is replaced");
+            }
             let text = format!("{:?} {reply:?}", line.submitted.command);
             let changed = events.iter().filter(|_| INDIRECT.contains(step)).map(|event| event.entity);
             let concerned: BTreeSet<Id> = ids_in(&text).chain(changed).flat_map(|id| subjects(world, id)).collect();

@@ -49,7 +49,10 @@ async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
     let (mut show, [floor, _]) = taxed_show(&mut organiser, "=Moved Night").await;
     let order = show.order(&reseller, json!({"categoryId": floor, "quantity": 2})).await.is(201).body;
     capture(&mut reseller, order["id"].as_str().unwrap()).await;
-    let cash = json!({"categoryId": floor, "quantity": 1, "priceName": "-Reduced", "method": "cash", "name": "Ada"});
+    let cash = json!({
+        "categoryId": floor, "quantity": 1, "priceName": "-Reduced", "method": "cash", "name": "Ada",
+        "externalId": "=cart-7",
+    });
     show.send("POST", "/issue", cash).await.is(201);
     let ticket = order["tickets"][0]["id"].as_str().unwrap();
     let listing = reseller.post(&format!("/api/tickets/{ticket}/resale"), json!({"price": 25})).await.is(201).id();
@@ -81,6 +84,7 @@ async fn sales_and_the_file_follow_a_move_and_count_a_resale_once() {
     assert_eq!(column("kind"), ["sale", "sale", "sale", "sale", "refund"], "{file}");
     assert_eq!(column("resale"), ["no", "no", "no", "yes", "yes"]);
     assert_eq!(column("method"), ["card", "card", "cash", "card", "card"]);
+    assert_eq!(column("external_id"), ["", "", "'=cart-7", "", ""]);
     assert_eq!(column("gross"), ["32.00", "32.00", "20.00", "25.00", "-25.00"]);
     assert_eq!(column("tax"), ["2.29", "2.29", "1.43", "1.79", "-1.79"]);
     assert_eq!(column("receipt"), ["A-000001", "A-000001", "A-000002", "A-000003", "A-000004"]);

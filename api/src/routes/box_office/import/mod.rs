@@ -221,8 +221,11 @@ async fn propose(
 ) -> Result<u64, ApiError> {
     let mut index = 0;
     for Batch { command, size, emails } in step {
-        for _ in 0..emails {
-            address_quota::take_email(app, limited).await?;
+        if let Command::ImportOrders { show, .. } = &command {
+            let limited = address_quota::of_box_office(app, caller, limited, *show).await?;
+            for _ in 0..emails {
+                address_quota::take_email(app, limited).await?;
+            }
         }
         let cancelled = match &command {
             Command::ImportOrders { import, .. } => Some(import.voided.len()),

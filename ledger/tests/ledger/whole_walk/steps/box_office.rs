@@ -6,7 +6,7 @@ use holdfast_ledger::command::{
     ImportedTicket, Issue, IssueFields, IssueItem, IssueStock, LateBarcode, StaffOrder,
 };
 use holdfast_ledger::entities::{
-    CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Order, OrderStatus, Show, ShowStatus, Ticket,
+    CancelReason, Holding, ImportFile, ImportKey, IssueMethod, Language, Order, OrderStatus, Show, ShowStatus, Ticket,
 };
 use holdfast_ledger::id::{OrderId, ShowId, TicketId};
 use holdfast_ledger::storage::tables::Table;
@@ -81,6 +81,15 @@ pub const HOLDS_AND_IMPORTS: Topic = Topic {
                 at_counter(w, |it| it.is_hold() && (it.status.holds_tickets() || it.status == EXPIRED))?;
             Some((staff, ReleaseHold { order, version: w.maybe(row.version), tagged: none() }))
         }),
+        step("ExtendHold", 2, |w| {
+            let (staff, _, order, _) = at_counter(w, |it| it.is_hold() && it.status.holds_tickets())?;
+            Some((staff, ExtendHold { order, tagged: none() }))
+        }),
+        step("IssueOrHold", 5, replace_hold),
+        step("SetBuyerName", 1, |w| {
+            let (staff, _, order, _) = at_counter(w, Order::is_hold)?;
+            Some((staff, SetBuyerName { order, name: buyer(w).0 }))
+        }),
         step("Tick", 2, |w| jump(w, w.order(|it| it.is_hold() && it.status.holds_tickets())?.1.deadline_ms)),
         step("ImportOrders", 3, import),
         step("UndoImport", 2, |w| {
@@ -139,7 +148,30 @@ fn external_id(w: &World) -> IssueFields {
 
 /// Returns the fields of a new order, which often has the code of a discount if there is one.
 fn fields(w: &World) -> IssueFields {
-    IssueFields { code: discounts::code(w), ..external_id(w) }
+    let standard_prices = (w.has(Feature::StandardPrices) && w.one_in(4)).then_some(());
+    let language = Language::parse("de").filter(|_| w.has(Feature::HoldChanges) && w.one_in(4));
+    IssueFields { code: discounts::code(w), standard_prices, language, ..external_id(w) }
+}
+
+/// Replaces a live hold with the best available, or with one of its seats and perhaps another. Without a hold
+/// that has an external id, it places one.
+fn replace_hold(w: &World) -> Sent {
+    let is_basket = |it: &Order| it.is_hold() && it.status.holds_tickets() && it.tagged.external_id.is_some();
+    let Some((staff, show, _, old)) = at_counter(w, is_basket) else {
+        let (staff, order) = staff_order(w, None)?;
+        let tagged = IssueFields { external_id: Some("cart-0".into()), ..fields(w) };
+        return Some((staff, IssueOrHold { order: Box::new(order), tagged }));
+    };
+    let stock = if w.one_in(2) {
+        vec![IssueStock::Best(None); w.any([1, 2, 3])]
+    } else {
+        let other = seat(w, show).filter(|_| w.one_in(2));
+        [w.among(&old.lines)?.ticket].into_iter().chain(other).map(IssueStock::Seat).collect()
+    };
+    let items = stock.into_iter().map(|stock| IssueItem { stock, price_name: None, price_seen: None }).collect();
+    let (name, email) = buyer(w);
+    let tagged = IssueFields { external_id: old.tagged.external_id, replaces: Some(()), ..fields(w) };
+    Some((staff, IssueOrHold { order: Box::new(StaffOrder { show, items, method: None, name, email }), tagged }))
 }
 
 fn staff_order(w: &World, method: Option<IssueMethod>) -> Option<(Actor, StaffOrder)> {

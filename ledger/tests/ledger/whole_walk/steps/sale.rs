@@ -2,6 +2,7 @@
 
 use holdfast_ledger::command::Command::{self, *};
 use holdfast_ledger::command::{Actor, OrderChoice, Party, PaymentFields, Preference, Seen, Wanted, WantedSeat};
+use holdfast_ledger::compat::OrderRequest;
 use holdfast_ledger::entities::{
     Category, Holding, LateMoney, OrderStatus, PaymentStatus, PaymentStep, Policy, Show, ShowStatus, Ticket, User,
 };
@@ -49,6 +50,11 @@ pub const SALE: Topic = Topic {
             Some((guest, SetGuestEmail { email: w.email() }))
         }),
         step("PlaceBestOrder PlaceParties ReplaceOrder", 4, order_by_quantity),
+        step("PlaceAtStandardPrices", 1, |w| {
+            let (buyer, command) = if w.one_in(2) { order_by_quantity(w)? } else { order_seats(w, |_| true)? };
+            let request = OrderRequest { has_standard_prices: true, ..OrderRequest::of(&command)? };
+            Some((buyer, request.into_command()))
+        }),
         step("PlaceOrder PlaceSeatOrder PlaceCodedSeats ReplaceOrder", 3, |w| order_seats(w, |_| true)),
         step("BeginPayment BeginTaggedPayment ConfirmOrder ConfirmAnsweredOrder", 9, pay),
         step("CancelOrder", 1, |w| {
