@@ -70,7 +70,7 @@ unexport RUSTC_WORKSPACE_WRAPPER HOLDFAST_RUN_PATH HOLDFAST_CLONE HOLDFAST_INCRE
 .PHONY: mutants mutants-ledger mutants-safety mutants-build
 .PHONY: doc audit tidy setup setup-release tools package manual screens $(SUITES:%=suite-%)
 .PHONY: bench bench-build bench-compare bench-sale bench-room bench-failover bench-archive bench-greedy bench-orders bench-cost
-.PHONY: bench-payouts bench-drill
+.PHONY: bench-payouts bench-drill bench-stadium
 
 run: INCREMENTAL :=
 run: tools-run build
@@ -224,7 +224,7 @@ RELEASE := $(CARGO_TARGET_DIR)/release
 MEASURED := $(or $(OF),$(RELEASE)/holdfast)
 WRITE := $(if $(OF),,--write docs/results/BENCHMARKS.md)
 BENCH_SALE = "$(RELEASE)/holdfast" bench sale --holdfast "$(MEASURED)" $(WRITE)
-bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-drill bench-greedy bench-orders
+bench: bench-cost bench-compare bench-sale bench-room bench-failover bench-archive bench-drill bench-greedy bench-orders bench-stadium
 
 bench-build: setup-release tools-bench tools-run
 	$(RELEASE_ENV) cargo build --release --locked -p holdfast
@@ -260,6 +260,11 @@ bench-greedy: bench-build
 
 bench-orders: bench-build
 	"$(RELEASE)/holdfast-bench" orders --holdfast "$(MEASURED)" $(WRITE)
+
+# A server sells 60,000 seats by holds, with the default limits. SEATS=N sells another number, and only prints its table.
+bench-stadium: bench-build
+	"$(RELEASE)/holdfast-bench" stadium --holdfast "$(MEASURED)" --nats-server "$(CARGO_TARGET_DIR)/tools/nats-server" \
+		$(if $(SEATS),--seats $(SEATS),$(WRITE))
 
 # The daily run of payouts for 10,000 sellers, next to a sale. It uses the tests' build.
 bench-payouts: tools-check

@@ -7,8 +7,9 @@ use bytes::Bytes;
 pub use holdfast_measure::http::Response as Reply;
 use holdfast_measure::http::{self, Sender};
 use holdfast_measure::process::Guarded;
-use hyper::header::HeaderValue;
+use hyper::header::{HeaderMap, HeaderValue};
 use hyper::{Method, StatusCode, Uri};
+use serde_json::Value;
 
 use crate::Outcome;
 
@@ -60,6 +61,19 @@ impl Http {
         self.send(Method::PUT, path, None, body).await
     }
 
+    /// Sends JSON with these further headers.
+    pub async fn send_with(&mut self, method: Method, path: &str, headers: HeaderMap, body: String) -> Outcome<Reply> {
+        let mut request = http::request(&self.host, method, Uri::try_from(path)?, None, body.into());
+        request.headers_mut().extend(headers);
+        Ok(http::exchange(&mut self.sender, request).await?)
+    }
+
+    /// Sends a request of a signed-in user that must succeed, and returns the body of its response.
+    pub async fn call(&mut self, method: Method, path: &str, session: &HeaderValue, body: Value) -> Outcome<Value> {
+        let reply = self.send(method, path, Some(session), body_text(&body)).await?;
+        success(path, &reply)
+    }
+
     async fn send(
         &mut self,
         method: Method,
@@ -70,6 +84,19 @@ impl Http {
         let request = http::request(&self.host, method, Uri::try_from(path)?, session, Bytes::from(body));
         Ok(http::exchange(&mut self.sender, request).await?)
     }
+}
+
+/// Returns the text of a body, which is empty for `null`.
+pub fn body_text(body: &Value) -> String {
+    if body.is_null() { String::new() } else { body.to_string() }
+}
+
+/// Returns the body of a successful response to a request for `path`.
+pub fn success(path: &str, reply: &Reply) -> Outcome<Value> {
+    if !reply.status.is_success() {
+        return Err(format!("{path}: {}", reply.summary()).into());
+    }
+    Ok(serde_json::from_slice(&reply.body).unwrap_or_default())
 }
 
 /// Sends a request that prepares a turn. `body` gets the number of tries before.

@@ -18,6 +18,7 @@ mod load;
 mod machine;
 mod orders;
 mod report;
+mod stadium;
 mod systems;
 mod work;
 
@@ -32,6 +33,7 @@ use drill::DrillArgs;
 use failover::FailoverArgs;
 use greedy::GreedyArgs;
 use orders::OrdersArgs;
+use stadium::StadiumArgs;
 use systems::service::ServiceArgs;
 
 /// The result of a step. The error is a line for people.
@@ -48,6 +50,7 @@ enum CommandLine {
     Drill(DrillArgs),
     Greedy(GreedyArgs),
     Orders(OrdersArgs),
+    Stadium(StadiumArgs),
     #[command(hide = true)]
     Service(ServiceArgs),
 }
@@ -62,6 +65,7 @@ async fn main() -> ExitCode {
         CommandLine::Drill(args) => drill::run(args).await,
         CommandLine::Greedy(args) => greedy::run(args).await,
         CommandLine::Orders(args) => orders::run(args).await,
+        CommandLine::Stadium(args) => stadium::run(args).await,
         CommandLine::Service(args) => systems::service::run(args).await,
     };
     match result {

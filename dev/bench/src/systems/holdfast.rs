@@ -8,16 +8,20 @@ use std::time::{Duration, Instant};
 
 use holdfast_measure::member::Member;
 use holdfast_measure::process::Guarded;
-use hyper::StatusCode;
 use hyper::header::{HeaderValue, SET_COOKIE};
+use hyper::{Method, StatusCode};
 use serde::Deserialize;
+use serde_json::{Value, json};
 
 use super::show;
 use crate::Outcome;
 use crate::http::{Http, Reply, prepare, wait_for, wait_for_restart};
 use crate::load::{Client, Measured, Response, Turn, drive};
+use crate::machine::output_of;
 use crate::work::{PAGE_TICKETS, PRICE, Work, buyer, hold_keys};
 
+/// The password of every account.
+pub const PASSWORD: &str = "bench-password";
 /// Connections that sign buyers up.
 const SIGN_UP_CLIENTS: usize = 32;
 /// Connections that put tickets on sale, and tickets of one request.
@@ -36,6 +40,8 @@ pub struct HoldfastCluster {
     /// Sellers and buyers so far, which makes their addresses unique.
     sellers: usize,
     buyers: usize,
+    /// The session of an operator, once one was needed.
+    administrator: Option<HeaderValue>,
 }
 
 /// The tickets and the buyers of one turn.
@@ -93,7 +99,7 @@ impl HoldfastCluster {
             wait_for(process, (http, "/readyz"), "a node is ready", is_ready).await?;
             nodes.push(node);
         }
-        Ok(HoldfastCluster { nodes, program: program.into(), flags, sellers: 0, buyers: 0 })
+        Ok(HoldfastCluster { nodes, program: program.into(), flags, sellers: 0, buyers: 0, administrator: None })
     }
 
     /// Ends a node at once, starts it again on its directory, and returns the time until it is ready.
@@ -157,8 +163,7 @@ impl HoldfastCluster {
             let tickets = vec![show::publish(self.address(0), &organiser, turn.work, count).await?];
             match turn.work {
                 Work::Hold => {
-                    // One account may have 10,000 keys by default, which a fast turn would use up.
-                    self.set_policy(r#"{"idempotency_keys_per_user_max":1000000}"#.into()).await?;
+                    self.approve(&organiser).await?;
                     Stock { tickets, sessions: vec![organiser] }
                 }
                 _ => self.stock(tickets, turn).await?,
@@ -202,6 +207,30 @@ impl HoldfastCluster {
         let email = format!("seller-{}@bench.example", self.sellers);
         self.sellers += 1;
         sign_up(&mut Http::open(self.address(0)).await?, &email).await
+    }
+
+    /// Approves the organiser who has this session.
+    pub async fn approve(&mut self, organiser: &HeaderValue) -> Outcome<()> {
+        let mut http = Http::open(self.address(0)).await?;
+        let administrator = match self.administrator.take() {
+            Some(session) => session,
+            None => self.claim_operator(&mut http).await?,
+        };
+        let account = http.call(Method::GET, "/api/users/me", organiser, Value::Null).await?;
+        let path = format!("/api/operator/users/{}/organiser", account["id"].as_str().unwrap_or_default());
+        http.call(Method::PUT, &path, self.administrator.insert(administrator), json!({ "approved": true })).await?;
+        Ok(())
+    }
+
+    /// Appoints the first operator, and returns their session.
+    async fn claim_operator(&self, http: &mut Http) -> Outcome<HeaderValue> {
+        let session = sign_up(http, "operator@bench.example").await?;
+        let account = http.call(Method::GET, "/api/users/me", &session, Value::Null).await?;
+        let operator = self.operator(0).to_string();
+        let token = output_of(&self.program, &["cluster", "claim-token", "--json", "--operator", &operator])?;
+        http.call(Method::POST, "/api/users/claim-operator", &session, token.parse()?).await?;
+        let credentials = json!({ "email": account["email"], "password": PASSWORD });
+        session_of(&http.post("/api/users/signin", None, credentials.to_string()).await?)
     }
 
     /// Puts new tickets on sale, and returns their ids.
@@ -269,12 +298,17 @@ async fn sign_up_all(address: SocketAddr, numbers: Range<usize>) -> Outcome<Vec<
 /// Makes an account and returns its session, as a `Cookie` header.
 async fn sign_up(http: &mut Http, email: &str) -> Outcome<HeaderValue> {
     // After a 503 the account may exist, so each attempt uses another address.
-    let body = |tries: u32| format!(r#"{{"email":"try-{tries}-{email}","password":"bench-password"}}"#);
+    let body = |tries: u32| format!(r#"{{"email":"try-{tries}-{email}","password":"{PASSWORD}"}}"#);
     let reply = prepare(http, "/api/users/signup", None, body).await?;
+    session_of(&reply)
+}
+
+/// Returns the session that a response has started.
+fn session_of(reply: &Reply) -> Outcome<HeaderValue> {
     let cookie = reply.headers.get(SET_COOKIE).and_then(|cookie| cookie.to_str().ok()?.split(';').next());
     match cookie {
-        Some(cookie) if reply.status == StatusCode::CREATED => Ok(HeaderValue::from_str(cookie)?),
-        _ => Err(format!("sign-up: {}", reply.summary()).into()),
+        Some(cookie) if reply.status.is_success() => Ok(HeaderValue::from_str(cookie)?),
+        _ => Err(format!("starting a session: {}", reply.summary()).into()),
     }
 }
 

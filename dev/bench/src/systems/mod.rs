@@ -9,7 +9,7 @@ mod instance;
 pub mod postgres;
 pub mod service;
 pub mod shop;
-mod show;
+pub mod show;
 mod sql;
 
 use std::path::Path;

@@ -6,7 +6,7 @@ use hyper::header::HeaderValue;
 use serde_json::{Value, json};
 
 use crate::Outcome;
-use crate::http::{Http, prepare};
+use crate::http::{Http, body_text, prepare, success};
 use crate::work::{PRICE, ROW_SEATS, Work};
 
 /// Rows of one section, which is one request.
@@ -16,13 +16,8 @@ const SECTION_ROWS: usize = 20;
 pub async fn publish(address: SocketAddr, organiser: &HeaderValue, work: Work, count: usize) -> Outcome<String> {
     let mut http = Http::open(address).await?;
     let mut post = async |path: &str, body: Value| -> Outcome<String> {
-        let body = if body.is_null() { String::new() } else { body.to_string() };
-        let reply = prepare(&mut http, path, Some(organiser), |_| body.clone()).await?;
-        if !reply.status.is_success() {
-            return Err(format!("{path}: {}", reply.summary()).into());
-        }
-        let created: Value = serde_json::from_slice(&reply.body).unwrap_or_default();
-        Ok(created["id"].as_str().unwrap_or_default().to_string())
+        let reply = prepare(&mut http, path, Some(organiser), |_| body_text(&body)).await?;
+        Ok(success(path, &reply)?["id"].as_str().unwrap_or_default().to_string())
     };
     let show = json!({
         "name": format!("Bench {}", rand::random::<u32>()), "venue": "Hall", "timeZone": "UTC",
