@@ -221,6 +221,10 @@ bugs! {
     RefuseRaise = "refuse-raise",
     /// The payments service takes a void for done when it finds the money taken, and refunds nothing.
     KeepLateMoney = "keep-late-money",
+    /// After a restore, a charge that a bank is still processing is listed as paid, and never read again.
+    ForgetMoneyInTransit = "forget-money-in-transit",
+    /// A refund's idempotency key contains the id of the key with which the instance signs in.
+    RefundUnderOwnKey = "refund-under-own-key",
 }
 
 impl fmt::Display for Bug {

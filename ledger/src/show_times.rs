@@ -5,7 +5,8 @@
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// A show without an end accepts exchanges for this long after its start, or after the later end of its sale.
+/// A show without an end accepts exchanges for this long after its start, or after the later end of its sale. It
+/// accepts late money for this long after its start.
 pub const USUAL_LENGTH_MS: u64 = 6 * HOUR_MS;
 /// For payouts, a show without an end is over this long after its start.
 pub const PAYOUT_LENGTH_MS: u64 = 24 * HOUR_MS;

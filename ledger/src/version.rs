@@ -262,6 +262,14 @@ features! {
     StandardPrices = 10,
     /// The event of an order names the organised show of each line.
     LineShows = 10,
+    /// Late money is refunded as a lost charge, and the refund of a lost charge can wait for the shop's balance.
+    LateRefunds = 10,
+    /// A lost charge that a bank is still processing is decided once the bank has decided.
+    ChargesInTransit = 10,
+    /// Late money reinstates no order whose event is over.
+    EndedEvents = 10,
+    /// Every seller of an order is notified of its dispute.
+    DisputeNews = 10,
 }
 
 impl Feature {

@@ -1256,6 +1256,13 @@ pub enum Command {
         replaces: bool,
         tagged: NoFields,
     },
+    /// Remembers a charge that a restore has lost while its bank is processing it. Actor: the payments service.
+    RecordChargeInTransit {
+        intent_id: String,
+        /// Its order, amount in minor units and currency. `None`: the bank has decided.
+        found: Option<(OrderId, u64, Currency)>,
+        tagged: NoFields,
+    },
     /// The additional command of the tests' next version. Actor: operator-admin or the system.
     #[cfg(feature = "next-version")]
     ForgetLocks {

@@ -362,6 +362,8 @@ impl Command {
                 since(Feature::PaymentMethods).audited_as(Action::SetShopSettings, Subject::Cluster)
             }
             AbandonPayment { payment, .. } => since(Feature::PaymentMethods).changes(Target::Payment(*payment)),
+            RecordLateMoney { late: crate::entities::LateMoney::Refunding, .. } => since(Feature::LateRefunds),
+            RecordChargeInTransit { .. } => since(Feature::ChargesInTransit),
             RecordLateMoney { .. } | RetryUnfundedRefund { .. } => since(Feature::PaymentMethods),
             SetAnswers { .. } => since(Feature::Questions),
             ConfirmAnsweredOrder { order, .. } => since(Feature::Questions).changes(Target::Order(*order)),

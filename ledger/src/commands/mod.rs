@@ -118,8 +118,14 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, command: &Com
         }
         Command::RecordVoided { payment } => payments::record_voided::run(entry, caller, *payment),
         Command::AbandonPayment { payment, .. } => payments::abandon_payment::run(entry, caller, *payment),
+        Command::RecordChargeInTransit { intent_id, found, .. } => {
+            payments::record_charge_in_transit::run(entry, caller, intent_id, *found)
+        }
+        Command::RecordLateMoney { payment, late: crate::entities::LateMoney::Refunding, .. } => {
+            payments::record_late_money::run(entry, caller, *payment)
+        }
         Command::RecordLateMoney { payment, late, .. } => {
-            payments::record_late_money::run(entry, caller, *payment, late)
+            compat::refunds::record_late_money::run(entry, caller, *payment, late)
         }
         Command::RetryUnfundedRefund { payment, .. } => refunds::retry_unfunded_refund::run(entry, caller, *payment),
         Command::SetPaymentMethods { methods, days_ahead_max, .. } => {

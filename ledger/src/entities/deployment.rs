@@ -49,7 +49,7 @@ pub struct PreferredLeaders {
     pub tagged: NoFields,
 }
 
-/// Money at the provider that a restored ledger did not know, and that could not complete its order.
+/// Money at the provider that pays for no order. A restored ledger did not know it, or it has arrived too late.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LostCharge {
     /// The order that the charge names. It may have been lost too.
@@ -72,6 +72,10 @@ impl LostCharge {
     pub(crate) fn found(order: OrderId, amount_minor: u64, currency: Currency, found_ms: u64) -> LostCharge {
         let (status, tagged) = (LostChargeStatus::Open, ChargeFields::default());
         LostCharge { order, amount_minor, currency, found_ms, status, refunds: Vec::new(), dispute: None, tagged }
+    }
+
+    pub fn is_in_transit(&self) -> bool {
+        self.tagged.in_transit.is_some()
     }
 
     pub fn journal(&self) -> Option<&Journal> {

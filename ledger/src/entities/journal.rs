@@ -14,6 +14,9 @@ use crate::version::Feature;
 pub const WON_AFTER_ALL: &str = "dispute_won";
 /// The failure of a claim that a version below 8 has booked, and that the provider has not paid.
 pub const NEVER_PAID: &str = "never_paid";
+/// The provider's code for a refund that its balance does not cover. Only a card's refund waits there instead
+/// (<https://docs.stripe.com/refunds>).
+pub const BALANCE_INSUFFICIENT: &str = "balance_insufficient";
 
 /// Returns whether a claim with this failure awaits an operator's decision. No refund was attempted, and none is
 /// promised to the payer.
@@ -34,16 +37,22 @@ tagged_fields! {
         4 => late_money: LateMoney, since Feature::PaymentMethods.since();
         /// Part of the provider's idempotency keys: see `entry/key_scope.rs`. Erased when no step of the charge is left.
         5 => key_scope: String, since Feature::KeyScopes.since();
+        /// The lost charge is the money of a voided payment.
+        6 => arrived_late: (), since Feature::LateRefunds.since();
+        /// The buyer's bank is still processing the lost charge, so it has no money yet.
+        7 => in_transit: (), since Feature::ChargesInTransit.since();
     }
 }
 
-/// What has become of money that arrived when its order could no longer be completed. It is in no journal and no
-/// balance, because nothing was sold for it.
+/// What has become of money that arrived when its order could no longer be completed. It is in no order's
+/// journal and in no balance, because nothing was sold for it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LateMoney {
     Refunded,
     /// Its refund has failed with this code. It is listed as a lost charge.
     Kept(String),
+    /// It is a lost charge, whose first refund has no result yet. Since version 10 of the cluster.
+    Refunding,
 }
 
 tagged_fields! {
@@ -171,7 +180,12 @@ impl Journal {
 
     /// Returns the amount of the refunds that wait for the shop's balance.
     pub fn awaiting_balance_minor(&self) -> u64 {
+        self.awaiting_balance().sum()
+    }
+
+    /// Returns the amount of each of those refunds.
+    pub(crate) fn awaiting_balance(&self) -> impl Iterator<Item = u64> {
         let pending = self.repayments.iter().filter(|it| it.awaits_balance).map(|it| it.amount_minor);
-        pending.chain(self.tagged.unfunded.map(|(_, amount_minor)| amount_minor)).sum()
+        pending.chain(self.tagged.unfunded.map(|(_, amount_minor)| amount_minor))
     }
 }

@@ -135,6 +135,8 @@ impl Payment {
     pub fn shown(&self) -> (PaymentStatus, u64, Option<Refund>) {
         match &self.tagged.late_money {
             None => (self.status, self.refunded_minor, self.refund.clone()),
+            // `voided` would tell the payer that nothing is left to wait for.
+            Some(LateMoney::Refunding) => (PaymentStatus::Authorized, 0, Some(Refund::Pending)),
             Some(LateMoney::Refunded) => (PaymentStatus::Refunded, self.amount_minor, None),
             Some(LateMoney::Kept(reason)) => (self.status, 0, Some(Refund::Failed { reason: reason.clone() })),
         }

@@ -167,6 +167,10 @@ impl<S: Read> Scan<'_, S> {
             self.counts.payments_troubled += 1;
             self.index(Table::PaymentsTroubled, key, &())?;
         }
+        if payment.tagged.late_money == Some(crate::entities::LateMoney::Refunding) {
+            let charge = crate::query::lost_charge(self.state, payment.intent_id.as_deref().unwrap_or_default())?;
+            self.holds(charge.is_some_and(|it| !it.is_in_transit()), || format!("late money of {id} has no book"));
+        }
         let next_fits = match payment.status {
             PaymentStatus::Requested => payment.next == Some(PaymentStep::Authorize),
             PaymentStatus::Authorized => matches!(payment.next, Some(PaymentStep::Capture | PaymentStep::Void)),

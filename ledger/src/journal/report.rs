@@ -6,8 +6,8 @@ use super::Bookkeeper;
 use crate::command::{ChargeReport, ListedDispute, ListedRefund, Rejection, ReportedState};
 use crate::entities::RefundStatus::{Failed, Owed, Requested};
 use crate::entities::{
-    Dispute, OrderRefund, ProviderRequest, RefundChannel, RefundHold, RefundReason, Repayment, RepaymentState,
-    WON_AFTER_ALL,
+    BALANCE_INSUFFICIENT, Dispute, OrderRefund, ProviderRequest, RefundChannel, RefundHold, RefundReason, Repayment,
+    RepaymentState, WON_AFTER_ALL,
 };
 use crate::id::RefundId;
 use crate::limits::{ORDER_TICKETS_MAX, REFUNDS_PER_CHARGE_MAX};
@@ -18,9 +18,6 @@ use crate::refund_book::shares;
 use crate::refund_book::sources::Source;
 use crate::validate::check_provider_text;
 
-/// The provider's code for a refund that its balance does not cover. Only a card's refund waits there instead
-/// (<https://docs.stripe.com/refunds>).
-const BALANCE_INSUFFICIENT: &str = "balance_insufficient";
 /// Twice the dearest order, because a dispute can exceed the price.
 const MOVEMENT_MINOR_MAX: u64 = 2 * PRICE_MINOR_MAX * ORDER_TICKETS_MAX as u64;
 

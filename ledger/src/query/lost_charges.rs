@@ -32,6 +32,15 @@ pub fn lost_charges_unsettled<S: Read>(
     listed(state, Table::LostChargesUnsettled, after, limit)
 }
 
+/// The unsettled lost charges that one check of the shop's problems reads.
+pub const WATCHED_CHARGES_MAX: usize = 1_000;
+
+/// Returns the first [`WATCHED_CHARGES_MAX`] unsettled lost charges.
+pub fn watched_lost_charges<S: Read>(state: &State<S>) -> Result<Vec<LostCharge>, StoreError> {
+    let keys = state.keys(Table::LostChargesUnsettled, &[], WATCHED_CHARGES_MAX)?;
+    keys.iter().map(|key| state.row_required(Table::LostCharges, key)).collect()
+}
+
 fn listed<S: Read>(
     state: &State<S>,
     table: Table,

@@ -81,7 +81,9 @@ pub use imported::{
     FileTicket, ImportedBuyer, KnownTicket, TicketUse, barcode_of, imported_buyer, imported_ticket, ticket_of_file,
     tickets_of_file,
 };
-pub use lost_charges::{last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled};
+pub use lost_charges::{
+    WATCHED_CHARGES_MAX, last_payments_upto, lost_charge, lost_charges, lost_charges_unsettled, watched_lost_charges,
+};
 pub use operators::{
     administrator_addresses, audit, has_failed_payment, locks_live, orders, payments, payments_stuck,
     payments_troubled, sales_of_seller, users_by_email,

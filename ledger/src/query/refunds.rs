@@ -62,13 +62,24 @@ pub fn refunds_owed<S: Read>(
 }
 
 /// Returns the sums of the refunds that wait for the shop's balance at the provider, one for each currency.
+/// They include those of the [watched](super::watched_lost_charges) lost charges.
 pub fn refunds_held<S: Read>(state: &State<S>) -> Result<Vec<(Currency, RefundSum)>, StoreError> {
     let row = |key: &[u8]| {
         let currency = std::str::from_utf8(key).ok().and_then(|code| code.parse().ok());
         let currency = currency.ok_or_else(|| corrupt(Table::RefundsHeld, key, "malformed key"))?;
         Ok((currency, state.row_required(Table::RefundsHeld, key)?))
     };
-    state.keys(Table::RefundsHeld, &[], usize::MAX)?.iter().map(|key| row(key)).collect()
+    let keys = state.keys(Table::RefundsHeld, &[], usize::MAX)?;
+    let mut sums = keys.iter().map(|key| row(key)).collect::<Result<Vec<(Currency, RefundSum)>, StoreError>>()?;
+    for charge in super::lost_charges::watched_lost_charges(state)? {
+        for amount_minor in charge.journal().into_iter().flat_map(|journal| journal.awaiting_balance()) {
+            match sums.iter_mut().find(|(currency, _)| *currency == charge.currency) {
+                Some((_, sum)) => sum.count(1, amount_minor),
+                None => sums.push((charge.currency, RefundSum { refunds: 1, amount_minor })),
+            }
+        }
+    }
+    Ok(sums)
 }
 
 /// Returns the shows whose sale is suspended, because a restore has undone their cancellation.

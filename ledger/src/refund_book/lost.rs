@@ -27,6 +27,9 @@ impl LostCharge {
 
     /// Returns where the charge's money is. What nobody has decided about counts as kept.
     pub fn account(&self) -> ChargeAccount {
+        if self.is_in_transit() {
+            return ChargeAccount::default();
+        }
         let overpaid_minor = self.journal().map_or(0, Journal::overpaid_minor);
         ChargeAccount { overpaid_minor, ..self.book(&mut RefundId::default).account(self.amount_minor) }
     }

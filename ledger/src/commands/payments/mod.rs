@@ -7,6 +7,7 @@ pub(super) mod record_authorization_cancelled;
 pub(super) mod record_authorized;
 pub(super) mod record_capture_failed;
 pub(super) mod record_captured;
+pub(super) mod record_charge_in_transit;
 pub(super) mod record_declined;
 pub(super) mod record_fault;
 pub(super) mod record_intent;

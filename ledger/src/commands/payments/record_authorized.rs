@@ -3,7 +3,8 @@
 //! - If the order still waits for this payment, it is complete: the tickets are sold, and a capture is requested.
 //! - If the order has expired, it is reinstated at the locked price. For this, every ticket must still be free, on sale
 //!   and at that price, and buyer and seller must be in good standing. An organised show's capacity, waiting list and
-//!   limit for each buyer apply, and so does the limit of a named price or of a code.
+//!   limit for each buyer apply, and so does the limit of a named price or of a code. Since version 10, no event may
+//!   be over.
 //! - Neither happens if the show, date or seat of a ticket has changed since the payment began.
 //! - Otherwise another buyer was faster, or something has changed, and a void is requested.
 //! - The result of an older grant of the lock is rejected, and a void is requested. This is the only refusal that writes
@@ -13,7 +14,7 @@
 //!
 //! Stories: "pay and complete", "lock runs out while the bank is slow and the seat is still free", "lock runs out while
 //! the bank is slow and the seat is sold to another", "late authorisation is voided", "a late payment follows a moved
-//! seat".
+//! seat", "late money buys nothing after the event".
 
 use crate::entities::{CancelReason, Fence, Holding, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Ticket};
 use crate::entry::orders::locks::count_by_show;
@@ -22,7 +23,9 @@ use crate::event::EventType;
 use crate::id::{PaymentId, UserId};
 use crate::outcome::{Refusal, Reply};
 use crate::planted::{Bug, at_work};
+use crate::show_times::USUAL_LENGTH_MS;
 use crate::storage::store::{StoreError, Write};
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, fence: Fence) -> Decided {
     caller.payments()?;
@@ -91,6 +94,9 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
         if entry.is_cancelled(ticket.show)? && !at_work(Bug::CompleteAfterCancel) {
             return Ok(false);
         }
+        if entry.has(Feature::EndedEvents) && is_over(entry, &ticket)? {
+            return Ok(false);
+        }
         let price_minor = order.discount_at(at).map_or(line.price_minor, |discount| discount.price_before_minor);
         if !has_price(entry, &ticket, price_minor)? || !entry.user_required(ticket.seller)?.in_good_standing() {
             return Ok(false);
@@ -98,6 +104,17 @@ pub(crate) fn is_reinstatable<S: Write>(entry: &mut Entry<S>, order: &Order) -> 
         tickets.push(ticket);
     }
     Ok(entry.limits_allow(order, &tickets)? && shows_allow(entry, order.user, &tickets)?)
+}
+
+/// Returns whether a ticket's event has ended, and its sale too.
+fn is_over<S: Write>(entry: &mut Entry<S>, ticket: &Ticket) -> Result<bool, StoreError> {
+    let stated_ms = match ticket.show {
+        Some(show) => entry.show_required(show)?.extras.ends_ms,
+        None => None,
+    };
+    let ends_ms = stated_ms.or(ticket.details.starts_ms.map(|starts_ms| starts_ms.saturating_add(USUAL_LENGTH_MS)));
+    let has_passed = |time_ms: Option<u64>| time_ms.is_some_and(|time_ms| time_ms <= entry.now_ms());
+    Ok(has_passed(ends_ms) && has_passed(ticket.sale_ends_ms(entry.state.meta.version)))
 }
 
 /// Returns whether a free ticket is still offered at this price.

@@ -1,35 +1,43 @@
-//! `RecordLateMoney`: records that a void has found the money taken, and what has become of it. Since version 9 of the
-//! cluster.
+//! `RecordLateMoney`: records that a void has found the money taken, and requests its refund. By the payments service.
+//! Since version 10 of the cluster.
 //!
-//! The payment ends like any voided one, so its order gets no receipt and no part in a balance. Buyers and events see it
-//! as refunded. That refund can still fail, and an operator can then repeat it, so the result can change.
+//! The payment ends like any voided one, so an order that waits for it can be paid again at once. The money becomes a
+//! lost charge, and goes back in that charge's book. It never touches the order's refunds, tickets, receipts or
+//! balances, which may belong to a second payment.
 //!
-//! Story: "late money is refunded".
+//! The payment gets the failure `arrived_late` only with the refund's result, because consumers of events take it for
+//! that result. A repeated command changes nothing.
+//!
+//! Story: "late money has its own book".
 
-use super::record_voided::void;
-use crate::entities::{ARRIVED_LATE, LateMoney, Payment, PaymentStep};
+use crate::entities::{LateMoney, LostCharge, LostChargeStatus, PaymentStep};
 use crate::entry::{Caller, Decided, Entry, unchanged};
-use crate::event::EventType;
-use crate::id::PaymentId;
-use crate::outcome::{Field, Refusal, Reply};
+use crate::id::{PaymentId, RefundId};
+use crate::outcome::{Refusal, Reply};
+use crate::query;
 use crate::storage::store::Write;
-use crate::validate::check_provider_text;
 
-pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId, late: &LateMoney) -> Decided {
+pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;
-    if let LateMoney::Kept(failure) = late {
-        check_provider_text(failure, Field::Failure)?;
-    }
     let mut payment = entry.payment(id)?.ok_or(Refusal::PaymentNotFound)?;
-    let record = |payment: &mut Payment| {
-        payment.failure = Some(ARRIVED_LATE.into());
-        payment.tagged.late_money = Some(late.clone());
-    };
-    match &payment.tagged.late_money {
-        None if payment.next == Some(PaymentStep::Void) => void(entry, id, &mut payment, record)?,
-        None => return Err(Refusal::PaymentConflict.into()),
-        Some(known) if (*known == LateMoney::Refunded) == (*late == LateMoney::Refunded) => return unchanged(),
-        Some(_) => entry.update_payment(id, &mut payment, EventType::PaymentUpdated, record)?,
+    if payment.tagged.late_money.is_some() {
+        return unchanged();
     }
+    let awaits_void = payment.next == Some(PaymentStep::Void);
+    let intent_id = payment.intent_id.clone().filter(|_| awaits_void).ok_or(Refusal::PaymentConflict)?;
+    let listed = query::lost_charge(entry.state, &intent_id)?.filter(|charge| !charge.is_in_transit());
+    let mut charge = listed
+        .unwrap_or_else(|| LostCharge::found(payment.order, payment.amount_minor, payment.currency, entry.now_ms()));
+    charge.tagged.arrived_late = Some(());
+    entry.void_payment(id, &mut payment, |payment| payment.tagged.late_money = Some(LateMoney::Refunding))?;
+
+    let mint = &mut || RefundId(entry.mint());
+    let mut book = charge.book(mint);
+    // A restore may have listed the charge before, and what was decided then stands.
+    let is_kept = charge.status == LostChargeStatus::Kept;
+    if book.refunds.is_empty() && !is_kept {
+        book.request_rest(mint);
+    }
+    entry.save_lost_charge(&intent_id, charge, book, is_kept)?;
     Ok(Reply::Done)
 }

@@ -33,6 +33,7 @@ pub(crate) fn run<S: Write>(
 ) -> Decided {
     caller.payments()?;
     check_provider_text(intent_id, Field::IntentId)?;
+    entry.end_transit(intent_id)?;
     if entry.state.store.get(Table::LostCharges, intent_id.as_bytes())?.is_some() {
         return unchanged();
     }

@@ -3,11 +3,14 @@
 //!
 //! The charge's status follows as with `ReportLostCharge`. An overpaid charge is open until an operator has seen it.
 //!
+//! Since version 10, a refund that is rejected for lack of balance has not failed. Its next attempt is requested at
+//! once, and the service sends it after a backoff.
+//!
 //! Story: "a lost charge has a journal".
 
 use super::report_lost_charge::reported_charge;
 use crate::command::ChargeReport;
-use crate::entities::{Dispute, LostChargeStatus, RefundStatus, WON_AFTER_ALL};
+use crate::entities::{BALANCE_INSUFFICIENT, Dispute, LostChargeStatus, RefundStatus, WON_AFTER_ALL};
 use crate::entry::refunds::outside_refunds::{check_journal_room, check_room};
 use crate::entry::{Caller, Decided, Entry, unchanged};
 use crate::id::{OrderId, RefundId};
@@ -16,6 +19,7 @@ use crate::money::Currency;
 use crate::outcome::{Field, Reply};
 use crate::storage::store::Write;
 use crate::validate::check_provider_text;
+use crate::version::Feature;
 
 pub(crate) fn run<S: Write>(
     entry: &mut Entry<S>,
@@ -31,7 +35,9 @@ pub(crate) fn run<S: Write>(
     // The requests were for tickets that this ledger does not have.
     let mut report = report.clone();
     report.refunds.iter_mut().for_each(|refund| refund.request = None);
-    let rejected = report.rejected.take();
+    let waits_for_balance = entry.has(Feature::LateRefunds);
+    let rejected =
+        report.rejected.take_if(|it| !waits_for_balance || it.failure.as_deref() != Some(BALANCE_INSUFFICIENT));
 
     let mint = &mut || RefundId(entry.mint());
     let mut book = charge.book(mint);
@@ -40,6 +46,7 @@ pub(crate) fn run<S: Write>(
     charge.dispute = reported.filter(|status| *status != Dispute::Opened).or(charge.dispute).or(reported);
     let journal = charge.tagged.journal.get_or_insert_default();
     let mut keeper = Bookkeeper::new(journal, &mut book, mint);
+    keeper.waits_for_balance = waits_for_balance;
     keeper.open(Some(intent_id), &report);
     keeper.enter(&report, false);
     // Its refund is always for all that the provider holds, and has no queue. So an operator requests each one.
@@ -48,6 +55,7 @@ pub(crate) fn run<S: Write>(
         let failure = rejected.as_ref().filter(|it| it.claim == *id).and_then(|it| it.failure.as_deref());
         match (claim.status, failure) {
             (RefundStatus::Requested, Some(failure)) => claim.fail(failure),
+            (RefundStatus::Owed, _) if claim.tagged.hold.is_some() => claim.status = RefundStatus::Requested,
             (RefundStatus::Owed, _) => claim.fail(WON_AFTER_ALL),
             _ => {}
         }

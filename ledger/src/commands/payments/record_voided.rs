@@ -6,12 +6,11 @@
 //!
 //! Stories: "late authorisation is voided", "a void by the shop uses no attempt".
 
-use crate::entities::{Payment, PaymentStatus, PaymentStep};
+use crate::entities::{PaymentStatus, PaymentStep};
 use crate::entry::{Caller, Decided, Entry, unchanged};
-use crate::event::EventType;
 use crate::id::PaymentId;
 use crate::outcome::{Refusal, Reply};
-use crate::storage::store::{StoreError, Write};
+use crate::storage::store::Write;
 
 pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId) -> Decided {
     caller.payments()?;
@@ -21,23 +20,6 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         (PaymentStatus::Voided, _) => return unchanged(),
         _ => return Err(Refusal::PaymentConflict.into()),
     }
-    void(entry, id, &mut payment, |_| ())?;
+    entry.void_payment(id, &mut payment, |_| ())?;
     Ok(Reply::Done)
-}
-
-/// Ends an open payment, with a further `change` in the same event.
-pub(super) fn void<S: Write>(
-    entry: &mut Entry<S>,
-    id: PaymentId,
-    payment: &mut Payment,
-    change: impl FnOnce(&mut Payment),
-) -> Result<(), StoreError> {
-    let was_requested = payment.next == Some(PaymentStep::Void) || payment.tagged.abandoned.is_some();
-    entry.reclaim_user(payment.user)?;
-    entry.update_payment(id, payment, EventType::PaymentUpdated, |payment| {
-        payment.status = PaymentStatus::Voided;
-        payment.next = None;
-        change(payment);
-    })?;
-    entry.payment_failed(payment.order, id, was_requested)
 }

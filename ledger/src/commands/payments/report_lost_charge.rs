@@ -14,8 +14,8 @@ use crate::entry::{Caller, Decided, Entry, Stop, unchanged};
 use crate::id::{OrderId, RefundId};
 use crate::money::Currency;
 use crate::outcome::{Field, Refusal, Reply};
+use crate::query;
 use crate::storage::store::{StoreError, Write};
-use crate::storage::tables::Table;
 use crate::validate::check_provider_text;
 
 pub(crate) fn run<S: Write>(
@@ -58,7 +58,11 @@ pub(super) fn reported_charge<S: Write>(
     intent_id: &str,
     found: Option<(OrderId, u64, Currency)>,
 ) -> Result<Option<LostCharge>, Stop> {
-    if let Some(stored) = entry.state.row(Table::LostCharges, intent_id.as_bytes())? {
+    if let Some(mut stored) = query::lost_charge(entry.state, intent_id)? {
+        // It may yet complete its order, whose payment then needs this report.
+        if stored.tagged.in_transit.take().is_some() && found.is_none() {
+            return Err(Refusal::PaymentConflict.into());
+        }
         return Ok(Some(stored));
     }
     let (order, amount_minor, currency) = found.ok_or(Refusal::PaymentNotFound)?;

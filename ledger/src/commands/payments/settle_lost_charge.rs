@@ -35,7 +35,7 @@ pub(crate) fn run<S: Write>(
     if charge.status == status {
         return unchanged();
     }
-    if charge.status == LostChargeStatus::Refunded || status == LostChargeStatus::Open {
+    if charge.status == LostChargeStatus::Refunded || status == LostChargeStatus::Open || charge.is_in_transit() {
         return Err(Refusal::PaymentConflict.into());
     }
     if has_records {

@@ -36,6 +36,7 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
             entry.reserve_returned(&mut refunding, u64::MAX, WON_AFTER_ALL);
         }
         entry.save_refunds(refunding)?;
+        entry.announce_dispute(id, &payment)?;
         if status != Dispute::Won {
             entry.end_resales_of(payment.order)?;
         }
@@ -47,10 +48,12 @@ pub(crate) fn run<S: Write>(entry: &mut Entry<S>, caller: &Caller, id: PaymentId
         true => refund_after(&payment, status, entry.order_required(payment.order)?.status),
         false => payment.refund.clone(),
     };
+    let before = payment.clone();
     entry.update_payment(id, &mut payment, EventType::PaymentUpdated, |payment| {
         payment.dispute = Some(status);
         payment.refund = refund;
     })?;
+    entry.announce_dispute(id, &before)?;
     if status != Dispute::Won {
         entry.end_resales_of(payment.order)?;
     }

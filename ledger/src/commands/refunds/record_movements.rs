@@ -76,6 +76,7 @@ pub(crate) fn run<S: Write>(
     refunding.payment = Some((id, payment));
     follow_recovered(entry, &mut refunding, known, &report)?;
     entry.save_refunds(refunding)?;
+    entry.announce_dispute(id, &stored)?;
     if ends_resales {
         entry.end_resales_of(stored.order)?;
     }

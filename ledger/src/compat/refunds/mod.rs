@@ -3,6 +3,7 @@
 
 pub(crate) mod ask_refund;
 pub(crate) mod record_external_refund;
+pub(crate) mod record_late_money;
 pub(crate) mod record_outside_refunds;
 pub(crate) mod record_provider_refunds;
 pub(crate) mod record_refund_failed;

@@ -119,6 +119,7 @@ impl<S: Write> Entry<'_, S> {
             self.state.put(Table::Orders, id.as_bytes(), &order)?;
         }
         match [was_held, hold].map(|it| it == Some(DeliveryHold::Dispute)) {
+            _ if self.has(Feature::DisputeNews) => {}
             [false, true] => self.tell_senders(&kept, News::DeliveryDisputed(id))?,
             [true, false] => self.tell_senders(&kept, News::DeliveryDisputeClosed(id))?,
             _ => {}

@@ -10,6 +10,7 @@ use crate::refund_book::RefundBook;
 use crate::storage::store::{StoreError, Write};
 use crate::storage::tables::Table;
 use crate::validate::check_provider_text;
+use crate::version::Feature;
 
 const TOO_MANY: Refusal = Refusal::TooMany { what: Bound::Refunds, max: REFUNDS_PER_CHARGE_MAX as u32 };
 
@@ -40,7 +41,7 @@ impl<S: Write> Entry<'_, S> {
     pub fn save_lost_charge(
         &mut self,
         intent_id: &str,
-        charge: LostCharge,
+        mut charge: LostCharge,
         mut book: RefundBook,
         is_kept: bool,
     ) -> Result<bool, StoreError> {
@@ -48,6 +49,11 @@ impl<S: Write> Entry<'_, S> {
         // One without money matters only for the provider's id, which must not count again.
         book.refunds.retain(|(_, refund)| refund.amount_minor() > 0 || refund.reference.is_some());
         book.complete_empty();
+        if let Some(journal) = &mut charge.tagged.journal {
+            journal.update_holds(&mut book);
+            // The row stores no tagged fields of its refunds, so only the journal says what they wait for.
+            book.refunds.iter_mut().for_each(|(_, refund)| refund.tagged.hold = None);
+        }
         assert!(book.account(charge.amount_minor).is_balanced(), "the refunds of {intent_id} fit its charge");
         for (id, refund) in &mut book.refunds {
             let stored = charge.refunds.iter().find(|(other, _)| other == id).map(|(_, stored)| stored);
@@ -60,7 +66,20 @@ impl<S: Write> Entry<'_, S> {
             return Ok(false);
         }
         self.state.set_mark(Table::LostChargesUnsettled, key, !charge.status.is_settled())?;
+        if self.has(Feature::LateRefunds) {
+            self.follow_late_money(intent_id, &charge)?;
+        }
         self.state.put(Table::LostCharges, key, &charge).map(|()| true)
+    }
+
+    /// Forgets a lost charge if it is in transit, and returns whether it was.
+    pub fn end_transit(&mut self, intent_id: &str) -> Result<bool, StoreError> {
+        let key = intent_id.as_bytes();
+        if !self.state.row::<LostCharge>(Table::LostCharges, key)?.is_some_and(|charge| charge.is_in_transit()) {
+            return Ok(false);
+        }
+        self.state.set_mark(Table::LostChargesUnsettled, key, false)?;
+        self.state.remove(Table::LostCharges, key).map(|()| true)
     }
 
     /// Gives a new or changed refund its version and its times.

@@ -50,6 +50,13 @@ pub fn commands() -> BoxedStrategy<Command> {
             tagged: tagged()
         }),
         payment().prop_map(move |payment| Command::AbandonPayment { payment, tagged: tagged() }),
+        payment().prop_map(move |payment| Command::RecordLateMoney {
+            payment,
+            late: LateMoney::Refunding,
+            tagged: tagged()
+        }),
+        (name(), maybe((order(), any::<u64>(), super::currency())))
+            .prop_map(move |(intent_id, found)| Command::RecordChargeInTransit { intent_id, found, tagged: tagged() }),
         (payment(), late).prop_map(move |(payment, late)| Command::RecordLateMoney { payment, late, tagged: tagged() }),
         payment().prop_map(move |payment| Command::RetryUnfundedRefund { payment, tagged: tagged() }),
         (order(), answers()).prop_map(move |(order, answers)| Command::SetAnswers { order, answers, tagged: tagged() }),

@@ -3,7 +3,7 @@
 //! | line | meaning |
 //! |---|---|
 //! | `methods [card ideal] [days=N\|none]`, `offered o1` | the shop's methods; prints those of an order |
-//! | `bob: abandon p1`, `payments: late_money p1 [failure=…]`, `payments: retry_unfunded p1` | the ends of an attempt |
+//! | `bob: abandon p1`, `payments: late_money p1 [failure=…]`, `payments: refund_late p1`, `payments: retry_unfunded p1` | the ends of an attempt |
 //! | `bob: replace s1 2`, `bob: replace_seats t1 t2` | `best` and `seat` in place of unpaid orders |
 //! | `ann: questions s1 "meal choice ticket required in:Stalls" … [label=…]` | each is an id, a kind and flags. A choice has Fish and Vegan |
 //! | `bob: answer o1 "meal t1=Fish" "terms=yes"`, `bob: pay_with o1 …`, `bob: confirm_with o1 …` | answers, alone or with a payment |
@@ -27,6 +27,7 @@ pub const COMMANDS: &[&str] = &[
     "methods",
     "abandon",
     "late_money",
+    "refund_late",
     "retry_unfunded",
     "replace",
     "replace_seats",
@@ -50,6 +51,11 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             let late = arguments.take_key("failure").map_or(LateMoney::Refunded, |code| LateMoney::Kept(code.into()));
             Command::RecordLateMoney { payment: PaymentId(subject(arguments, story)?), late, tagged }
         }
+        "refund_late" => Command::RecordLateMoney {
+            payment: PaymentId(subject(arguments, story)?),
+            late: LateMoney::Refunding,
+            tagged,
+        },
         "retry_unfunded" => Command::RetryUnfundedRefund { payment: PaymentId(subject(arguments, story)?), tagged },
         "replace" => {
             Command::ReplaceOrder { choice: OrderChoice::Parties(vec![party(arguments, story)?]), code: None, tagged }

@@ -5,7 +5,9 @@
 //! | `payments: movements p1 "re_1 500 done" [chargeback=500] [disputes=unread] [version=N]` | what the provider lists for a payment |
 //! | `payments: movements p1 "re_1 500 done" cancelled=s1` | a lost refund of one ticket, which names its cancelled show |
 //! | `payments: movements p1 rejected=f1 [attempt=N] [failure=…]` | the provider rejects a request, by default for lack of balance |
-//! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000]` | the same for a lost charge |
+//! | `payments: lost_movements pi_1 "re_1 500 done" [chargeback=500] [found=2000] [rejected=CODE] [attempt=N]` | the same for a lost charge |
+//! | `payments: in_transit pi_1 [o1]` | a bank is processing a lost charge of 20.00; without the order, it has decided |
+//! | `refunds_held` | prints the sums that wait for the balance |
 //! | `settle_overpayment o1` | an operator's decision |
 //! | `journal p1`, `journal pi_1` | prints the movements |
 
@@ -21,7 +23,7 @@ use super::describe::words;
 use super::refunds::reported;
 use super::{Fallible, Story};
 
-pub const COMMANDS: &[&str] = &["movements", "lost_movements", "settle_overpayment"];
+pub const COMMANDS: &[&str] = &["movements", "lost_movements", "in_transit", "settle_overpayment"];
 
 pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) -> Fallible<Command> {
     Ok(match name {
@@ -48,11 +50,25 @@ pub fn parse<S: Write>(name: &str, arguments: &mut Arguments, story: &Story<S>) 
             }
             Command::RecordMovements { payment, version, report: report.into() }
         }
-        "lost_movements" => Command::RecordLostMovements {
-            intent_id: arguments.next_pos().ok_or("which?")?.into(),
-            found: number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD)),
-            report: report(arguments)?.into(),
-        },
+        "lost_movements" => {
+            let intent_id: String = arguments.next_pos().ok_or("which?")?.into();
+            let found = number(arguments, "found")?.map(|minor| (OrderId::default(), minor, Currency::USD));
+            let attempt = number(arguments, "attempt")?.unwrap_or(0) as u32;
+            let claim = query::lost_charge(story.state(), &intent_id)?.and_then(|charge| charge.requested_refund());
+            let rejected = claim.zip(arguments.take_key("rejected"));
+            let rejected = rejected.map(|(claim, code)| Rejection { claim, attempt, failure: Some(code.into()) });
+            Command::RecordLostMovements {
+                intent_id,
+                found,
+                report: ChargeReport { rejected, ..report(arguments)? }.into(),
+            }
+        }
+        "in_transit" => {
+            let intent_id = arguments.next_pos().ok_or("which?")?.into();
+            let order = arguments.next_pos().map(|name| story.names.id(name)).transpose()?;
+            let found = order.map(|order| (OrderId(order), 2_000, Currency::USD));
+            Command::RecordChargeInTransit { intent_id, found, tagged: Default::default() }
+        }
         _ => Command::SettleOverpayment { order: OrderId(subject(arguments, story)?), tagged: Default::default() },
     })
 }
@@ -77,6 +93,13 @@ fn report(arguments: &mut Arguments) -> Fallible<ChargeReport> {
 }
 
 impl<S: Write> Story<S> {
+    pub(super) fn printed_held(&self) -> Fallible<String> {
+        let sums = query::refunds_held(self.state())?.into_iter();
+        let sums: Vec<_> =
+            sums.map(|(currency, it)| format!("{} of {} {currency}", it.refunds, it.amount_minor)).collect();
+        Ok(format!("held: [{}]", sums.join(", ")))
+    }
+
     pub(super) fn printed_journal(&self, arguments: &mut Arguments) -> Fallible<String> {
         let name = arguments.next_pos().ok_or("which?")?;
         let journal = match query::lost_charge(self.state(), name)? {

@@ -337,6 +337,7 @@ impl<S: Write> Story<S> {
             "balance" => self.printed_balance(arguments)?,
             "statement" => self.printed_statement(arguments)?,
             "journal" => self.printed_journal(arguments)?,
+            "refunds_held" => self.printed_held()?,
             "lost" => self.printed_lost(arguments)?,
             "prices" => self.printed_prices(arguments)?,
             "uses" | "discounted" => self.printed_discounts(name, arguments)?,

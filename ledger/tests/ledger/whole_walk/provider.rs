@@ -149,6 +149,9 @@ pub fn serve(world: &World, payment: PaymentId, row: &Payment, fails: bool) -> O
             world.provider.borrow_mut().charges.entry(intent_id).or_insert(charge);
             Command::RecordCaptured { payment }
         }
+        PaymentStep::Void if is_charged && row.intent_id.is_some() && world.has(Feature::LateRefunds) => {
+            Command::RecordLateMoney { payment, late: LateMoney::Refunding, tagged: none() }
+        }
         PaymentStep::Void if is_charged && world.has(Feature::PaymentMethods) => {
             world.provider.borrow_mut().charges.remove(&intent_id);
             Command::RecordLateMoney { payment, late: LateMoney::Refunded, tagged: none() }

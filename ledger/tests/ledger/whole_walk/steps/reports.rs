@@ -99,6 +99,17 @@ pub const RESTORES: Topic = Topic {
         step("RaiseLineage", 1, restore),
         step("RecordMovements", 4, report_news),
         step("RecordLostCharge ReportLostCharge RecordLostMovements", 5, find_lost_charge),
+        step("RecordChargeInTransit", 2, |w| {
+            only_if(w.has(Feature::ChargesInTransit) && w.state.meta().lineage > 0)?;
+            let (order, row) = w.order(|it| {
+                it.total_minor() > 0 && it.issued.is_none() && !it.is_hold() && w.email_of(it.user).is_some()
+            })?;
+            let intent_id = format!("pi_transit_{order}");
+            only_if(!w.provider.borrow().charges.contains_key(&intent_id))?;
+            let found = Some((order, row.total_minor(), row.currency));
+            Some((PAYMENTS, RecordChargeInTransit { intent_id, found, tagged: none() }))
+        }),
+        step("RecordChargeInTransit RecordLostCharge", 2, end_transit),
         step("RecordLostMovements ReportLostCharge SettleLostCharge", 4, serve_lost_charge),
         step("SettleLostCharge", 2, |w| {
             let (key, _) = w.pick(Table::LostCharges, |it: &LostCharge| it.status == LostChargeStatus::Open)?;
@@ -201,6 +212,17 @@ fn report_lost(w: &World, intent_id: String, charge: &mut Charge, rejected: Opti
     Some((PAYMENTS, ReportLostCharge { intent_id, report }))
 }
 
+/// Lets the bank decide about a lost charge that it was processing.
+fn end_transit(w: &World) -> Sent {
+    let (key, LostCharge { order, amount_minor, currency, .. }) =
+        w.pick(Table::LostCharges, LostCharge::is_in_transit)?;
+    if w.one_in(3) {
+        return Some((PAYMENTS, RecordChargeInTransit { intent_id: key.text(), found: None, tagged: none() }));
+    }
+    w.provider.borrow_mut().charges.entry(key.text()).or_insert(Charge { order, amount_minor, ..Charge::default() });
+    Some((PAYMENTS, RecordLostCharge { intent_id: key.text(), order, amount_minor, currency }))
+}
+
 fn find_lost_charge(w: &World) -> Sent {
     let payments = w.rows::<Payment>(Table::Payments).into_iter();
     let mut known: Vec<_> = payments.map(|(key, row)| provider::intent_of(PaymentId(key.last()), &row)).collect();
@@ -217,7 +239,7 @@ fn find_lost_charge(w: &World) -> Sent {
     }
 }
 
-fn serve_lost_charge(w: &World) -> Sent {
+pub fn serve_lost_charge(w: &World) -> Sent {
     let (key, lost) = w.pick(Table::LostCharges, |it: &LostCharge| it.status == LostChargeStatus::Refunding)?;
     if !w.has(Feature::RefundRecords) {
         return Some((PAYMENTS, SettleLostCharge { intent_id: key.text(), status: LostChargeStatus::Refunded }));
@@ -227,7 +249,11 @@ fn serve_lost_charge(w: &World) -> Sent {
     let mut rejected = None;
     match lost.refunds.iter().find(|(_, it)| it.status == RefundStatus::Requested) {
         Some((claim, it)) => {
-            let made = if w.one_in(4) { Err("lost_card") } else { charge.refund(w, it.amount_minor(), None) };
+            let made = if w.one_in(4) {
+                Err(w.any(["lost_card", "balance_insufficient"]))
+            } else {
+                charge.refund(w, it.amount_minor(), None)
+            };
             rejected =
                 made.err().map(|code| Rejection { claim: *claim, attempt: it.attempt, failure: Some(code.into()) });
         }

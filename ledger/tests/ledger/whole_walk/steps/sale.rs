@@ -126,6 +126,15 @@ pub const TROUBLED_PAYMENTS: Topic = Topic {
             let late = w.any([LateMoney::Refunded, LateMoney::Kept("lost_card".into())]);
             Some((PAYMENTS, RecordLateMoney { payment, late, tagged: none() }))
         }),
+        // A bank takes the money of a payment that is to be voided.
+        step("RecordLateMoney", 6, |w| {
+            only_if(w.has(Feature::LateRefunds))?;
+            let (payment, row) = w.payment(|it| it.next == Some(PaymentStep::Void) && it.intent_id.is_some())?;
+            let charge = provider::Charge { order: row.order, amount_minor: row.amount_minor, ..Default::default() };
+            w.provider.borrow_mut().charges.entry(row.intent_id.clone()?).or_insert(charge);
+            Some((PAYMENTS, provider::serve(w, payment, &row, false)?))
+        }),
+        step("RecordLostMovements ReportLostCharge SettleLostCharge", 3, super::reports::serve_lost_charge),
         step("AbandonPayment", 3, |w| {
             let (payment, row) = w.payment(|it| it.next.is_some())?;
             Some((w.actor(row.user)?, AbandonPayment { payment, tagged: none() }))
