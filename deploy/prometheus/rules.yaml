@@ -206,7 +206,7 @@ groups:
         expr: max(holdfast_payments_lost_charges) > 0
         labels: { severity: critical }
         annotations:
-          summary: After a restore, buyers have paid for orders that the ledger does not have.
+          summary: Buyers have paid, and have neither tickets nor their money back.
           action: Refund or keep each charge at /operator/payments. `holdfast payments reconcile` lists them too.
       - alert: HoldfastRefundsHeld
         expr: max(holdfast_payments_refunds_held) > 0

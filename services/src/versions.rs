@@ -44,6 +44,16 @@ pub trait Versioned {
     fn takes_late_money(&self) -> bool {
         Feature::PaymentMethods.enabled(self.cluster_version())
     }
+
+    /// Returns whether late money is refunded as a lost charge, whose refund can wait for the shop's balance.
+    fn refunds_late_money(&self) -> bool {
+        Feature::LateRefunds.enabled(self.cluster_version())
+    }
+
+    /// Returns whether the ledger remembers lost charges that their banks are still processing.
+    fn tracks_charges_in_transit(&self) -> bool {
+        Feature::ChargesInTransit.enabled(self.cluster_version())
+    }
 }
 
 impl Versioned for PaymentRow {

@@ -1,5 +1,6 @@
 //! An order with all its parts.
 
+use holdfast_ledger::id::OrderId;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -10,6 +11,7 @@ use super::payments::PaymentView;
 use super::questions::AnswerView;
 use super::shows::ShowView;
 use super::tickets::ChangeView;
+use crate::wire::shapes::EntityId;
 
 /// The email that confirms an order.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -48,4 +50,8 @@ pub struct WholeOrder<'a> {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     pub includes_tax: bool,
+    /// While it is unpaid: one of the buyer's last orders that has expired, and that its open payment may still complete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<EntityId>)]
+    pub pending_order_id: Option<OrderId>,
 }

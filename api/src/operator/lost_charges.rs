@@ -1,4 +1,4 @@
-//! Charges that a restored ledger has lost, and an operator's decision about them.
+//! Charges that pay for no order, and an operator's decision about them.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -17,8 +17,8 @@ use crate::wire::error::ApiError;
 use crate::wire::headers::{json, marked};
 use crate::wire::shapes::{IdempotencyParam, Problem};
 
-/// `GET /api/operator/lost-charges`: returns the charges that were captured after a backup, and that no order accounts
-/// for.
+/// `GET /api/operator/lost-charges`: returns the charges that pay for no order, because they arrived too late or a
+/// restore has lost their payment.
 #[utoipa::path(
     get, path = "/api/operator/lost-charges", tag = "operators", security(("session" = ["operator-read"])),
     params(LostChargeQuery, PageQuery),

@@ -12,7 +12,7 @@ use holdfast_events::wire::time::rfc3339;
 use holdfast_events::wire::{Price, convert, types};
 use holdfast_ledger::command::{Command, PaymentFields};
 use holdfast_ledger::entities::{
-    CancelReason, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
+    ARRIVED_LATE, CancelReason, Order, OrderStatus, Payment, PaymentStatus, PaymentStep, Policy, Refund,
 };
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::limits::{ANSWERS_MAX, LINK_BYTES_MAX, PROVIDER_TEXT_BYTES_MAX};
@@ -84,6 +84,7 @@ impl<'a> PaymentView<'a> {
 
     fn new(id: PaymentId, payment: &'a Payment, order: &Order) -> PaymentView<'a> {
         let (status, refunded_minor, refund) = payment.shown();
+        let late = payment.tagged.late_money.as_ref().map(|_| ARRIVED_LATE);
         PaymentView {
             id,
             order_id: payment.order,
@@ -101,7 +102,7 @@ impl<'a> PaymentView<'a> {
                 .as_deref()
                 .filter(|_| !is_abandoned(payment))
                 .map(|url| NextAction { url: url.into() }),
-            failure: payment.failure.as_deref().map(for_buyer).or(price_fault(payment)).map(Cow::from),
+            failure: payment.failure.as_deref().map(for_buyer).or(late).or(price_fault(payment)).map(Cow::from),
             refunded: (refunded_minor > 0).then(|| Price::new(refunded_minor, payment.currency)),
             refund: match payment.next {
                 Some(PaymentStep::Refund) => Some(types::RefundStatus::Pending),

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use holdfast_ledger::entities::{Order, OrderStatus, Payment, PaymentMethod, TaxRate};
+use holdfast_ledger::entities::{CancelReason, Order, OrderStatus, Payment, PaymentMethod, PaymentStatus, TaxRate};
 use holdfast_ledger::id::{OrderId, PaymentId};
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
@@ -27,6 +27,9 @@ use crate::model::whole_order::{OrderEmail, WholeOrder};
 use crate::wire::error::ApiError;
 use crate::wire::fields::path_id;
 use crate::wire::headers::json;
+
+/// The orders of a buyer among which an open payment is sought.
+const RECENT_ORDERS: usize = 8;
 
 pub fn routes() -> ApiRoutes {
     ApiRoutes::default().route(routes!(whole_order), Need::Read, Load::Exempt)
@@ -62,6 +65,7 @@ async fn whole_order(
         email: parts.email,
         payment_methods: parts.methods.iter().map(|method| method.name().into()).collect(),
         answers: parts.answers,
+        pending_order_id: parts.pending_order,
         includes_tax: order.terms.iter().any(|terms| terms.tax_rate != TaxRate::ZERO),
     };
     Ok(json(StatusCode::OK, &whole, seen.index))
@@ -78,6 +82,7 @@ struct Parts {
     email: OrderEmail,
     methods: Vec<PaymentMethod>,
     answers: Vec<AnswerView>,
+    pending_order: Option<OrderId>,
 }
 
 impl Parts {
@@ -90,6 +95,7 @@ impl Parts {
         Ok(Parts {
             show: details.only_show().map_or(Ok(None), |show| Detailed::read(app, state, show, Some(caller)))?,
             details,
+            pending_order: pending_order(state, order)?,
             payment: match order.payments.last() {
                 Some(&last) => query::payment(state, last)?.map(|payment| (last, payment)),
                 None => None,
@@ -108,4 +114,19 @@ impl Parts {
             )?,
         })
     }
+}
+
+/// Returns an expired order that late money may still complete, if its buyer is about to pay for `order`.
+fn pending_order(state: &Ledger, order: &Order) -> Result<Option<OrderId>, StoreError> {
+    if order.status != OrderStatus::Created {
+        return Ok(None);
+    }
+    for (id, other) in query::orders_of_user(state, order.user, None, RECENT_ORDERS)?.rows {
+        if let (OrderStatus::Cancelled(CancelReason::Expired), Some(last)) = (other.status, other.payments.last())
+            && query::payment(state, *last)?.is_some_and(|payment| payment.status == PaymentStatus::Requested)
+        {
+            return Ok(Some(id));
+        }
+    }
+    Ok(None)
 }

@@ -1,10 +1,10 @@
-//! Endpoints for the payments service to report and refund charges that a restored ledger has lost.
+//! Endpoints for the payments service to report and refund charges that pay for no order.
 
 use axum::extract::State;
 use axum::response::Response;
 use holdfast_events::wire::named;
 use holdfast_events::wire::payments::lost_charges::{
-    LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
+    ChargeInTransit, LostChargeMovements, LostChargeRecord, LostChargeReport, LostChargeView,
 };
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::command::{self, Actor, Command, Service};
@@ -142,6 +142,25 @@ pub async fn record_lost_movements(
     let LostChargeMovements { found, report } = body.parse()?;
     let found = found.map(|found| (found.order_id, found.amount_minor, found.currency));
     propose(&app, &headers, Command::RecordLostMovements { intent_id, found, report: Box::new(report.into()) }).await
+}
+
+/// `POST /api/services/lost-charges/:key/in-transit`: lists a lost charge that its bank is still processing, or drops it
+/// again. Requires cluster version 10.
+#[utoipa::path(
+    post, path = "/api/services/lost-charges/{key}/in-transit", tag = "services", security(("service" = [])),
+    request_body = ChargeInTransit, responses((status = 200, description = "Recorded, or already recorded"))
+)]
+pub async fn record_in_transit(
+    State(app): State<App>,
+    caller: ServiceCaller,
+    PathText(intent_id): PathText,
+    headers: HeaderMap,
+    body: JsonBody,
+) -> Result<Response, ApiError> {
+    caller.require(Service::Payments)?;
+    let ChargeInTransit { found } = body.parse()?;
+    let found = found.map(|found| (found.order_id, found.amount_minor, found.currency));
+    propose(&app, &headers, Command::RecordChargeInTransit { intent_id, found, tagged: Default::default() }).await
 }
 
 async fn propose(app: &App, headers: &HeaderMap, command: Command) -> Result<Response, ApiError> {

@@ -95,6 +95,7 @@ pub(super) fn read(name: &str, body: &JsonBody) -> Result<StepReport, ApiError> 
         }
         Step::Fault => StepReport::Fault { reason: text(members()?.reason, "reason")? },
         Step::LateMoney => StepReport::LateMoney { failure: fields::text(members()?.failure).map(String::from) },
+        Step::RefundLateMoney => members().map(|_| StepReport::RefundLateMoney {})?,
         Step::RetryUnfunded => members().map(|_| StepReport::RetryUnfunded {})?,
         Step::RefundResult => StepReport::RefundResult(body.parse()?),
         Step::LostRefund => StepReport::LostRefund(body.parse()?),
@@ -122,6 +123,9 @@ pub(super) fn command(payment: PaymentId, report: StepReport, cluster: Version) 
         StepReport::LateMoney { failure } => {
             let late = failure.map_or(LateMoney::Refunded, LateMoney::Kept);
             Command::RecordLateMoney { payment, late, tagged: Default::default() }
+        }
+        StepReport::RefundLateMoney {} => {
+            Command::RecordLateMoney { payment, late: LateMoney::Refunding, tagged: Default::default() }
         }
         StepReport::RetryUnfunded {} => Command::RetryUnfundedRefund { payment, tagged: Default::default() },
         StepReport::RefundPending {} => Command::RecordRefundPending { payment },

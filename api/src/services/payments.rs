@@ -264,7 +264,8 @@ fn shown(id: PaymentId, seen: Reading<Option<PaymentAndOrder>>) -> Result<Respon
 /// version 2 added `retry-capture`, `authorization-cancelled`, `refund-pending`, `refund-failed`, `refunded-outside`,
 /// `dispute` and `fault`. Version 6 added `refund-result`, `lost-refund` and `outside-refunds`, version 7
 /// `provider-refunds`, and version 8 `movements`, after which a payment rejects the other steps about refunds and
-/// disputes. Version 9 added `late-money` and `retry-unfunded`. Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
+/// disputes. Version 9 added `late-money` and `retry-unfunded`, and version 10 `refund-late-money`.
+/// Below those versions they return 409 `version_too_low`. The response is also 409 if the state of the
 /// payment or of the lock does not allow the step.
 #[utoipa::path(
     post, path = "/api/services/payments/{id}/{step}", tag = "services", security(("service" = [])),

@@ -23,6 +23,13 @@ pub struct Journal {
     pub unfunded_minor: Option<u64>,
 }
 
+impl Journal {
+    /// Returns the number of refunds that wait for the shop's balance.
+    pub fn refunds_held(&self) -> usize {
+        self.refunds.iter().filter(|refund| refund.awaits_balance).count() + usize::from(self.unfunded_minor.is_some())
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Movement {

@@ -16,6 +16,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{error, info, warn};
 
+use super::compat::late_money;
 use super::compat::refunds::{self, Refunds};
 use super::deployment::read_deployment;
 use super::journal::Reporter;
@@ -274,6 +275,8 @@ impl AccountWatch {
                 ReconcileError::Provider(ProviderError::Unreachable(_))
                 | ReconcileError::Ledger(RequestError::Unreachable(_)),
             ) => false,
+            // The ledger still has it in transit.
+            Err(ReconcileError::Ledger(error)) if error.code() == Some("payment_conflict") => false,
             Err(why) => {
                 error!(intent = intent.id, %why, "refunds and disputes of a lost charge cannot be recorded");
                 true
@@ -296,7 +299,7 @@ impl AccountWatch {
             PaymentStatus::CaptureFailed if intent.standing == ChargeStatus::Voided && row.takes_reports() => {
                 return self.end_authorization(&row).await;
             }
-            // Its void has found the money taken, and has refunded it.
+            // Its void has found the money taken.
             PaymentStatus::Voided
                 if row.has_refund_records()
                     && matches!(intent.standing, ChargeStatus::Captured | ChargeStatus::Refunded) =>
@@ -338,19 +341,13 @@ impl AccountWatch {
         }
     }
 
-    /// Follows the refund of money that has paid for no order. It is a lost charge unless the ledger knows that the buyer
-    /// has it back. Returns `false` if that must be retried.
+    /// Follows the refund of money that has paid for no order. Returns `false` if that must be retried.
     async fn settle_late_money(&self, row: &PaymentRow, intent: &Intent) -> bool {
-        let is_refunded = intent.standing == ChargeStatus::Refunded;
-        let is_settled = is_refunded && row.late_money_refunded.is_some() && !intent.disputed;
-        if !self.report_lost(intent, Some(row.order_id).filter(|_| !is_settled)).await {
-            return false;
+        if row.refunds_late_money() {
+            return self.report_lost(intent, Some(row.order_id)).await;
         }
-        if row.late_money_refunded != Some(!is_refunded) {
-            return true;
-        }
-        let report = StepReport::LateMoney { failure: (!is_refunded).then(|| "refund_failed".into()) };
-        !matches!(report_step(&self.api, row.id, &report).await, Err(RequestError::Unreachable(_)))
+        let found = Some(row.order_id).filter(|_| !late_money::is_settled(row, intent));
+        self.report_lost(intent, found).await && late_money::follow(&self.api, row, intent).await
     }
 
     /// Settles a charge that has refunds with ids. Returns `false` if that must be retried.

@@ -66,7 +66,7 @@ pub struct Gate {
     /// The lineage with which this instance has compared the provider's charges.
     reconciled: AtomicU16,
     is_excluded: AtomicBool,
-    /// Notified when a payment waits for a reconciliation.
+    /// Notified when a payment waits for a reconciliation, or has left late money.
     pub reconciliation_wanted: Notify,
     /// Notified again and again while the ledger has work on payouts.
     pub payouts_wanted: Notify,

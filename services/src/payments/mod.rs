@@ -9,6 +9,7 @@
 
 pub mod account;
 mod backoffs;
+mod balance_backoff;
 pub mod balances;
 pub mod captures;
 mod compat;
@@ -16,6 +17,7 @@ mod deployment;
 pub mod follow;
 mod journal;
 mod lost_charges;
+mod lost_refunds;
 mod partition;
 pub mod payout_provider;
 mod payouts;

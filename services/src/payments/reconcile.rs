@@ -229,8 +229,11 @@ struct Charges<'a> {
 /// Adds the balances of lost charges. Those that are settled are compared like payments.
 fn add_lost(report: &mut Report, lost: &[LostChargeView], charges: &Charges) {
     let is_settled = |row: &LostChargeView| matches!(row.status, StatusName::Kept | StatusName::Refunded);
-    let settled: BTreeSet<_> = lost.iter().filter(|row| is_settled(row)).map(|row| &row.intent_id).collect();
-    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !settled.contains(id)));
+    let explained: BTreeSet<_> =
+        lost.iter().filter(|row| is_settled(row) || row.is_under_way()).map(|row| &row.intent_id).collect();
+    report.differences.retain(|difference| difference.intent_id.as_ref().is_none_or(|id| !explained.contains(id)));
+    report.under_way += lost.iter().filter(|row| row.is_under_way()).count();
+    report.money.refunds_held += lost.iter().map(LostChargeView::refunds_held).sum::<usize>();
     for (row, balance) in lost.iter().filter_map(|row| Some((row, row.balance?))) {
         report.money.add(row.order_id, &row.intent_id, row.currency.code(), balance);
         if let Some(intent) = charges.by_id.get(row.intent_id.as_str()).filter(|_| is_settled(row)) {

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | its payment is in the backup, still without a charge | the payment continues with it |
 //! | not captured | voided |
-//! | being processed by the buyer's bank | listed for an operator, because it cannot be voided, and may take the money |
+//! | being processed by the buyer's bank | resolved once the bank has decided; below cluster version 10 listed for an operator |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
 //! | refunded, perhaps pending | from cluster version 7 listed, because its refunds can still fail |
 //! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
@@ -55,6 +55,8 @@ enum Resolution {
     /// The ledger has it, or it holds no money.
     NoDifference,
     Resolved,
+    /// Its bank has yet to decide.
+    InTransit,
     /// Nothing records it, and an operator has to decide.
     Unresolved,
 }
@@ -93,6 +95,17 @@ impl<'a> Recovery<'a> {
             "recent charges were compared with the restored ledger"
         );
         Ok(())
+    }
+
+    /// Resolves a charge that the ledger has in transit, if its bank has decided.
+    pub(super) async fn follow_transit(&self, deployment: &Deployment, intent_id: &str) -> Result<(), ReconcileError> {
+        let intent = self.provider.inspect(intent_id).await?;
+        if intent.standing == ChargeStatus::Processing
+            || self.resolve(deployment, intent.clone()).await? == Resolution::InTransit
+        {
+            return Ok(());
+        }
+        lost_charges::record_in_transit(self.api, &intent, None).await
     }
 
     /// Resolves the charges of a page. A busy node rejects some of the requests every time, so a retry leaves out the
@@ -157,6 +170,13 @@ impl<'a> Recovery<'a> {
             ChargeStatus::Captured | ChargeStatus::Processing => intent.standing,
             _ => self.void(order, &intent).await?,
         };
+        if standing == ChargeStatus::Processing
+            && deployment.tracks_charges_in_transit()
+            && !at_work(Bug::ForgetMoneyInTransit)
+        {
+            lost_charges::record_in_transit(self.api, &intent, Some(order)).await?;
+            return Ok(Resolution::InTransit);
+        }
         if standing == ChargeStatus::Processing && deployment.has_refund_records() {
             lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
         }
@@ -193,6 +213,8 @@ impl<'a> Recovery<'a> {
         match self.provider.inspect(&intent.id).await?.standing {
             // Its buyer could still pay, and some methods then take the money.
             ChargeStatus::Held | ChargeStatus::Waits => Err(error),
+            // Its confirmation may still be in flight.
+            ChargeStatus::Created if matches!(error, ProviderError::Unreachable(_)) => Err(error),
             standing => Ok(standing),
         }
     }

@@ -1,15 +1,19 @@
 //! The saga's background work for restores: notices one, reconciles, and refunds lost charges.
 
 use std::convert::Infallible;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use holdfast_events::wire::payments::deployment::Deployment;
+use holdfast_events::wire::payments::lost_charges::LostChargeView;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::warn;
 
+use super::backoffs::BackoffSettings;
 use super::deployment::Gate;
-use super::lost_charges::Refunds;
+use super::lost_charges;
+use super::lost_refunds::{LostRefunds, has_step};
 use super::payout_provider::TransferFilter;
 use super::payouts::comparison::{CompareError, Purpose, RESTORE_MARGIN_S, compare};
 use super::payouts::work::Round;
@@ -18,6 +22,15 @@ use super::reconcile::ReconcileError;
 use super::recovery::Recovery;
 use crate::client::Signed;
 use crate::versions::Versioned;
+
+/// What a saga and its watch tell each other about lost charges.
+#[derive(Default)]
+pub(super) struct LostChargeSignals {
+    /// A payment may have left late money since the last poll.
+    pub has_news: AtomicBool,
+    /// The number of their refunds that wait for the shop's balance.
+    pub refunds_held: AtomicUsize,
+}
 
 /// Watches for restores on behalf of a saga.
 pub(super) struct RestoreWatch<'a> {
@@ -30,16 +43,17 @@ pub(super) struct RestoreWatch<'a> {
     pub interval: Duration,
     /// Whether it polls although no payment waits.
     pub polls_when_idle: bool,
-    /// The longest backoff of a lost charge's refund.
-    pub backoff_max: Duration,
+    pub pauses: BackoffSettings,
+    pub lost: &'a LostChargeSignals,
 }
 
 impl<'a> RestoreWatch<'a> {
     pub(super) async fn run(self) -> Infallible {
-        let (mut recovery, mut refunds, mut failure) = (None, Refunds::new(self.backoff_max), None);
+        let (mut recovery, mut refunds, mut failure) = (None, LostRefunds::new(self.pauses), None);
+        let mut unsettled = Vec::new();
         loop {
             let begun = Instant::now();
-            let error = self.poll(&mut recovery, &mut refunds).await.err();
+            let error = self.poll(&mut recovery, &mut refunds, &mut unsettled).await.err();
             // The saga reports a cluster that does not respond.
             if let Some(error) = error.as_ref().filter(|_| recovery.is_some() && error != failure) {
                 warn!(%error, "charges cannot be compared with the restored ledger yet; new charges wait");
@@ -49,7 +63,7 @@ impl<'a> RestoreWatch<'a> {
             let wanted = self.gate.reconciliation_wanted.notified();
             if failure.is_some() {
                 sleep(self.interval).await;
-            } else if self.polls_when_idle {
+            } else if self.polls_when_idle || unsettled.iter().any(has_step) {
                 // A long list is read less often.
                 let _ = timeout(self.interval.max(begun.elapsed()), wanted).await;
             } else {
@@ -72,7 +86,12 @@ impl<'a> RestoreWatch<'a> {
         }
     }
 
-    async fn poll(&self, recovery: &mut Option<Recovery<'a>>, refunds: &mut Refunds) -> Result<(), ReconcileError> {
+    async fn poll(
+        &self,
+        recovery: &mut Option<Recovery<'a>>,
+        refunds: &mut LostRefunds,
+        rows: &mut Vec<LostChargeView>,
+    ) -> Result<(), ReconcileError> {
         let Some(deployment) = self.gate.deployment(None, false).await? else {
             *recovery = None;
             return Ok(());
@@ -90,9 +109,14 @@ impl<'a> RestoreWatch<'a> {
             self.reconciled_since.send_replace(since_s);
         }
         *recovery = None;
-        if deployment.stores_deployment() && (deployment.lineage > 0 || deployment.has_lost_charges || refunds.has_rows)
-        {
-            refunds.poll(self.api, self.provider, deployment.has_refund_records()).await?;
+        // The deployment comes from a cache, which may be older than the last late money.
+        let has_news = self.lost.has_news.swap(false, Ordering::Relaxed);
+        let may_have_rows = has_news || deployment.lineage > 0 || deployment.has_lost_charges || !rows.is_empty();
+        if deployment.stores_deployment() && may_have_rows {
+            *rows = lost_charges::unsettled(self.api).await?;
+            lost_charges::gauge().set(rows.iter().filter(|row| !row.is_under_way()).count() as f64);
+            self.lost.refunds_held.store(rows.iter().map(LostChargeView::refunds_held).sum(), Ordering::Relaxed);
+            refunds.advance(self.api, self.provider, &deployment, rows).await;
         }
         Ok(())
     }

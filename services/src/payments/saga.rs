@@ -24,7 +24,7 @@ use super::backoffs::{BackoffSettings, Backoffs, Cause};
 use super::deployment::{Clearance, Gate};
 use super::partition::Partition;
 use super::provider::PaymentProvider;
-use super::restores::RestoreWatch;
+use super::restores::{LostChargeSignals, RestoreWatch};
 use super::row::{PaymentRow, Revision, read_new_payment, read_payment};
 use super::slots::{Slot, Slots};
 use super::step::{advance, report_fault, unknown_tokens};
@@ -113,6 +113,7 @@ struct Work {
     slots: Arc<Slots>,
     backoffs: Backoffs,
     gate: Gate,
+    lost: LostChargeSignals,
     partition: Partition,
     /// The time from which charges were compared after the last restore, in seconds since the Unix epoch.
     reconciled_since: watch::Sender<u64>,
@@ -131,6 +132,7 @@ impl Saga {
             settings,
             slots: Arc::new(Slots::new(settings.in_hand_max)),
             backoffs: Backoffs::new(settings.pauses),
+            lost: LostChargeSignals::default(),
             is_connected: AtomicBool::new(false),
         }))
     }
@@ -245,7 +247,8 @@ impl Saga {
             reconciled_since,
             interval: settings.recovery_interval,
             polls_when_idle: settings.sweep_interval.is_some(),
-            backoff_max: settings.pauses.lost_refund,
+            pauses: settings.pauses,
+            lost: &self.0.lost,
         };
         let backoff_max = settings.pauses.transfer;
         let payouts = super::payouts::Payouts { api, provider: &**provider, gate, partition, backoff_max };
@@ -349,6 +352,7 @@ impl Saga {
             let Some(next) = next else { break };
             cursor = Some(next);
         }
+        refunds_held += self.0.lost.refunds_held.load(Ordering::Relaxed);
         metrics::gauge!("holdfast_payments_refunds_held").set(refunds_held as f64);
         self.0.backoffs.keep(&open);
         self.0.slots.end_backlog();
@@ -392,6 +396,10 @@ impl Saga {
             just_seen = advanced.is_ok();
             let error = match advanced {
                 Ok(next) => {
+                    if next.late_money_refunded == Some(false) {
+                        self.0.lost.has_news.store(true, Ordering::Relaxed);
+                        self.0.gate.reconciliation_wanted.notify_one();
+                    }
                     row = next;
                     continue;
                 }

@@ -7,7 +7,8 @@
 //! No payment begins for an order that no longer waits. The ledger first records this and requests a void. So a later
 //! authorisation cannot complete the order while its money is being released.
 //!
-//! A method that takes the money at once follows the same steps. Its capture is only recorded, and its void is a refund.
+//! A method that takes the money at once follows the same steps. Its capture is only recorded, and its void leaves
+//! the money to [`lost_refunds`](super::lost_refunds).
 //!
 //! A capture or refund that the provider rejects permanently is recorded as failed. It ends until
 //! [`captures`](super::captures) or an operator retries it. A cluster at version 1 has no such record, so the step is
@@ -20,6 +21,7 @@ use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::planted::{Bug, at_work};
 use tracing::{error, warn};
 
+use super::compat::late_money;
 use super::compat::refunds::Refunds;
 use super::journal::Reporter;
 use super::lost_charges;
@@ -53,7 +55,8 @@ pub async fn advance(
         PaymentStep::Void => work.void(intent_id).await,
         PaymentStep::Refund => match row.current_refund() {
             Some(refund) => {
-                let key = work.key_in(refund.key_scope.as_deref(), &format!("refund-{}-{}", refund.id, refund.attempt));
+                let scope = refund.key_scope.as_deref().filter(|_| !at_work(Bug::RefundUnderOwnKey));
+                let key = work.key_in(scope, &format!("refund-{}-{}", refund.id, refund.attempt));
                 match row.takes_movements() {
                     true => Reporter { api, provider, intent_id }.advance(row, refund, &key).await,
                     false => Refunds { api, provider, intent_id }.advance(row, refund, &key).await,
@@ -173,11 +176,16 @@ impl Work<'_> {
     }
 
     /// Records that the money is taken. A complete order then needs no request to capture. If the ledger has no payment
-    /// for the money, it becomes a lost charge.
+    /// for the money, it decides as about any lost charge.
     async fn taken(&self, intent_id: &str) -> Result<PaymentRow, StepError> {
         let recorded = self.record_authorized().await;
         if is_unknown_to_ledger(&recorded) && self.row.has_refund_records() {
-            self.list_as_lost(&self.provider.inspect(intent_id).await?).await?;
+            let intent = self.provider.inspect(intent_id).await?;
+            if intent.standing == ChargeStatus::Captured {
+                let decided = lost_charges::record(self.api, self.row.order_id, &intent).await;
+                decided.map_err(|error| StepError::Unavailable(error.to_string()))?;
+            }
+            self.list_as_lost(&intent).await?;
         }
         match recorded? {
             row if row.next == Some(PaymentStep::Capture) => self.record(StepReport::Captured {}).await,
@@ -290,39 +298,24 @@ impl Work<'_> {
         match intent.standing {
             ChargeStatus::Voided | ChargeStatus::Declined => self.record(StepReport::Voided {}).await,
             ChargeStatus::Captured if at_work(Bug::KeepLateMoney) => self.record(StepReport::Voided {}).await,
-            ChargeStatus::Captured => self.refund_orphan(&intent).await,
-            ChargeStatus::Refunded => self.record_late_money(None).await,
+            ChargeStatus::Captured | ChargeStatus::Refunded => self.return_late_money(&intent).await,
             ChargeStatus::Processing => Err(StepError::Waits),
             standing => Err(StepError::Fault(format!("a void is rejected ({code}) of a charge that is {standing:?}"))),
         }
     }
 
-    /// Ends a payment whose money was taken for nothing. It has gone back, unless its refund has failed for a reason.
-    async fn record_late_money(&self, failure: Option<&str>) -> Result<PaymentRow, StepError> {
-        match self.row.takes_late_money() {
-            true => self.record(StepReport::LateMoney { failure: failure.map(|why| cut(why).into()) }).await,
-            false => self.record(StepReport::Voided {}).await,
+    /// Ends a payment whose money has arrived too late for its order, and has that money refunded.
+    async fn return_late_money(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
+        if self.row.refunds_late_money() {
+            return self.record(StepReport::RefundLateMoney {}).await;
         }
-    }
-
-    /// Refunds money that has arrived too late for its order, or that a restored ledger did not complete it for. The
-    /// buyer has got nothing for it.
-    async fn refund_orphan(&self, intent: &Intent) -> Result<PaymentRow, StepError> {
-        let why = match self.provider.refund(&self.key("refund"), &intent.id).await {
-            Ok(Refund::Arrived) => return self.record_late_money(None).await,
-            Ok(Refund::Pending) => return Err(StepError::Waits),
-            Ok(Refund::Failed(why)) => why,
-            Err(ProviderError::Refused(why) | ProviderError::Declined(why)) if intent.disputed => why,
-            Err(error) => return Err(error.into()),
-        };
-        if !self.row.has_refund_records() {
-            return Err(StepError::Fault(format!("a charge without an order cannot be given back: {why}")));
+        let (row, has_failed) =
+            late_money::refund(self.api, self.provider, self.row, intent, &self.key("refund")).await?;
+        if has_failed {
+            // If this report fails, the account's watch repeats it.
+            self.list_as_lost(intent).await?;
         }
-        // A retry would not help, so it becomes a lost charge. If its report fails, the account's watch repeats it.
-        let row = self.record_late_money(Some(&why)).await?;
-        warn!(payment = %row.id, order = %row.order_id, %why,
-            "a charge without an order cannot be given back: an operator has to look");
-        self.list_as_lost(intent).await.map(|()| row)
+        Ok(row)
     }
 
     /// Refunds all that is left, as clusters below version 6 request it.

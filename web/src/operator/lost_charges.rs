@@ -1,4 +1,4 @@
-//! Charges that a restored ledger has lost. The page of payments lists them, and an operator refunds or keeps each.
+//! Charges that pay for no order. The page of payments lists them, and an operator refunds or keeps each.
 
 use holdfast_events::wire::payments::lost_charges::{LostChargeView, StatusName};
 use holdfast_events::wire::types::DisputeStatus;
@@ -10,7 +10,7 @@ use crate::client::error::PageError;
 use crate::ui::money::{self, AmountExt};
 use crate::ui::views::order_number;
 
-/// Money that was captured after a backup, and that no order accounts for.
+/// Money that no order accounts for.
 pub type LostCharge = LostChargeView;
 
 pub trait LostChargeExt {
@@ -21,7 +21,7 @@ pub trait LostChargeExt {
     fn overpaid(&self) -> Option<String>;
     fn is_disputed(&self) -> bool;
     fn order_number(&self) -> String;
-    /// Returns whether nobody has decided about it.
+    /// Returns whether an operator has to decide about it.
     fn is_open(&self) -> bool;
 }
 
@@ -52,7 +52,7 @@ impl LostChargeExt for LostCharge {
     }
 
     fn is_open(&self) -> bool {
-        self.status == StatusName::Open
+        self.status == StatusName::Open && !self.in_transit
     }
 }
 

@@ -9,6 +9,7 @@ use holdfast_api::model::whole_order::{OrderEmail, WholeOrder};
 use holdfast_events::wire::types::{OrderStatus, PaymentStatus, RefundStatus};
 use holdfast_language::t;
 use holdfast_ledger::entities::PaymentMethod;
+use holdfast_ledger::id::OrderId;
 use holdfast_printing::receipt::Receipt;
 use http::{StatusCode, Uri};
 use serde::Deserialize;
@@ -47,6 +48,8 @@ pub(super) struct OrderPage {
     methods: Vec<String>,
     questions: Vec<Field>,
     includes_tax: bool,
+    /// An expired order of the buyer, which its open payment may still complete.
+    pending_order_id: Option<OrderId>,
     bought: Vec<Held>,
     history: Vec<Change>,
     receipts: Vec<Receipt>,
@@ -111,6 +114,12 @@ impl OrderPage {
     /// Returns whether the buyer may have chosen a method that takes their money before the order is complete.
     fn may_take_at_once(&self) -> bool {
         self.methods.iter().filter_map(|name| PaymentMethod::named(name)).any(|method| !method.can_hold())
+    }
+
+    /// Returns whether a bank may have debited the buyer, although the last attempt has ended without money.
+    fn may_be_debited(&self) -> bool {
+        let has_failed = self.has_payment(PaymentStatus::Voided) || self.has_payment(PaymentStatus::Declined);
+        has_failed && !self.has_late_money() && self.may_take_at_once()
     }
 
     fn is_cancelling(&self) -> bool {
@@ -255,6 +264,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         email,
         payment_methods,
         answers,
+        pending_order_id,
         includes_tax,
     } = whole?.json()?;
     let refresh_s = match order.status {
@@ -272,6 +282,7 @@ pub(super) async fn found(visit: &Visit, id: &str, notice: &'static str) -> Resu
         methods: payment_methods,
         questions: questions::fields(answers),
         includes_tax,
+        pending_order_id,
         is_in_the_way: false,
         email,
         refund_rule,

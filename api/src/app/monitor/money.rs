@@ -5,7 +5,6 @@ use std::time::Duration;
 use holdfast_intake::display;
 use holdfast_language::Locale;
 use holdfast_ledger::entities::LostChargeStatus;
-use holdfast_ledger::limits::PAGE_ROWS_MAX;
 use holdfast_ledger::query;
 use holdfast_ledger::storage::store::StoreError;
 use holdfast_raft::node::ProblemKind;
@@ -13,8 +12,7 @@ use holdfast_raft::node::ProblemKind;
 use crate::app::{App, Ledger};
 
 const FAILED: &str = "Some buyers were not charged or refunded correctly. Decide about each at /operator/payments.";
-const LOST: &str =
-    "Buyers have paid for orders that a restore has lost. Refund or keep each charge at /operator/payments.";
+const LOST: &str = "Buyers have paid, and have neither tickets nor their money back. Refund or keep each charge at /operator/payments.";
 const SUSPENDED: &str = "A show is not on sale, because a restore has undone its cancellation. \
     Cancel it again or resume its sale at /operator/payments.";
 
@@ -58,9 +56,9 @@ fn payouts_stopped(state: &Ledger) -> Result<Option<String>, StoreError> {
 }
 
 fn lost_charges(state: &Ledger) -> Result<Option<String>, StoreError> {
-    let unsettled = query::lost_charges_unsettled(state, None, PAGE_ROWS_MAX)?;
-    let is_open = unsettled.rows.iter().any(|(_, charge)| charge.status == LostChargeStatus::Open);
-    Ok((is_open || unsettled.next.is_some()).then(|| LOST.into()))
+    let unsettled = query::watched_lost_charges(state)?;
+    let is_open = unsettled.iter().any(|charge| charge.status == LostChargeStatus::Open && !charge.is_in_transit());
+    Ok((is_open || unsettled.len() == query::WATCHED_CHARGES_MAX).then(|| LOST.into()))
 }
 
 fn refunds_held(state: &Ledger) -> Result<Option<String>, StoreError> {

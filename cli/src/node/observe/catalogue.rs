@@ -225,7 +225,7 @@ pub const CATALOGUE: &[Metric] = &[
     gauge("holdfast_payments_instances", "The instances that divide the payments and the provider's rate limit")
         .of_services(),
     gauge("holdfast_payments_reconciling", "1 while charges are compared with a restored ledger").of_services(),
-    gauge("holdfast_payments_lost_charges", "Charges that a restore has lost, neither refunded nor kept").of_services(),
+    gauge("holdfast_payments_lost_charges", "Charges without an order, neither refunded nor kept").of_services(),
     gauge("holdfast_payments_refunds_held", "Refunds that wait for the shop's balance at the provider").of_services(),
     counter("holdfast_mails_total", "Emails, by template and outcome").by(&["template", "outcome"]).of_services(),
     counter("holdfast_webhooks_total", "Outgoing webhook deliveries").by(&["outcome"]).of_services(),

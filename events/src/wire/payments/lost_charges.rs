@@ -1,4 +1,4 @@
-//! Charges that a restored ledger has lost, and the service's reports about them.
+//! Charges that pay for no order, and the service's reports about them.
 
 use holdfast_ledger::entities::{LostCharge, LostChargeStatus};
 use holdfast_ledger::id::{OrderId, RefundId};
@@ -25,7 +25,7 @@ pub enum StatusName {
     Kept,
 }
 
-/// Money that was captured after a backup, and that no order of the restored ledger accounts for.
+/// Money that pays for no order: it has arrived too late, or a restore has lost its payment.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[schema(as = LostCharge)]
 #[serde(rename_all = "camelCase")]
@@ -67,6 +67,18 @@ pub struct LostChargeView {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>)]
     pub journal: Option<Journal>,
+    /// The attempt of `refundId`, if it is not the first. Part of the provider's idempotency key. Requires cluster
+    /// version 10, like the fields below.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_attempt: Option<u32>,
+    /// `true` if it has arrived when its order could no longer be completed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub arrived_late: bool,
+    /// `true` while the buyer's bank is processing it. It has no money yet, and cannot be refunded or kept.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    pub in_transit: bool,
 }
 
 impl LostChargeView {
@@ -80,6 +92,7 @@ impl LostChargeView {
         let (order_id, currency, found_at) = (charge.order, charge.currency, rfc3339(charge.found_ms));
         let (account, refund_id) = (charge.account(), charge.requested_refund());
         let is_sent = charge.status == LostChargeStatus::Refunding && !charge.refunds.is_empty() && refund_id.is_none();
+        let requested = charge.refunds.iter().find(|(id, _)| Some(*id) == refund_id);
         LostChargeView {
             intent_id: intent_id.into(),
             order_id,
@@ -94,8 +107,33 @@ impl LostChargeView {
             awaits_provider: is_sent.then_some(true),
             found_at,
             journal: charge.journal().map(Into::into),
+            refund_attempt: requested.map(|(_, refund)| refund.attempt).filter(|attempt| *attempt > 0),
+            arrived_late: charge.tagged.arrived_late.is_some(),
+            in_transit: charge.is_in_transit(),
         }
     }
+
+    /// Returns whether it waits for its bank, or is late money on its way back. Both are routine.
+    pub fn is_under_way(&self) -> bool {
+        self.in_transit || (self.arrived_late && self.status == StatusName::Refunding)
+    }
+
+    /// Returns the number of refunds that wait for the shop's balance.
+    pub fn refunds_held(&self) -> usize {
+        self.journal.as_ref().map_or(0, Journal::refunds_held)
+    }
+
+    /// Returns the amount of the refund that the provider has rejected for lack of balance.
+    pub fn unfunded_minor(&self) -> Option<u64> {
+        self.journal.as_ref()?.unfunded_minor
+    }
+}
+
+/// A charge that a restore has lost while the buyer's bank is processing it.
+#[derive(Serialize, Deserialize, ToSchema)]
+pub struct ChargeInTransit {
+    /// Absent once the bank has decided.
+    pub found: Option<FoundCharge>,
 }
 
 /// A captured charge that belongs to no payment in the ledger.
@@ -128,7 +166,7 @@ pub struct LostChargeReport {
     pub rejected: Option<RejectedRefund>,
 }
 
-/// A charge whose money has gone back.
+/// A charge that the ledger may not know.
 #[derive(Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct FoundCharge {

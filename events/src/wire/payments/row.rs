@@ -51,7 +51,8 @@ pub struct PaymentRow {
     /// Whether the payer has given the attempt up, to pay in another way.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub abandoned: bool,
-    /// For a voided payment whose money was taken: `true` if that was refunded, and `false` if its refund has failed.
+    /// For a voided payment whose money was taken: `true` if that was refunded, and `false` if its refund has failed or
+    /// is in progress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub late_money_refunded: Option<bool>,
     /// A guest's address, until there is a charge. The charge keeps it through a restore.
@@ -158,8 +159,7 @@ impl PaymentRow {
 
     /// Returns the number of refunds that wait for the shop's balance.
     pub fn refunds_held(&self) -> usize {
-        let pending = self.journal.iter().flat_map(|journal| &journal.refunds).filter(|refund| refund.awaits_balance);
-        pending.count() + usize::from(self.unfunded_minor().is_some())
+        self.journal.as_ref().map_or(0, Journal::refunds_held)
     }
 
     /// Returns the amount of the refund that the provider has rejected for lack of balance.

@@ -45,6 +45,7 @@ pub enum Step {
     Movements,
     LateMoney,
     RetryUnfunded,
+    RefundLateMoney,
 }
 
 /// A step with its details, which serialises as the request's body. A step without details has braces, so that its body
@@ -100,6 +101,8 @@ pub enum StepReport {
         failure: Option<String>,
     },
     RetryUnfunded {},
+    /// A void has found the money taken, and the ledger is to request its refund.
+    RefundLateMoney {},
 }
 
 impl StepReport {
@@ -127,6 +130,7 @@ impl StepReport {
             StepReport::Movements(_) => Step::Movements,
             StepReport::LateMoney { .. } => Step::LateMoney,
             StepReport::RetryUnfunded {} => Step::RetryUnfunded,
+            StepReport::RefundLateMoney {} => Step::RefundLateMoney,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Emails about a seller's payouts, and about tickets that their seller sends.
+//! Emails about a seller's payouts and disputes, and about tickets that their seller sends.
 
 use std::collections::BTreeMap;
 
@@ -62,7 +62,34 @@ async fn delivery(
 ) -> Result<Option<EmailContent>, HandlerError> {
     let Some(order) = mailer.order(order).await? else { return Ok(None) };
     let locale = if reader == order.buyer { mailer.locale(&order.language).await? } else { Locale::english() };
-    Ok(locale.with(|| delivery_of(about, reader, kind, &order)))
+    Ok(locale.with(|| match kind {
+        NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed => dispute(about, reader, kind, &order),
+        _ => delivery_of(about, reader, kind, &order),
+    }))
+}
+
+/// Returns the email to a seller about the start or the end of a dispute.
+fn dispute(about: About<'_>, seller: UserId, kind: NewsKind, order: &Order) -> Option<EmailContent> {
+    const DECIDED: &str =
+        "The buyer's bank has decided the dispute. If it has taken money back, your statement shows that.";
+    let purchase = order.sales().remove(&seller)?;
+    let sends_tickets = order.deliveries(seller, |sending| !sending.is_off).is_some();
+    let email = |subject: &str| EmailContent::new(DELIVERY, about, format!("{subject}: {}", purchase.event), SELLER);
+    let content = match (kind, sends_tickets) {
+        (NewsKind::DeliveryDisputed, true) => email("The payment is disputed")
+            .says("The buyer disputes this payment with their bank. Your money is held until the bank has decided.")
+            .says(
+                "If you have not sent the tickets, wait until we ask you again. If you have, give the shop your proof.",
+            ),
+        (NewsKind::DeliveryDisputed, false) => email("The payment is disputed")
+            .says("The buyer disputes this payment with their bank, which may take the money back.")
+            .says("Give the shop your evidence soon, such as the time at which these tickets were admitted."),
+        (_, true) => email("The dispute is closed")
+            .says(DECIDED)
+            .says("If tickets are still to be sent, another email asks you for them."),
+        (_, false) => email("The dispute is closed").says(DECIDED),
+    };
+    Some(content.lists(purchase).leads("Show your sales", format!("{}/sell/sales", about.site)))
 }
 
 /// No email has the buyer's address, because that can still be corrected.
@@ -74,7 +101,7 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         NewsKind::DeliveryReaddressed => !is_off && (is_sent || deadline.ms > about.time_ms),
         NewsKind::DeliveryMissed => !is_sent && deadline.ms <= about.time_ms,
         NewsKind::DeliveryStopped => !is_sent && is_off,
-        NewsKind::DeliveryDisputed | NewsKind::DeliveryDisputeClosed | NewsKind::DeliveryPostponed => !is_off,
+        NewsKind::DeliveryPostponed => !is_off,
         _ => !is_sent && !is_off && deadline.ms > about.time_ms,
     };
     let (purchase, deadline) = order.deliveries(reader, wanted)?;
@@ -98,12 +125,6 @@ fn delivery_of(about: About<'_>, reader: UserId, kind: NewsKind, order: &Order) 
         NewsKind::DeliveryStopped => email("Do not send your tickets")
             .says("This sale is off: the buyer gets their money back, or their payment has failed. You are not paid for it.")
             .says("If you have sent the tickets already, tell the shop."),
-        NewsKind::DeliveryDisputed => email("The payment is disputed")
-            .says("The buyer disputes this payment with their bank. Your money is held until the bank has decided.")
-            .says("If you have not sent the tickets, wait until we ask you again. If you have, give the shop your proof."),
-        NewsKind::DeliveryDisputeClosed => email("The dispute is closed")
-            .says("The buyer's bank has decided the dispute. If it has taken money back, your statement shows that.")
-            .says("If tickets are still to be sent, another email asks you for them."),
         NewsKind::DeliveryPostponed => email("The event is postponed")
             .says("The shop has given these tickets the event's new date, and has told their buyer.")
             .says("The deadline for unsent tickets and the day on which you are paid follow that date."),

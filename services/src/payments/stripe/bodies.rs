@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use holdfast_events::wire::payments::steps::{UNKNOWN_TOKEN, UNUSABLE_TOKEN};
 use holdfast_events::wire::types::DisputeStatus;
 use holdfast_ledger::card_amounts;
+use holdfast_ledger::entities::BALANCE_INSUFFICIENT;
 use holdfast_ledger::money::Currency;
 use serde::Deserialize;
 
@@ -220,6 +221,8 @@ impl ErrorBody {
             // The price is the seller's to change, and uses up no attempt of the buyer. The code stands alone, because
             // the order's page explains it.
             PRICE_TOO_SMALL | PRICE_TOO_LARGE | PRICE_INVALID => ProviderError::Fault(code),
+            // The ledger compares this code, so it stands alone too.
+            BALANCE_INSUFFICIENT => ProviderError::Fault(code),
             _ if self.is_about_the_mode() => ProviderError::Fault(format!(
                 "{code}: of the publishable key and the secret key, one is for test mode and one for live mode"
             )),

@@ -113,7 +113,7 @@ impl Stripe {
             // A machine without a certificate store can still talk to a fake.
             builder = builder.tls_certs_only([]);
         }
-        let http = builder.build().map_err(|error| StripeError(format!("HTTP client: {error}")))?;
+        let http = builder.build().map_err(|error| StripeError(format!("HTTP client: {}", innermost(&error))))?;
         let url = url.trim_end_matches('/').to_string();
         let (secret_key, hides_disputes) = (secret_key.to_string(), AtomicBool::new(false));
         let stripe = Stripe {

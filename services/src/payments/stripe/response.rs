@@ -107,6 +107,12 @@ mod tests {
     }
 
     #[test]
+    fn a_lack_of_balance_has_its_bare_code() {
+        let body = r#"{"error":{"type":"invalid_request_error","code":"balance_insufficient","param":"amount"}}"#;
+        assert_eq!(response(400, false, body).rejection(), ProviderError::Fault("balance_insufficient".into()));
+    }
+
+    #[test]
     fn only_limits_of_requests_slow_all_requests_down() {
         let (limit, lock) = (r#"{"error":{"code":"rate_limit"}}"#, r#"{"error":{"code":"lock_timeout"}}"#);
         for (status, body, expected) in [(429, limit, true), (429, "", true), (429, lock, false), (409, lock, false)] {

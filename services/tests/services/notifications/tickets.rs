@@ -267,6 +267,21 @@ async fn both_sides_hear_of_a_ticket_that_its_seller_sends() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_organiser_hears_of_a_dispute_and_is_not_asked_to_send_tickets() {
+    for (news, sentence) in
+        [(News::DeliveryDisputed(order()), "your evidence"), (News::DeliveryDisputeClosed(order()), "has decided")]
+    {
+        let routes = two_seats(&[]);
+        let contact = json!({ "email": "seller@example.org", "verified": true, "banned": false, "erased": false });
+        routes.set(format!("GET /api/services/users/{}/contact", seller()), 200, contact);
+        let body = EventBody::User { user: seller(), banned: false, erased: false, verified: true, epoch: 0 };
+        let event = Event { more: More::News(news), ..event(EventType::UserNotified, seller().0, 4, body) };
+        let texts = sent_for(&routes, &event).await.texts("delivery");
+        assert!(texts.len() == 1 && texts[0].contains(sentence) && !texts[0].contains(" sent"), "{texts:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_seller_who_sends_a_ticket_hears_of_its_money_going_back() {
     use holdfast_ledger::entities::{RefundAnswer, RefundReason, RefundStatus};
     let (routes, mut line) = (two_seats(&[]), seat(ticket()));

@@ -4,6 +4,7 @@ mod confirmations;
 mod credentials;
 mod daily_run;
 mod deployment;
+mod late_money;
 mod money_back;
 mod ordering;
 mod partial_refunds;

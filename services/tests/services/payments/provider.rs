@@ -143,6 +143,11 @@ impl Scripted {
         *self.script.refund.lock().unwrap() = Some(response);
     }
 
+    /// Lets the sandbox make all later refunds.
+    pub fn accepts_refunds(&self) {
+        *self.script.refund.lock().unwrap() = None;
+    }
+
     /// Returns the idempotency keys of the requested refunds, in order.
     pub fn refund_keys(&self) -> Vec<String> {
         self.script.refund_keys.lock().unwrap().clone()

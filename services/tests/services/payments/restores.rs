@@ -47,7 +47,7 @@ pub async fn created(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> S
 }
 
 /// The same, and captures it.
-async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
+pub async fn captured(sandbox: &Sandbox, order: OrderId, payment: PaymentId) -> String {
     let id = created(sandbox, order, payment).await;
     sandbox.authorize("", &id, "tok_visa", None).await.expect("authorised");
     sandbox.capture("", &id).await.expect("captured");
@@ -98,12 +98,12 @@ async fn a_lost_charge_is_voided_before_a_late_authorisation_can_hold_money() {
     assert_eq!(lost_charges(&world).await, [] as [Value; 0]);
 }
 
-async fn lost_charges(world: &World) -> Vec<Value> {
+pub async fn lost_charges(world: &World) -> Vec<Value> {
     world.signed(Service::Payments).get("/api/services/lost-charges?state=all").await.unwrap()
 }
 
 /// Raises the lineage, and runs a service until it has reconciled the ledger. Until then no payment begins.
-async fn restore_and_reconcile(world: &World, provider: Arc<dyn PaymentProvider>) {
+pub async fn restore_and_reconcile(world: &World, provider: Arc<dyn PaymentProvider>) {
     world.as_system(Command::RaiseLineage { lineage: 1 }).await;
     let (mut buyer, _, payment) = world.paid_with("tok_visa").await;
     world.start(provider);
@@ -147,8 +147,8 @@ async fn a_lost_charge_is_listed_with_its_refunds() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_disputed_charge_that_its_void_finds_captured_is_listed_for_operators() {
-    let world = World::new(usual()).await;
+async fn below_version_10_a_disputed_charge_that_its_void_finds_captured_is_listed_for_operators() {
+    let world = World::at_version(usual(), Feature::LateRefunds.since() - 1).await;
     let (sandbox, (_, order, payment)) = (Arc::new(Sandbox::default()), world.paid_with("tok_visa").await);
     let charge = captured(&sandbox, order.parse().unwrap(), payment.parse().unwrap()).await;
     sandbox.dispute(&charge, Dispute { status: DisputeStatus::Opened, amount_minor: 2_000 }).unwrap();

@@ -373,6 +373,8 @@ pub fn decline_message(code: &str) -> &'static str {
         "authentication_failed" | "payment_intent_authentication_failure" => {
             t!("order-were-not-confirmed-as")
         }
+        "payment_method_customer_decline" => t!("order-cancelled-at-bank"),
+        "payment_intent_payment_attempt_failed" => t!("order-unfinished-at-bank"),
         _ => t!("order-bank-gave-no-reason"),
     }
 }

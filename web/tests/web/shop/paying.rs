@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use holdfast_ledger::command::Command;
-use holdfast_ledger::entities::Policy;
 use holdfast_ledger::entities::ShopSetting;
+use holdfast_ledger::entities::{Fence, PaymentMethod, Policy};
 use holdfast_ledger::id::PaymentId;
 use holdfast_ledger::version::Versions;
 use holdfast_services::payments::provider::PaymentProvider;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_testkit::client::Client;
 use holdfast_testkit::node;
-use holdfast_testkit::world::{World, app, carry_payments, settings, with_flags};
+use holdfast_testkit::world::{World, app, carry_payments, settings, short_locks, with_flags};
 use holdfast_testkit::{network, read_until};
 use serde_json::{Value, json};
 use tokio::time::Instant;
@@ -112,6 +112,44 @@ async fn an_open_attempt_and_late_money_are_not_called_nothing() {
     tokio::time::sleep(std::time::Duration::from_secs(60)).await;
     checkout.payment("refunded").await;
     checkout.page("").await.has("Your payment came too late").has("$20.00 went back").has_not("Nothing was charged");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_checkout_links_to_the_payment_that_is_still_open() {
+    let world = World::new(short_locks(Policy::default(), 0)).await;
+    let first = Checkout::at(&world.url, "20", "USD").await;
+    let ticket = first.browser.get(&format!("/api{}", first.order)).await.after("\"tickets\":[{\"id\":\"");
+    first.page("").await.has_not("both orders may complete");
+    first.pay("tok_bank_60000").await;
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+    let second = first.browser.hold(&format!("/tickets/{ticket}"), "buy").await;
+    first.browser.get(&second).await.has("both orders may complete").has(&format!("href=\"{}\"", first.order));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_payable_order_names_its_refunded_payment() {
+    let world = World::new(Policy { payment_attempts_max: 3, ..Policy::default() }).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    checkout.pay("tok_bank_30000").await;
+    let payment = checkout.payment("requested").await;
+    // The service gives an attempt up like this, just before the bank pays.
+    let given_up = Command::RecordAuthorized { payment, fence: Fence { index: 0, ordinal: 0 } };
+    node::as_system(&world.node, given_up).await.unwrap_err();
+    tokio::time::sleep(std::time::Duration::from_secs(30)).await;
+    checkout.payment("refunded").await;
+    checkout.page("").await.has("could not complete this order").has("$20.00 went back").has("id=\"pay\"");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_buyer_who_cancels_at_their_bank_reads_that() {
+    let world = World::new(Policy { payment_attempts_max: 3, ..Policy::default() }).await;
+    let methods = Some(vec![PaymentMethod::Card, PaymentMethod::Ideal]);
+    world.as_system(Command::SetPaymentMethods { methods, days_ahead_max: None, tagged: Default::default() }).await;
+    let checkout = Checkout::at(&world.url, "20", "EUR").await;
+    checkout.pay("tok_bank").await;
+    let payment = checkout.payment("requested").await;
+    world.as_system(Command::RecordDeclined { payment, failure: "payment_method_customer_decline".into() }).await;
+    checkout.page("").await.has("You cancelled the payment at your bank").has("that money comes back");
 }
 
 #[tokio::test(start_paused = true)]

@@ -108,7 +108,8 @@ async fn a_ticket_has_its_name_wherever_one_is_chosen_and_the_receipt_has_the_fi
         browser.get(path).await.is(200).has("Ada · ").has("Ben · ");
     }
     buyer.get(&format!("{order}/receipts")).await.has("Acme BV, Utrecht").has("Online").has_not("Card");
-    Browser::new().get(&format!("/auth/signin?next={order}")).await.has("Please do not pay again").has_not("Acme");
+    let sign_in = Browser::new().get(&format!("/auth/signin?next={order}")).await;
+    sign_in.has("Please do not pay again").has("The browser in which you ordered").has_not("Acme");
 
     // The name that a friend gives is for the staff, and not for the buyer.
     let offer = client.post("/api/transfers", json!({"ticketIds": [second]})).await.is(201).body;
