@@ -73,7 +73,7 @@ Maintainer: The Holdfast maintainers <maintainers@holdfast.example>
 Section: net
 Priority: optional
 Installed-Size: $(du -sk "$root" | cut -f 1)
-Depends: libc6 (>= $libc)$libstdcxx
+Depends: ca-certificates, libc6 (>= $libc)$libstdcxx
 Recommends: systemd, fonts-noto-core, fonts-noto-cjk, fonts-symbola
 Description: distributed ledger for tickets
  A buyer locks a ticket for 15 minutes while they pay. Nobody else can buy it,
