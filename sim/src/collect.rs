@@ -132,7 +132,8 @@ fn first_open_payment(state: &State<StateStore>) -> Result<String, StoreError> {
 /// Returns whether the charges that restores have lost are found, and their refunds are done.
 fn is_reconciled(state: &State<StateStore>) -> Result<bool, StoreError> {
     let unsettled = all(|after| query::lost_charges_unsettled(state, after, PAGE_ROWS_MAX))?;
-    let is_refunding = unsettled.iter().any(|(_, charge)| charge.status == LostChargeStatus::Refunding);
+    let is_refunding =
+        unsettled.iter().any(|(_, charge)| charge.status == LostChargeStatus::Refunding || charge.is_in_transit());
     Ok(!is_refunding && state.deployment()?.unreconciled_from.is_none())
 }
 
@@ -353,8 +354,12 @@ fn users(world: &World) -> Vec<UserId> {
 fn read_ledger(state: &State<StateStore>, users: &[UserId], evidence: &mut Evidence) -> Result<(), StoreError> {
     let text = |order: OrderId| order.to_string();
     let unsettled = all(|after| query::lost_charges_unsettled(state, after, PAGE_ROWS_MAX))?;
-    let reported = unsettled.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Open);
+    let reported =
+        unsettled.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Open && !charge.is_in_transit());
     evidence.reported_charges = reported.map(|(intent, _)| intent).collect();
+    let lost = all(|after| query::lost_charges(state, after, PAGE_ROWS_MAX))?;
+    let returned = lost.into_iter().filter(|(_, charge)| charge.status == LostChargeStatus::Refunded);
+    evidence.returned_charges = returned.map(|(intent, _)| intent).collect();
     // The buyers at the box office are guests whom no client knows.
     let mut users = users.to_vec();
     for (id, order) in

@@ -77,6 +77,7 @@ pub(crate) fn environment(schedule: &Schedule, trace: Arc<Trace>) -> Environment
         bank: Arc::new(SimProvider::new(
             schedule.seed.wrapping_add(unlike),
             schedule.workload.at_once_percent,
+            schedule.workload.redirected_percent,
             trace.clone(),
             triggers.clone(),
         )),

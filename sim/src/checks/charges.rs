@@ -28,6 +28,8 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
         if is_charged_back_without_order(evidence, line) || has_reported_mishap(evidence, intent, line) {
             continue;
         }
+        wrong
+            .extend(listing_problem(evidence, intent, line).map(|it| format!("{intent} of order {} {it}", line.order)));
         if is_late(evidence, intent, line) {
             wrong.extend(
                 late_problem(evidence, intent, line).map(|it| format!("{intent} of order {} {it}", line.order)),
@@ -46,10 +48,23 @@ pub fn charges(evidence: &Evidence) -> Vec<String> {
     wrong
 }
 
+/// Without a mishap, operators decide only about money whose order is lost.
+fn listing_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'static str> {
+    if !line.is_redirected || !evidence.reported_charges.contains(intent) {
+        return None;
+    }
+    match line.captures {
+        0 => Some("is listed for operators, and has taken no money"),
+        _ => (!evidence.is_lost(&line.order)).then_some("is listed for operators, although the ledger has its order"),
+    }
+}
+
 /// Returns whether a method has taken money that pays for no order.
 fn is_late(evidence: &Evidence, intent: &str, line: &Line) -> bool {
     let is_sold = evidence.orders.get(&line.order).is_some_and(|order| order.complete);
-    line.takes_at_once && line.captures > 0 && (!is_sold || evidence.reported_charges.contains(intent))
+    // If another payment has completed the order, `order_problem` requires that one's money.
+    let is_second = evidence.reported_charges.contains(intent) || evidence.returned_charges.contains(intent);
+    line.takes_at_once && line.captures > 0 && (!is_sold || is_second)
 }
 
 /// Such money ends in one full refund, or on the operators' list.
@@ -97,7 +112,9 @@ fn charge_problem(evidence: &Evidence, intent: &str, line: &Line) -> Option<&'st
         return (!evidence.reported_charges.contains(intent)).then_some("was lost by a restore, and nobody is told");
     }
     match line.standing {
-        ChargeStatus::Authorized | ChargeStatus::Processing => Some("was neither captured nor voided"),
+        ChargeStatus::Waiting | ChargeStatus::Authorized | ChargeStatus::Processing => {
+            Some("was neither captured nor voided")
+        }
         ChargeStatus::Captured if !evidence.orders.contains_key(&line.order) => {
             Some("was charged, and there is no order")
         }

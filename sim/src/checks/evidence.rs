@@ -17,7 +17,7 @@ use crate::clients::history::{Call, CallResult};
 use crate::clients::request::{Place, Request};
 use crate::clients::trade::Code;
 use crate::schedule::Program;
-use crate::world::bank::Line;
+use crate::world::bank::{ChargeStatus, Line};
 
 /// The final state of one machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,6 +82,8 @@ pub struct Evidence {
     pub charges: BTreeMap<String, Line>,
     /// The intents that the ledger reports to operators, because a restore has lost their orders.
     pub reported_charges: BTreeSet<String>,
+    /// The charges that the ledger has refunded as late or lost money.
+    pub returned_charges: BTreeSet<String>,
     /// What the ledger has of each captured charge at the end, by intent. Empty below version 8.
     pub books: BTreeMap<String, ChargeEnd>,
     /// The states through which the journal of each payment has gone in each lineage.
@@ -156,6 +158,13 @@ impl Evidence {
         };
         let is_paid = payment.answer.as_ref().is_some_and(|answer| answer.status == 201);
         (!is_paid && self.calls.iter().any(moves_a_seat)).then_some(order.as_str())
+    }
+
+    /// Returns the order of a payment with a good token that may have failed at the buyer's bank.
+    pub(super) fn failed_at_bank<'a>(&self, payment: &'a Call) -> Option<&'a str> {
+        let Request::Pay { order, declined: false } = &payment.request else { return None };
+        let mut lines = self.charges.values().filter(|line| line.order == *order);
+        lines.any(|line| line.is_redirected && line.standing == ChargeStatus::Declined).then_some(order.as_str())
     }
 
     /// Returns the accounts that an operator tried to ban.

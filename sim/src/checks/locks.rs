@@ -73,7 +73,7 @@ fn may_end_early(evidence: &Evidence) -> BTreeSet<&str> {
         Request::CancelOrder { order } | Request::ReleaseLock { order } | Request::Pay { order, declined: true } => {
             Some(order.as_str())
         }
-        _ => evidence.voided_by_a_move(call),
+        _ => evidence.voided_by_a_move(call).or(evidence.failed_at_bank(call)),
     });
     let banned = evidence.banned();
     let of_banned = evidence.orders.iter().filter(|(_, end)| banned.contains(end.user.as_str()));

@@ -105,7 +105,7 @@ impl Shrinker {
 
     /// Removes parts of the workload that the failure does not need.
     fn simpler_work(&mut self) {
-        let simpler: [fn(&mut Load); 12] = [
+        let simpler: [fn(&mut Load); 13] = [
             |work| work.pressing = None,
             |work| work.box_office = None,
             |work| work.trading = None,
@@ -116,6 +116,7 @@ impl Shrinker {
             |work| (work.bulk, work.waiting_percent) = (0, 0),
             |work| work.declined_percent = 0,
             |work| work.at_once_percent = 0,
+            |work| work.redirected_percent = 0,
             |work| (work.cancelled_percent, work.abandoned_percent) = (0, 0),
             |work| (work.bulk, work.tickets) = (0, 1.max(work.tickets / 4)),
         ];

@@ -39,6 +39,8 @@ const KEYLESS_WAIT: Duration = Duration::from_secs(8);
 const READ_TIMEOUT: Duration = Duration::from_millis(700);
 /// How long a client retries before it continues without a response.
 const RETRY_MAX: Duration = Duration::from_secs(20);
+/// The percentage of responses with a bank's page after which the buyer stops waiting for that payment.
+const LEAVING_PERCENT: u32 = 10;
 
 /// Distance of seat numbers: more than the tickets that one call creates.
 const SEATS_APART: u64 = 10_000;
@@ -99,6 +101,8 @@ pub struct Client {
     pub sends_tickets: bool,
     /// The id of its account.
     pub user: Option<String>,
+    /// The payment at whose bank it has just stopped waiting.
+    pub left_payment: Option<String>,
 }
 
 impl Client {
@@ -120,6 +124,7 @@ impl Client {
             guest_email: None,
             sends_tickets: false,
             user: None,
+            left_payment: None,
         }
     }
 
@@ -239,6 +244,10 @@ impl Client {
                     return Some((response, body));
                 }
                 self.shared.history.undecided(number, &response);
+                if body["nextAction"].is_object() && self.rng.random_ratio(LEAVING_PERCENT, 100) {
+                    self.left_payment = response.id;
+                    break;
+                }
             }
             if keyless {
                 break;

@@ -255,6 +255,9 @@ pub(super) async fn settle(buyer: &mut Client, work: &Load, order: String) {
             pause(buyer, work.think_ms).await;
             pay(buyer, &order, false).await;
         }
+        if let Some(payment) = buyer.left_payment.take() {
+            pay_another_way(buyer, &order, &payment).await;
+        }
         buyer.call(Request::ReadOrder { order: order.clone() }).await;
         if buyer.after_sale().random_range(0..100) < work.refund_requests_percent {
             buyer.call(Request::AskRefund { order }).await;
@@ -262,8 +265,26 @@ pub(super) async fn settle(buyer: &mut Client, work: &Load, order: String) {
     }
 }
 
+/// Abandons a payment that waits at a bank, and pays again if the provider cancels it soon.
+async fn pay_another_way(buyer: &mut Client, order: &str, payment: &str) {
+    let path = format!("/api/payments/{payment}");
+    buyer.call(Request::Other { method: "DELETE", path, headers: Vec::new(), body: Value::Null }).await;
+    for _ in 0..LOOKS_MAX {
+        let Some((_, read)) = buyer.call(Request::ReadOrder { order: order.into() }).await else { return };
+        if read["status"] == "created" {
+            buyer.shared().trace.note(format_args!("the buyer of {order} pays another way"));
+            pay(buyer, order, false).await;
+        }
+        if read["status"] != "awaiting:payment" {
+            return;
+        }
+        pause(buyer, LOOK_MS).await;
+    }
+}
+
 /// Pays for an order. A buyer who is shown that a seat has changed accepts that once.
 async fn pay(buyer: &mut Client, order: &str, declined: bool) -> Option<CallResult> {
+    buyer.left_payment = None;
     let request = Request::Pay { order: order.into(), declined };
     let (answer, _) = buyer.call(request.clone()).await?;
     if answer.code.as_deref() != Some("ticket_changed") {

@@ -54,6 +54,7 @@ impl Schedule {
         expect(work.refund_requests_percent <= 100, "workload.refund_requests_percent: at most 100".into());
         expect(work.keyless_percent <= Some(100), "workload.keyless_percent: at most 100".into());
         expect((1..=10).contains(&work.payment_attempts), "workload.payment_attempts: 1 to 10".into());
+        expect(work.redirected_percent <= 100, "workload.redirected_percent: at most 100".into());
         expect(work.at_once_percent <= 100, "workload.at_once_percent: at most 100".into());
         expect(work.declined_percent <= 100, "workload.declined_percent: at most 100".into());
         expect((1_000..=3_600_000).contains(&work.lock_ttl_ms), "workload.lock_ttl_ms: 1000 to 3600000".into());

@@ -211,6 +211,8 @@ pub enum FaultKind {
     ServiceFaults { permille: u32 },
     /// One copy of a service is killed, and started again when the time is up.
     CrashService { service: Program, copy: u32 },
+    /// The payments service gets a new key. Its first copy restarts with it at once, and the second when the time is up.
+    NewPaymentsKey {},
 }
 
 /// A node, by its number from 1 or by its current role.
@@ -349,6 +351,7 @@ impl FaultKind {
             FaultKind::BrokerLosesEnd { .. } => ("broker_loses_end", Scope::Broker),
             FaultKind::BrokerFaults { .. } => ("broker_faults", Scope::Broker),
             FaultKind::ServiceFaults { .. } => ("service_faults", Scope::Service(Program::Payments, 1)),
+            FaultKind::NewPaymentsKey {} => ("new_payments_key", Scope::Service(Program::Payments, 1)),
             FaultKind::CrashService { service, copy } => ("crash_service", Scope::Service(*service, *copy)),
         }
     }

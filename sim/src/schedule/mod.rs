@@ -126,6 +126,9 @@ pub struct Load {
     /// Percentage of the other payments whose method takes the money at once, after any delay.
     #[serde(default)]
     pub at_once_percent: u32,
+    /// Percentage of the payments with a good token that wait for their buyer, at a challenge or on a bank's page.
+    #[serde(default)]
+    pub redirected_percent: u32,
     /// The lifetime of a lock, in milliseconds.
     pub lock_ttl_ms: u64,
     /// The number of tickets at the start that one request creates.

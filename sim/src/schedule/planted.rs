@@ -84,6 +84,8 @@ traps! {
     CountWithoutOwnDisk in "copy-takes-over-under-a-slow-leader" by "observer",
     GrantToEveryProcess in "twins-campaign-at-once" by "observer",
     StampWithoutAgreement in "wrong-clock-after-an-outage" by "leases",
+    ForgetMoneyInTransit in "restore-while-banks-decide" by "charges",
+    RefundUnderOwnKey in "payments-key-changes-during-refunds" by "refunds",
 }
 
 /// Returns the scenario that reveals a bug, if it has one.

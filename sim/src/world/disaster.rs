@@ -105,6 +105,17 @@ impl World {
         (1..=COPIES).for_each(|copy| self.start_unless_down(service_number(Program::Payments, copy)));
     }
 
+    /// Registers a new key for the payments service, and restarts its first copy. The others follow at `ends`.
+    pub(super) async fn rotate_payments_key(self: Arc<World>, ends: Duration) {
+        self.env.trace.note(format_args!("operator rotates the key of the payments service"));
+        self.env.payments_key.fetch_add(1, Ordering::Relaxed);
+        self.register_payments_key().await;
+        for copy in 1..=COPIES {
+            self.start_unless_down(service_number(Program::Payments, copy));
+            sleep(ends.saturating_sub(elapsed())).await;
+        }
+    }
+
     /// Registers the payments service's key, which the backup may lack, with retries until it is done.
     async fn register_payments_key(&self) {
         let endpoint = Endpoint::bind("0.0.0.0:0").await.expect("the operator's machine has a free port");

@@ -261,6 +261,7 @@ impl World {
             FaultKind::BrokerLosesEnd { messages } => self.env.broker.lose_end(messages),
             FaultKind::BrokerFaults { permille } => self.env.broker.misbehave(permille),
             FaultKind::ServiceFaults { permille } => self.env.service_fault_permille.store(permille, Ordering::Relaxed),
+            FaultKind::NewPaymentsKey {} => self.operate(self.clone().rotate_payments_key(ends)),
             FaultKind::CrashService { service, copy } => self.crash_service(service_number(service, copy), id),
         }
     }
@@ -327,6 +328,7 @@ impl World {
             FaultKind::CrashService { service, copy } => self.recover(service_number(service, copy), id),
             // These happen at once, or their task ends by itself.
             FaultKind::ClockJump { .. }
+            | FaultKind::NewPaymentsKey {}
             | FaultKind::HungDisk { .. }
             | FaultKind::Leave { .. }
             | FaultKind::Depart { .. }

@@ -11,12 +11,13 @@ use holdfast_sim::schedule::{FaultKind, Schedule, ScheduledFault};
 use crate::{directory, printed, sim_in};
 
 /// Faults that no seed draws from a family.
-const OTHERS: [&str; 11] = [
+const OTHERS: [&str; 12] = [
     "aimed",
     "arrive",
     "copy_behind_partition",
     "depart",
     "lying_disk",
+    "new_payments_key",
     "raise",
     "slow_catch_up",
     "slow_failover",

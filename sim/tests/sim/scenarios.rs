@@ -13,6 +13,8 @@ const TELL: &[(&str, &[&str])] = &[
     ("buyers-pay-again-after-a-restore", &["lineage 1", "pays again after a restore"]),
     ("restore-with-a-new-payments-key", &["lineage 1", "gives the payments service a new key"]),
     ("sellers-are-paid-across-a-restore", &["lineage 1", "bank transfers", "PrivateSale(Backdate", "mail payout"]),
+    ("restore-while-banks-decide", &["lineage 1", "is Processing", "pays another way"]),
+    ("payments-key-changes-during-refunds", &["operator rotates the key", "Trade(RefundTicket"]),
     ("one-backup-restored-twice", &["lineage 1", "lineage 2"]),
     ("archive-is-restored-while-tickets-are-traded", &["operator has replayed", "lineage 1", "Trade(AcceptTransfer"]),
     ("archive-while-leaders-and-the-store-fail", &[": Late", ": ResponseLost", "lineage 1", "lineage 2"]),

@@ -159,7 +159,7 @@ fn by_ticket(evidence: &Evidence) -> BTreeMap<&str, Steps> {
         let placed = call.answer.as_ref().filter(|_| !call.request.wants().is_empty());
         let placed = placed.and_then(|answer| answer.id.as_deref()).filter(|order| withdrawn.contains(order));
         // The ledger may have ended such an order without a call of its own.
-        let ended = evidence.voided_by_a_move(call).or(placed);
+        let ended = evidence.voided_by_a_move(call).or(evidence.failed_at_bank(call)).or(placed);
         for (ticket, step) in ended.into_iter().flat_map(|order| orders.each(order, |order| Step::GiveUp { order })) {
             tickets.entry(ticket).or_default().push(((call.invoked_ns, u64::MAX), Step::Perhaps(Box::new(step))));
         }

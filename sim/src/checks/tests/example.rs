@@ -54,6 +54,7 @@ pub fn line(order: &str, standing: ChargeStatus) -> Line {
         currency: "USD".into(),
         standing,
         takes_at_once: false,
+        is_redirected: false,
         captures: u32::from(standing == ChargeStatus::Captured),
         created_ns: 42,
         asked_ns: 45,

@@ -81,6 +81,9 @@ pub fn balances(evidence: &Evidence) -> Vec<String> {
     let with_mishaps = evidence.charges.iter().filter(|(_, line)| line.mishap_ns.is_some() && evidence.events.at_rest);
     for (intent, line) in with_mishaps.filter(|_| evidence.ended_lineages.is_empty()) {
         // The check `charges` judges money that came too late for its order.
+        if evidence.returned_charges.contains(intent) || evidence.reported_charges.contains(intent) {
+            continue;
+        }
         let balance = orders.get(line.order.as_str()).filter(|balance| balance.is_paid || !line.takes_at_once);
         let problem = balance.and_then(|balance| balance.problem_at(line));
         wrong.extend(problem.map(|problem| format!("{intent} of order {}: {problem}", line.order)));

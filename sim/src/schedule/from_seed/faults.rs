@@ -88,6 +88,9 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
     if world != WorldKind::Money && !lasting && !is_calm {
         add_course(rng, schedule);
     }
+    if world == WorldKind::Money {
+        add_new_keys(schedule);
+    }
     let has_archive = ["restore_archive", "store_away", "store_faults", "store_loses_segment"];
     let probability = if has_archive.iter().any(|kind| schedule.has_fault(kind)) { 1.0 } else { 0.15 };
     schedule.cluster.archive_ms = sometimes(rng, probability, 100..=600);
@@ -134,6 +137,17 @@ fn steps(rng: &mut SmallRng, world: WorldKind, has_copies: bool) -> Vec<&'static
         _ => Point::ALL[rng.random_range(0..Point::ALL.len())].name(),
     };
     (0..4).map(draw).collect()
+}
+
+/// Lets the operator of some runs replace the key of the payments service.
+fn add_new_keys(schedule: &mut Schedule) {
+    let rng = &mut stream(schedule.seed, "new keys");
+    let count: u32 = sometimes(rng, 0.4, 1..=3);
+    for _ in 0..count {
+        let at_ms = rng.random_range(QUIET_MS..schedule.duration_ms);
+        let for_ms = rng.random_range(1..=schedule.duration_ms - at_ms);
+        push(schedule, at_ms, for_ms, FaultKind::NewPaymentsKey {});
+    }
 }
 
 /// Lets some clusters grow from one machine, and upgrades others.

@@ -64,6 +64,7 @@ fn money(rng: &mut SmallRng, work: Load) -> Load {
         trading: Some(trading),
         pressing: has_payouts.then_some(sellers),
         at_once_percent: sometimes(rng, 0.4, 20..=100),
+        redirected_percent: sometimes(rng, 0.5, 20..=100),
         ..work
     }
 }
@@ -100,6 +101,7 @@ fn plain_tickets(rng: &mut SmallRng) -> Load {
         abandoned_percent: sometimes(rng, 0.8, 3..=25),
         declined_percent: sometimes(rng, 0.8, 3..=35),
         at_once_percent: 0,
+        redirected_percent: 0,
         lock_ttl_ms: magnitude(rng, 1_000..=9_000),
         bulk: rng.random_range(0..=tickets),
         waiting_percent: sometimes(rng, 0.7, 20..=100),

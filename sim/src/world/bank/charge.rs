@@ -8,11 +8,16 @@ use holdfast_services::payments::provider::{
 
 use crate::world::clocks::EPOCH_MS;
 
+/// The page at which a buyer confirms a charge.
+pub(super) const BANK_PAGE: &str = "https://bank.example/confirm";
+
 /// The status of a charge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChargeStatus {
     Created,
-    /// The buyer's bank is about to pay it, and it cannot be cancelled.
+    /// The buyer has to pass a challenge, or to confirm it at their bank.
+    Waiting,
+    /// The buyer's bank has yet to decide, and it cannot be cancelled.
     Processing,
     Authorized,
     Declined,
@@ -35,6 +40,8 @@ pub struct Line {
     pub standing: ChargeStatus,
     /// Whether it is paid by a method that cannot hold money.
     pub takes_at_once: bool,
+    /// Whether it [waits for its buyer](super::buyers) once it is confirmed.
+    pub is_redirected: bool,
     /// The number of captures. More than one is an error of the caller.
     pub captures: u32,
     /// The times of the requests for its first and its last step, since the run began.
@@ -87,6 +94,7 @@ impl Line {
             currency: charge.currency.to_string(),
             standing: ChargeStatus::Created,
             takes_at_once: false,
+            is_redirected: false,
             captures: 0,
             created_ns: asked_ns,
             asked_ns,
@@ -166,6 +174,7 @@ impl Line {
     pub(super) fn intent(&self, id: &str) -> Intent {
         let standing = match self.standing {
             ChargeStatus::Created => provider::ChargeStatus::Created,
+            ChargeStatus::Waiting => provider::ChargeStatus::Waits,
             ChargeStatus::Processing => provider::ChargeStatus::Processing,
             ChargeStatus::Authorized => provider::ChargeStatus::Held,
             ChargeStatus::Declined => provider::ChargeStatus::Declined,
@@ -187,7 +196,7 @@ impl Line {
             standing,
             failure: None,
             needs_script: false,
-            action_url: None,
+            action_url: (self.standing == ChargeStatus::Waiting).then(|| BANK_PAGE.into()),
         }
     }
 }

@@ -5,6 +5,7 @@
 //! gets the first response again, but the keys of partial refunds expire. The provider is outside the cluster and
 //! survives every crash, and the checks compare the ledger with its records.
 
+mod buyers;
 mod charge;
 mod mishaps;
 #[cfg(test)]
@@ -71,6 +72,7 @@ pub struct SimProvider {
     lost_answers_percent: u32,
     slow_one_in: u32,
     at_once_percent: u32,
+    redirected_percent: u32,
     accounts: Arc<Mutex<Accounts>>,
 }
 
@@ -93,7 +95,13 @@ struct Accounts {
 }
 
 impl SimProvider {
-    pub fn new(seed: u64, at_once_percent: u32, trace: Arc<Trace>, triggers: Arc<Triggers>) -> SimProvider {
+    pub fn new(
+        seed: u64,
+        at_once_percent: u32,
+        redirected_percent: u32,
+        trace: Arc<Trace>,
+        triggers: Arc<Triggers>,
+    ) -> SimProvider {
         let accounts = Accounts {
             rng: stream(seed, "bank"),
             outages: 0,
@@ -111,6 +119,7 @@ impl SimProvider {
             trace,
             triggers,
             at_once_percent,
+            redirected_percent,
             lost_answers_percent: LOST_RESPONSES_PERCENT[mood.random_range(0..LOST_RESPONSES_PERCENT.len())],
             slow_one_in: SLOW_ONE_IN[mood.random_range(0..SLOW_ONE_IN.len())],
             accounts: Arc::new(Mutex::new(accounts)),
@@ -289,10 +298,13 @@ impl PaymentProvider for SimProvider {
 
     fn create_intent<'a>(&'a self, key: &'a str, charge: &'a Charge) -> BoxFuture<'a, Result<String, ProviderError>> {
         let (charge, percent) = (charge.clone(), self.at_once_percent);
+        let redirected_percent = self.redirected_percent;
         self.step(key, PLAIN_STEP, move |Accounts { lines, rng, .. }, asked_ns| {
             let id = format!("{INTENT_PREFIX}{:08}", lines.len() + 1);
             let takes_at_once = percent > 0 && charge.token == GOOD_TOKEN && rng.random_ratio(percent, 100);
-            lines.insert(id.clone(), Line { takes_at_once, ..Line::new(&charge, asked_ns) });
+            let is_redirected =
+                redirected_percent > 0 && charge.token == GOOD_TOKEN && rng.random_ratio(redirected_percent, 100);
+            lines.insert(id.clone(), Line { takes_at_once, is_redirected, ..Line::new(&charge, asked_ns) });
             Ok(id)
         })
     }
@@ -304,6 +316,9 @@ impl PaymentProvider for SimProvider {
         token: &'a str,
         _return_url: Option<&'a str>,
     ) -> BoxFuture<'a, Result<Authorization, ProviderError>> {
+        if self.accounts().lines.get(intent_id).is_some_and(|line| line.is_redirected) {
+            return self.redirect(key, intent_id);
+        }
         if self.accounts().lines.get(intent_id).is_some_and(|line| line.takes_at_once) {
             return self.take_at_once(key, intent_id);
         }
@@ -318,7 +333,7 @@ impl PaymentProvider for SimProvider {
     }
 
     fn void<'a>(&'a self, key: &'a str, intent_id: &'a str) -> BoxFuture<'a, Result<(), ProviderError>> {
-        let open = &[ChargeStatus::Created, ChargeStatus::Authorized, ChargeStatus::Declined];
+        let open = &[ChargeStatus::Created, ChargeStatus::Waiting, ChargeStatus::Authorized, ChargeStatus::Declined];
         self.advance((key, Duration::ZERO), intent_id, open, ChargeStatus::Voided)
     }
 

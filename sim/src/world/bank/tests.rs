@@ -10,7 +10,7 @@ use super::*;
 fn a_request_outlives_its_caller_and_an_expired_key_pays_again() {
     madsim::runtime::Runtime::new().block_on(async {
         madsim::runtime::Handle::current().create_node().name("operator").build();
-        let provider = SimProvider::new(1, 0, Arc::default(), Arc::default());
+        let provider = SimProvider::new(1, 0, 0, Arc::default(), Arc::default());
         provider.heal();
         let currency = "USD".parse().expect("a currency");
         let (payment, order, token) = (PaymentId::default(), OrderId::default(), GOOD_TOKEN.into());
