@@ -28,8 +28,8 @@ pub enum KeysCommand {
     Rotate(RotateArgs),
     /// Reject all that a node's or a service's key has signed; a node's users must sign in again
     ///
-    /// Use this for a key that may have leaked. If its node still signs with it, rotate that node with --now
-    /// instead. A service that still uses it stops working until it gets a new one from `keys service`.
+    /// Use this for a key that may have leaked. Another node that still signs with it makes a new
+    /// one. A service that still uses it stops working until it gets a new one from `keys service`.
     Retire(RetireArgs),
     /// Create a service's key and register its public key, or register that of an existing one
     Service(ServiceArgs),

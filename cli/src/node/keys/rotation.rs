@@ -174,10 +174,15 @@ impl Rotation {
     async fn step(&self, sign_with: &(impl Fn(SigningKey) + Send + Sync)) -> Result<(), RotationError> {
         let _changing = self.changing.lock().await;
         let at_once = self.at_once.load(Ordering::SeqCst);
-        if let Some(seed) = self.data_dir.next_seed()? {
+        // Another node cannot know that this one signs with the key that it retires. Nobody could sign in here any more.
+        let signing = self.signing.borrow().clone();
+        let own = self.node.read_now(|state| query::node_key(state, &signing))?;
+        let is_retired = own.is_some_and(|key| key.retired_ms.is_some());
+        let seed = if is_retired { Some(self.data_dir.next_seed_or_new()?) } else { self.data_dir.next_seed()? };
+        if let Some(seed) = seed {
             let next = SigningKey::from_seed(&seed);
             let published_ms = self.publish(&next).await?;
-            if at_once || now_ms() >= self.due_ms(published_ms) {
+            if at_once || is_retired || now_ms() >= self.due_ms(published_ms) {
                 self.replace(sign_with, next)?;
             }
         }
@@ -345,6 +350,17 @@ mod tests {
         world.node.shutdown().await;
         let seed = world.data_dir.signing_seed().unwrap();
         assert_eq!(files_with(world.root.path(), &seed), [world.root.path().join("signing-key")]);
+    }
+
+    #[tokio::test]
+    async fn a_key_that_another_node_has_retired_is_replaced_at_once() {
+        let world = world(Duration::from_secs(3_600)).await;
+        let before = world.rotation.view().await.unwrap().signing;
+        world.rotation.propose(Command::RetireNodeKey { key_id: before.clone() }).await.unwrap();
+        world.rotation.step(&|_| {}).await.unwrap();
+        let view = world.rotation.view().await.unwrap();
+        assert_eq!((state_of(&view, &before), state_of(&view, &view.signing)), (Some(true), Some(false)));
+        world.node.shutdown().await;
     }
 
     #[tokio::test]
