@@ -21,11 +21,14 @@ use super::{brokers, certificates, checks, files, members, paths};
 use crate::commands::service;
 use crate::data_dir;
 use crate::failure::Failure;
+use crate::node::keys::views::KeysView;
 use crate::node::operator::{Seeds, StatusView};
 use crate::tls;
 
 /// The time for a part to start, in seconds. systemd has waited for a node's replay before.
 const START_WAIT_S: u64 = 120;
+/// The time for an election, in seconds.
+const SEED_WAIT_S: u64 = 15;
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Below this cluster version, instances of the payments service with different keys may pay a refund twice.
 const SEVERAL_KEYS_VERSION: Version = 10;
@@ -68,6 +71,7 @@ pub async fn check_safe(run: &Run, shop: &Shop, machines: &Machines) -> Result<(
     if is_stale(run, &render::files(shop, machines, run.state.is_open)?, Part::Node) {
         members::check_may_restart(machines).await?;
     }
+    check_keys(run, machines).await?;
     let has_new_key = key_id(Service::Payments, paths::PAYMENTS_KEY)?.as_ref() != run.state.registered.get("payments");
     if has_new_key
         && !machines.is_lone()
@@ -76,6 +80,21 @@ pub async fn check_safe(run: &Run, shop: &Shop, machines: &Machines) -> Result<(
         return Err(refused(
             "a new key for payments needs a newer cluster version: run `holdfast cluster raise` first",
         ));
+    }
+    Ok(())
+}
+
+/// Fails if a service on this machine has a key that was retired. A node that does not respond cannot tell.
+pub async fn check_keys(run: &Run, machines: &Machines) -> Result<(), Failure> {
+    let Ok(KeysView { service_keys, .. }) = members::get(machines.me, "/keys").await else { return Ok(()) };
+    for (service, _, path, _) in SERVICES {
+        let name = service_name(service);
+        let given = key_id(service, path)?.filter(|id| run.state.registered.get(name) == Some(id));
+        if given.is_some_and(|id| service_keys.iter().all(|key| key.key_id != id)) {
+            return Err(refused(format!(
+                "the key of {name} here was retired: delete {path}, and run `holdfast setup`"
+            )));
+        }
     }
     Ok(())
 }
@@ -136,14 +155,20 @@ async fn start_node(run: &mut Run, shop: &Shop, machines: &Machines, files: &[Fi
         check_store_is_empty(shop).await?;
         host::run(&mut host::holdfast(&["cluster", "init"], &render::operator(shop, machines)))?;
     }
-    if matches!(run.state.task, Some(Task::Found | Task::Restore | Task::TakeOver)) {
-        let seeds = Seeds { public_url: shop.public_url(), publishable_key: shop.stripe.publishable_key.clone() };
-        let operators = members::operators([machines.me])?;
-        // A new cluster reaches its version a moment after it has a leader.
-        let wait_s = if run.state.task == Some(Task::Found) { START_WAIT_S } else { 0 };
-        let stored: Seeds = host::until(wait_s, async || operators.request("/cluster/seeds", &seeds).await).await?;
-        if stored != seeds {
-            say!("  The ledger has another public URL or publishable key, which applies: see /operator/settings.");
+    if is_member && matches!(run.state.task, None | Some(Task::TakeOver)) {
+        seed(shop, machines).await?;
+    }
+    Ok(())
+}
+
+/// Fills the ledger's public URL and publishable key, unless it has them.
+async fn seed(shop: &Shop, machines: &Machines) -> Result<(), Failure> {
+    let seeds = Seeds { public_url: shop.public_url(), publishable_key: shop.stripe.publishable_key.clone() };
+    let operators = members::operators([machines.me])?;
+    let stored: Seeds = host::until(SEED_WAIT_S, async || operators.request("/cluster/seeds", &seeds).await).await?;
+    for (stored, own) in [(stored.public_url, seeds.public_url), (stored.publishable_key, seeds.publishable_key)] {
+        if stored != own {
+            say!("  WARNING: buyers get \"{stored}\", and not \"{own}\". Change it at /operator/settings too.");
         }
     }
     Ok(())
@@ -223,6 +248,8 @@ async fn start_services(run: &mut Run, machines: &Machines, files: &[File]) -> R
 pub async fn open(run: &mut Run, shop: &Shop) -> Result<(), Failure> {
     let machines = run.machines()?;
     run.once("Getting the public certificate", async |_| certificates::get_public(shop).await).await?;
+    // The ledger keeps its first URL, and only the certificate shows that the domain has no typo.
+    seed(shop, &machines).await?;
     run.once("Waiting for the first backup", async |_| {
         let cluster = members::get::<StatusView>(machines.me, "/cluster/status").await?.cluster_id;
         let has_backup = async || match checks::catalog(shop).await?.of(&cluster).next() {

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use clap::Args;
 use data_encoding::BASE64;
+use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 
 use super::certificates::{self, AUTHORITY_FILES};
@@ -57,6 +58,7 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
     if !host::exists(paths::AUTHORITY_KEY) {
         return Err(refused(certificates::without_authority()?));
     }
+    apply::check_keys(run, &now).await?;
     let (machines, in_place_of) = match (args.me, args.in_place_of, &args.addresses[..]) {
         (Some(me), _, others) if now.is_lone() => {
             if !machines::is_here(me) {
@@ -67,6 +69,15 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
         (_, Some(old), &[new]) if !now.is_lone() => succession(now, old, new).await?,
         (_, Some(_), _) => return Err(Failure::usage("--in-place-of replaces one of three machines by one address")),
         _ => return Err(refused("this shop has three machines: replace one with --in-place-of")),
+    };
+    let digest = file.shop.digest();
+    let outdated = match &run.state.invited {
+        None => Vec::new(),
+        Some(same) if same.machines.all == machines.all && same.digest == digest => same.outdated.clone(),
+        Some(_) => {
+            let waiting = join_all(args.addresses.iter().copied().map(members::waiting_instance)).await;
+            waiting.into_iter().flatten().collect()
+        }
     };
     let read = |path: &str| Ok((path.to_string(), BASE64.encode(&std::fs::read(path).map_err(host::failed(path))?)));
     let invitation = Invitation {
@@ -80,8 +91,8 @@ pub async fn invite(run: &mut Run, args: &InviteArgs) -> Result<(), Failure> {
     host::checkpoint(FILE);
     say!("{} has all of the shop's secrets. Copy it to each new machine, and keep no other copy.", path.display());
     say!("Run `holdfast setup join {FILE}` there, and then `holdfast setup admit` here.");
-    let digest = file.shop.digest();
-    run.state.invited = Some(Invited { machines, newcomers: invitation.newcomers, in_place_of, digest, file: path });
+    run.state.invited =
+        Some(Invited { machines, newcomers: invitation.newcomers, in_place_of, digest, outdated, file: path });
     run.finish()
 }
 

@@ -13,7 +13,7 @@ use super::machines::{self, Machines};
 use super::paths;
 use crate::commands::cluster::show;
 use crate::failure::{ErrorCode, Exit, Failure};
-use crate::node::operator::{Asked, StatusView};
+use crate::node::operator::{Asked, StatusView, WaitingView};
 use crate::operator_client::Operators;
 use crate::tls;
 
@@ -54,7 +54,12 @@ pub async fn get<T: DeserializeOwned>(address: Ipv4Addr, path: &str) -> Result<T
 }
 
 pub async fn is_waiting(address: Ipv4Addr) -> bool {
-    get::<Value>(address, "/cluster/waiting").await.is_ok()
+    waiting_instance(address).await.is_some()
+}
+
+/// Returns the instance id of a machine's node, if that waits to be added.
+pub async fn waiting_instance(address: Ipv4Addr) -> Option<String> {
+    get::<WaitingView>(address, "/cluster/waiting").await.ok().map(|view| view.instance)
 }
 
 pub async fn is_ready(address: Ipv4Addr) -> bool {

@@ -29,6 +29,9 @@ pub async fn admit(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
         if now.is_lone() {
             return Err(refused("nobody is invited: run `holdfast setup invite` on this machine first"));
         }
+        if host::member()?.is_none() {
+            return Err(refused("this machine waits: run `holdfast setup admit` on the one that has invited it"));
+        }
         say!("Nobody is invited, and the shop has three machines.");
         return Ok(());
     };
@@ -85,8 +88,13 @@ async fn check_invited(shop: &Shop, now: &Machines, invited: &Invited) -> Result
     for machine in invited.machines.all.iter().filter(|machine| machine.address != invited.machines.me) {
         let address = machine.address;
         let remedy = format!("run `holdfast setup join` at {address}, and allow connections between the machines");
-        if invited.newcomers.contains(&address) && !members::is_waiting(address).await {
-            return Err(Failure::unreachable(format!("no node of this shop waits at {address}: {remedy}")));
+        if invited.newcomers.contains(&address) {
+            let absent = || Failure::unreachable(format!("no node of this shop waits at {address}: {remedy}"));
+            if invited.outdated.contains(&members::waiting_instance(address).await.ok_or_else(absent)?) {
+                return Err(refused(format!(
+                    "{address} has joined with an earlier invitation: join again with this one"
+                )));
+            }
         }
         if brokers::name_at(address).await? != machine.broker {
             return Err(refused(format!("the broker at {address} is not {}: {remedy}", machine.broker)));
@@ -140,6 +148,7 @@ pub async fn alone(run: &mut Run, abandons_events: bool) -> Result<(), Failure> 
         let own = host::member()?.ok_or_else(|| refused("this machine has no ledger: choose another one"))?;
         members::check_not_removed(&now, own.node_id).await?;
         members::plan_for_change(&now).await?;
+        apply::check_keys(run, &now).await?;
         if !abandons_events {
             brokers::check_may_empty(shop, &now).await?;
         }

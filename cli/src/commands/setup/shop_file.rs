@@ -194,6 +194,9 @@ impl Shop {
             return Err(wrong("domain", "not a name such as tickets.example.org; write other letters as xn--"));
         }
         holdfast_intake::email::read(&self.email).map_err(|error| wrong("email", error))?;
+        if !["sk_", "rk_"].iter().any(|prefix| self.stripe.secret_key.starts_with(prefix)) {
+            return Err(wrong("stripe.secret-key", "not a secret key: one begins with sk_ or rk_"));
+        }
         let key = &self.stripe.publishable_key;
         self.stripe()?.check_publishable(key).map_err(|error| wrong("stripe.publishable-key", error))?;
         if !ShopSetting::PublishableKey.accepts(key) {
@@ -315,6 +318,7 @@ mod tests {
             ("'help@example.org'", "'help'", "email"),
             ("'pk_live_of_yours'", "'sk_live_hunter2'", "stripe.publishable-key"),
             ("'pk_live_of_yours'", "'pk_test_1'", "test mode"),
+            ("'sk_live_of_yours'", "'k_live_hunter2'", "stripe.secret-key"),
             ("'whsec_of_yours'", "'hunter2'", "stripe.signing-secret"),
             ("'your password'", "\"hunter2\\n\"", "mail.password"),
             ("'your password'", "20202", "needs quotes"),

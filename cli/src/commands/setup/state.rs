@@ -52,6 +52,9 @@ pub struct Invited {
     pub in_place_of: Option<u64>,
     /// The digest of the `shop.toml` in the invitation.
     pub digest: String,
+    /// The instance ids of the nodes that have joined with another invitation. Each `join` makes a new id.
+    #[serde(default)]
+    pub outdated: Vec<String>,
     pub file: PathBuf,
 }
 

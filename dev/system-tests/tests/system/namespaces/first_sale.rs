@@ -12,8 +12,9 @@ pub fn up_to_a_sale(Guides { install, open, .. }: &Guides) -> String {
 async fn the_organisers_page_leads_to_a_paid_ticket() {
     let test = "namespaces::first_sale::the_organisers_page_leads_to_a_paid_ticket";
     let Some((mut servers, guides)) = Servers::start(test).await else { return };
-    let Guides { install, checks, upgrade, .. } = &guides;
-    servers.on(FIRST, &format!("{}{checks}", up_to_a_sale(&guides)));
+    let Guides { install, open, checks, upgrade, .. } = &guides;
+    servers.on(FIRST, &format!("{install}stops_at_a_mistyped_domain\n{open}sell_a_ticket\n{checks}"));
+    servers.on(FIRST, "links_to_the_domain; names_a_retired_key");
     servers.on(
         FIRST,
         "keeps_its_secrets; logs_no_link; rejects_wrong_settings; asks_about_edits; renews_its_certificates",

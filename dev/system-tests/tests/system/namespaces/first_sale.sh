@@ -201,6 +201,24 @@ rejects_wrong_settings() {
     kill -CONT "$(cat /run/holdfast.pid)"
 }
 
+# Leaves the corrected file.
+stops_at_a_mistyped_domain() {
+    ANSWERS=$(sed 1s/tickets/ticket/ /desk/answers) fails_with 'A record' holdfast setup
+    sed -i s/ticket.example.org/$DOMAIN/ /etc/holdfast/shop.toml
+}
+
+links_to_the_domain() {
+    grep -lF "https://$DOMAIN" /desk/mails/*.eml
+    fails_with '' grep -lF ticket.example.org /desk/mails/*.eml
+}
+
+names_a_retired_key() {
+    holdfast keys retire -- "$(holdfast keys list | awk '/of the payments service/ { print $2 }')"
+    restarts 0 fails_with 'was retired' holdfast setup
+    rm /etc/holdfast/payments-key
+    restarts 1 holdfast setup
+}
+
 asks_about_edits() {
     echo 'HOLDFAST_PROVIDER_RATE=7' >>/etc/holdfast/generated/payments.env
     ANSWERS=no fails_with '- HOLDFAST_PROVIDER_RATE (hidden)' holdfast setup

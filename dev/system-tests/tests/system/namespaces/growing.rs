@@ -13,8 +13,11 @@ pub fn join(servers: &mut Servers, guides: &Guides, inviting: Server, new: Serve
 }
 
 fn grow(servers: &mut Servers, guides: &Guides) {
-    servers.on(FIRST, &format!("restarts 0 {}", guides.invite));
+    servers.on(FIRST, &guides.invite.replace("10.0.0.3", "10.0.0.33"));
     let second = join(servers, guides, FIRST, SECOND, "");
+    servers.on(FIRST, &format!("restarts 0 {}fails_with 'earlier invitation' {}", guides.invite, guides.admit));
+    servers.copy("invitation", FIRST, SECOND);
+    servers.on(SECOND, &format!("{}fails_with 'this machine waits' {}", guides.join, guides.admit));
     servers.follow(FIRST, &format!("restarts 0 fails_with 'waits at 10.0.0.3' {}", guides.admit));
     let third = join(servers, guides, FIRST, THIRD, "");
     servers.follow(FIRST, &format!("{}[ ! -e invitation ]", guides.admit));
