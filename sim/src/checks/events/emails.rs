@@ -145,6 +145,11 @@ impl<'a> Context<'a> {
         })
     }
 
+    fn has_lost_charge(&self, order: &str) -> bool {
+        let mut lost = self.evidence.returned_charges.union(&self.evidence.reported_charges);
+        lost.any(|intent| self.evidence.charges.get(intent).is_some_and(|line| line.order == order))
+    }
+
     /// Returns whether the event is about a payment whose refunds have emails of their own.
     fn is_itemised(&self, row: &Row) -> bool {
         matches!(&row.subject, Subject::Payment { order, .. } if self.sales.itemised.contains_key(order.as_str()))
@@ -180,6 +185,10 @@ fn expected(evidence: &Evidence) -> (BTreeMap<String, Expected<'_>>, BTreeSet<St
         match &row.subject {
             // Its refund got an id only at the raise to version 7, perhaps before the email was written.
             Subject::Payment { order, .. } if context.is_itemised(row) && !context.sales.is_itemised(order, row) => {
+                possible.insert(name("refunded", row));
+            }
+            // Late money has its own email, whatever refunds a second payment of the order has.
+            Subject::Payment { order, .. } if context.is_itemised(row) && context.has_lost_charge(order) => {
                 possible.insert(name("refunded", row));
             }
             Subject::Order { .. } if row.kind == "order:refunded" && context.has_outside_money(&row.entity) => {

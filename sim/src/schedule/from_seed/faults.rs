@@ -90,6 +90,9 @@ pub(super) fn add(schedule: &mut Schedule, world: WorldKind, lasting: bool) {
     }
     if world == WorldKind::Money {
         add_new_keys(schedule);
+        if restores < RESTORES_MAX {
+            restores += usize::from(add_old_backup(schedule));
+        }
     }
     let has_archive = ["restore_archive", "store_away", "store_faults", "store_loses_segment"];
     let probability = if has_archive.iter().any(|kind| schedule.has_fault(kind)) { 1.0 } else { 0.15 };
@@ -137,6 +140,18 @@ fn steps(rng: &mut SmallRng, world: WorldKind, has_copies: bool) -> Vec<&'static
         _ => Point::ALL[rng.random_range(0..Point::ALL.len())].name(),
     };
     (0..4).map(draw).collect()
+}
+
+/// Lets some runs restore a backup that is old enough to lack whole payments. Returns whether this one does.
+fn add_old_backup(schedule: &mut Schedule) -> bool {
+    let rng = &mut stream(schedule.seed, "old backup");
+    let is_drawn = rng.random_ratio(1, 5);
+    if is_drawn {
+        let at_ms = rng.random_range(QUIET_MS..schedule.duration_ms / 3);
+        let for_ms = rng.random_range(LONG_MS).min(schedule.duration_ms - at_ms);
+        push(schedule, at_ms, for_ms, FaultKind::Restore { new_key: rng.random() });
+    }
+    is_drawn
 }
 
 /// Lets the operator of some runs replace the key of the payments service.

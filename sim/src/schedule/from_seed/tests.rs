@@ -71,5 +71,5 @@ fn all_kinds_of_faults_occur() {
     let kinds: BTreeSet<&str> =
         schedules(1_000).iter().flat_map(|it| &it.faults).map(|fault| fault.what.name()).collect();
     let of_families = FAMILIES.iter().flat_map(|family| family.kinds).copied();
-    assert_eq!(kinds, of_families.chain(["aimed", "arrive", "depart", "raise"]).collect());
+    assert_eq!(kinds, of_families.chain(["aimed", "arrive", "depart", "new_payments_key", "raise"]).collect());
 }

@@ -12,7 +12,7 @@ pub(super) fn draw(seed: u64, world: WorldKind) -> Load {
     let work = plain_tickets(rng);
     match world {
         WorldKind::Cluster => locks(rng, work),
-        WorldKind::Money => money(rng, work),
+        WorldKind::Money => crowded(seed, money(rng, work)),
         WorldKind::Shop => shop(seed, work),
     }
 }
@@ -65,6 +65,24 @@ fn money(rng: &mut SmallRng, work: Load) -> Load {
         pressing: has_payouts.then_some(sellers),
         at_once_percent: sometimes(rng, 0.4, 20..=100),
         redirected_percent: sometimes(rng, 0.5, 20..=100),
+        ..work
+    }
+}
+
+/// Gives some runs many payments and refunds at once. With few, a fault rarely meets one at the provider.
+fn crowded(seed: u64, work: Load) -> Load {
+    let rng = &mut stream(seed, "crowd");
+    if !rng.random_ratio(1, 3) {
+        return work;
+    }
+    let tickets = rng.random_range(20..=40);
+    Load {
+        buyers: rng.random_range(5..=8),
+        tickets,
+        bulk: tickets,
+        think_ms: rng.random_range(50..=120),
+        lock_ttl_ms: rng.random_range(2_000..4_000),
+        trading: work.trading.map(|trading| Trading { refund_ms: rng.random_range(40..=150), ..trading }),
         ..work
     }
 }
