@@ -111,7 +111,7 @@ impl OrderDetails {
         let mut shows = query::LastShow::default();
         for (id, order) in orders {
             for line in &order.lines {
-                if let Some(ticket) = shows.ticket(state, line.ticket)? {
+                if let Some(ticket) = shows.ordered_ticket(state, line.ticket)? {
                     if let Some(show) = ticket.show.filter(|_| ticket.title != line.title) {
                         let title = shows.required(state, show)?.retitled(&line.title);
                         details.titles.extend(title.map(|title| ((*id, line.ticket), title)));

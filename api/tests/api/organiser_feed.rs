@@ -42,6 +42,20 @@ async fn each_seller_reads_their_own_part_of_a_shared_order() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_order_keeps_its_events_and_its_total_when_its_category_is_deleted() {
+    let mut show = Show::draft(&Client::new().await, json!({})).await;
+    let floor = show.category(json!({"name": "Floor", "price": 5, "capacity": 3})).await;
+    show.publish().await;
+    let order = show.send("POST", "/issue", json!({"quantity": 1, "method": "external"})).await.is(201).id();
+    show.send("POST", &format!("/orders/{order}/refund"), json!({})).await;
+    show.send("DELETE", &format!("/categories/{floor}"), Value::Null).await.is(204);
+
+    let page = show.organiser.get(&format!("{FEED}?eventTypes=order:refunded")).await.is(200).body;
+    assert_eq!(page["events"][0]["subject"], order);
+    assert_eq!(show.send("GET", &format!("/orders/{order}"), Value::Null).await.is(200).body["total"], 5);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_empty_page_advances_past_the_events_of_others() {
     let (mut seller, mut other) = (Client::new().await, Client::new().await);
     for _ in 0..PAGE_SCAN_MAX / 500 {

@@ -1,7 +1,9 @@
 //! An organiser's profile and staff, and what a user may do for them.
 
-use crate::entities::{Door, LogoInfo, Membership, Organiser, Permission, Picture, Principal, Profile, StaffMember};
-use crate::id::{Id, RequestId, ShowId, TicketId, UserId};
+use crate::entities::{
+    Door, LogoInfo, Membership, Organiser, Permission, Picture, Principal, Profile, Show, StaffMember, Ticket,
+};
+use crate::id::{Id, RequestId, ShowId, UserId};
 use crate::limits::PAGE_SCAN_MAX;
 use crate::outcome::Refusal;
 use crate::state::State;
@@ -44,11 +46,11 @@ pub fn workplace<S: Read>(state: &State<S>, principal: Principal) -> Result<User
     state.workplace(principal)
 }
 
-/// Returns the seller of a ticket, or the organiser of a show.
+/// Returns the seller of a ticket, or the organiser of a show, even if it was deleted.
 pub fn seller_of<S: Read>(state: &State<S>, id: Id) -> Result<Option<UserId>, StoreError> {
-    Ok(match super::tickets::ticket(state, TicketId(id))? {
+    Ok(match state.row::<Ticket>(Table::Tickets, id.as_bytes())? {
         Some(ticket) => Some(ticket.seller),
-        None => super::shows::show(state, ShowId(id))?.and_then(|show| show.organiser),
+        None => state.row::<Show>(Table::Shows, id.as_bytes())?.and_then(|show| show.organiser),
     })
 }
 

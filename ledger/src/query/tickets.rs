@@ -61,6 +61,12 @@ impl LastShow {
         self.current(state, ticket).map(|(ticket, exists)| exists.then_some(ticket))
     }
 
+    /// Returns the ticket of an order's line, even if its category was deleted.
+    pub fn ordered_ticket<S: Read>(&mut self, state: &State<S>, id: TicketId) -> Result<Option<Ticket>, StoreError> {
+        let Some(ticket) = state.row(Table::Tickets, id.as_bytes())? else { return Ok(None) };
+        Ok(Some(self.current(state, ticket)?.0))
+    }
+
     /// Fills in what a ticket of an organised show takes from its show and its category. The second value tells
     /// whether the ticket [exists](Show::has_ticket).
     fn current<S: Read>(&mut self, state: &State<S>, mut ticket: Ticket) -> Result<(Ticket, bool), StoreError> {
