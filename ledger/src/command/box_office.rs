@@ -59,7 +59,7 @@ tagged_fields! {
         1 => external_id: String, since Feature::Holds.since();
         /// The code of a discount. A confirmation ignores it, because its order has locked its prices.
         2 => code: Secret, since Feature::Discounts.since();
-        /// The total as the member of staff saw it. A confirmation and complimentary tickets ignore it.
+        /// The total as the member of staff saw it. New complimentary tickets ignore it.
         3 => total: Decimal, since Feature::Discounts.since();
         /// The order replaces the show's live holds with its external id. A confirmation ignores it, like the next.
         4 => replaces: (), since Feature::HoldChanges.since();

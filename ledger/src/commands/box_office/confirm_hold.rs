@@ -54,6 +54,9 @@ pub(crate) fn run<S: Write>(
     };
     check_published(entry, show_id, &show)?;
     let tickets = confirmable_tickets(entry, (id, &order), show_id, method)?;
+    if tagged.total.is_some_and(|seen| seen.compared_with(order.total_minor(), order.currency).is_ne()) {
+        return Err(Refusal::CounterPriceChanged { price_minor: order.total_minor(), currency: order.currency }.into());
+    }
     if is_late {
         let standing = check_still_free(entry, (id, &order), show_id, &tickets)?;
         take_again(entry, &mut order, &tickets, &standing)?;
