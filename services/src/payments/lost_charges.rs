@@ -55,6 +55,13 @@ pub(super) async fn record_in_transit(
     Ok(api.post::<Value>(&format!("{PATH}/{}/in-transit", intent.id), &body).await.map(drop)?)
 }
 
+/// Returns whether all of a captured charge was sent back, and that refund has failed. Its buyer is then owed the money,
+/// so it must not complete an order too. Only a restored ledger can lack that refund.
+pub(super) async fn was_returned(provider: &dyn PaymentProvider, intent: &Intent) -> Result<bool, ProviderError> {
+    let refunds = provider.refunds(&intent.id, &intent.currency).await?;
+    Ok(refunds.iter().any(|refund| refund.tag.is_none() && refund.amount_minor == intent.amount_minor))
+}
+
 /// Records that a charge was refunded, if it is a lost one.
 pub(super) async fn record_refunded(api: &Signed, intent_id: &str) -> Result<(), RequestError> {
     match api.post::<Value>(&format!("{PATH}/{intent_id}/refunded"), &json!({})).await {

@@ -10,6 +10,7 @@
 //! | being processed by the buyer's bank | resolved once the bank has decided; below cluster version 10 listed for an operator |
 //! | captured | the ledger decides: it completes the order, has it refunded, or lists it for an operator |
 //! | refunded, perhaps pending | from cluster version 7 listed, because its refunds can still fail |
+//! | captured, after a refund of all of it has failed | from cluster version 10 listed, because its buyer is owed the money |
 //! | captured, below the cluster version that records this | refunded if the ledger has its order, otherwise logged |
 //!
 //! Every step is idempotent, so several instances may reconcile at once, and any may start over.
@@ -155,7 +156,8 @@ impl<'a> Recovery<'a> {
         if rows.iter().any(|row| row.intent_id.as_ref() == Some(&intent.id)) {
             return Ok(Resolution::NoDifference);
         }
-        if is_refunded {
+        let may_be_owed = intent.standing == ChargeStatus::Captured && deployment.refunds_late_money();
+        if is_refunded || may_be_owed && lost_charges::was_returned(self.provider, &intent).await? {
             lost_charges::report(self.api, self.provider, &intent, Some(order), None).await?;
             return Ok(Resolution::Resolved);
         }

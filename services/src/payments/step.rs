@@ -208,7 +208,13 @@ impl Work<'_> {
     async fn settle(&self, intent: Intent, rejection: Option<ProviderError>) -> Result<PaymentRow, StepError> {
         match intent.standing {
             ChargeStatus::Held => self.held(&intent.id).await,
-            ChargeStatus::Captured => self.taken(&intent.id).await,
+            ChargeStatus::Captured => {
+                let is_late = !self.row.is_awaited() && self.row.refunds_late_money();
+                match is_late && lost_charges::was_returned(self.provider, &intent).await? {
+                    true => self.give_up().await,
+                    false => self.taken(&intent.id).await,
+                }
+            }
             // It cannot be cancelled, and its money may still complete the order.
             ChargeStatus::Processing => Err(StepError::Waits),
             ChargeStatus::Declined => {

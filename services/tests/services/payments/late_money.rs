@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_ledger::command::{Command, Service};
 use holdfast_ledger::entities::BALANCE_INSUFFICIENT;
 use holdfast_ledger::id::PaymentId;
-use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider, ProviderError};
+use holdfast_services::payments::provider::{ChargeStatus, PaymentProvider, ProviderError, ProviderRefund, Refund};
 use holdfast_services::payments::reconcile::reconcile;
 use holdfast_services::payments::sandbox::Sandbox;
 use holdfast_testkit::read_until;
@@ -97,4 +97,23 @@ async fn a_lost_charge_is_decided_once_its_bank_has_decided() {
     assert_eq!(bank.known(&first_charge).unwrap().standing, ChargeStatus::Refunded);
     assert_eq!(waits.order_status(&waiting_order).await, "complete");
     assert_eq!(repeats.order_status(&repeated_order).await, "complete");
+}
+
+#[tokio::test(start_paused = true)]
+async fn money_whose_failed_refund_a_restore_has_lost_completes_no_order() {
+    let world = World::new(usual()).await;
+    let failed = ProviderRefund::new("re_lost".into(), None, 2_000, Refund::Failed("lost_or_stolen_card".into()));
+    let provider = Arc::new(Scripted { earlier_refund: Some(failed), ..Scripted::default() });
+    // The backup has the first payment, and lacks the second.
+    let (mut first, first_order, payment) = world.paid_with("tok_visa").await;
+    let intent_id = captured(&provider.bank, first_order.parse().unwrap(), payment.parse().unwrap()).await;
+    world.as_system(Command::RecordIntent { payment: payment.parse().unwrap(), intent_id }).await;
+    let (mut second, second_order) = world.order().await;
+    captured(&provider.bank, second_order.parse().unwrap(), PaymentId(lost_id())).await;
+    holdfast_testkit::clock::advance(holdfast_testkit::clock::LOCK * 2).await;
+
+    restore_and_reconcile(&world, provider).await;
+    read_until("both charges are listed", async || lost_charges(&world).await, |lost| lost.len() == 2).await;
+    assert_eq!(first.order_status(&first_order).await, "cancelled");
+    assert_eq!(second.order_status(&second_order).await, "cancelled");
 }

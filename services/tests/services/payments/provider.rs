@@ -108,6 +108,8 @@ pub struct Scripted {
     pub repeats_capture_error: bool,
     /// Whether all refunds are listed as pending.
     pub has_pending_refunds: bool,
+    /// A refund that every charge lists as its oldest.
+    pub earlier_refund: Option<ProviderRefund>,
     /// The name of the ledger that all listed charges carry.
     pub ledger: Option<String>,
     pub script: Script,
@@ -225,7 +227,11 @@ impl PaymentProvider for Scripted {
             true => ProviderRefund { state: Refund::Pending, ..it },
             false => it,
         };
-        self.bank.refunds(intent_id, currency).map_ok(move |all| all.into_iter().map(listed).collect()).boxed()
+        let earlier = self.earlier_refund.clone();
+        self.bank
+            .refunds(intent_id, currency)
+            .map_ok(move |all| all.into_iter().map(listed).chain(earlier).collect())
+            .boxed()
     }
 
     fn inspect<'a>(&'a self, intent_id: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
