@@ -164,6 +164,7 @@ impl OrderDetails {
                 details.charged_back.insert(*id);
             }
         }
+        details.may_be_charged.extend(ended_with_lost_charge(state, orders)?);
         Ok(details)
     }
 
@@ -279,4 +280,16 @@ impl OrderDetails {
         shown.extend(self.holder_names.values().flat_map(|(_, name)| name.bytes()));
         xxh3_64(&shown)
     }
+}
+
+/// Returns the cancelled orders that have an unsettled charge whose payment a restore has lost.
+fn ended_with_lost_charge(state: &Ledger, orders: &[(OrderId, &Order)]) -> Result<Vec<OrderId>, StoreError> {
+    let cancelled = orders.iter().filter(|(_, order)| matches!(order.status, OrderStatus::Cancelled(_)));
+    let mut restored: Vec<_> =
+        cancelled.map(|(id, _)| *id).filter(|id| id.0.lineage() < state.meta().lineage).collect();
+    if !restored.is_empty() {
+        let lost = query::watched_lost_charges(state)?;
+        restored.retain(|id| lost.iter().any(|charge| charge.order == *id));
+    }
+    Ok(restored)
 }

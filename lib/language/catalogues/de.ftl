@@ -1422,6 +1422,7 @@ email-your-tickets-stay-valid = Ihre Tickets bleiben gültig.
 email-order-shows-which-tickets = Ihre Bestellung zeigt, welche Tickets erstattet sind.
 email-refund-delayed-event = Ihre Erstattung verzögert sich: { $event }
 email-tried-give-money-back = Wir wollten Ihr Geld erstatten, aber es ist nicht angekommen.
+email-late-refund-contact = Bitte wenden Sie sich an uns, falls wir das noch nicht mit Ihnen geklärt haben.
 email-know-about-will-try = Wir wissen davon und versuchen es erneut. Sie müssen nichts tun.
 email-money-back-from-bank = Geld zurück von Ihrer Bank: { $event }
 email-disputed-payment-bank-given = Sie haben diese Zahlung reklamiert, und Ihre Bank hat Ihnen das Geld zurückgegeben.

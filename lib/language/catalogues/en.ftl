@@ -1415,6 +1415,7 @@ email-your-tickets-stay-valid = Your tickets stay valid.
 email-order-shows-which-tickets = Your order shows which tickets are refunded.
 email-refund-delayed-event = Your refund is delayed: { $event }
 email-tried-give-money-back = We tried to give your money back, and it did not arrive.
+email-late-refund-contact = Please contact us, unless we have already settled this with you.
 email-know-about-will-try = We know about it and will try again. You do not have to do anything.
 email-money-back-from-bank = Money back from your bank: { $event }
 email-disputed-payment-bank-given = You disputed this payment, and your bank has given you the money back.

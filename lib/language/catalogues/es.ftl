@@ -1426,6 +1426,7 @@ email-your-tickets-stay-valid = Tus entradas siguen siendo válidas.
 email-order-shows-which-tickets = Tu pedido muestra qué entradas se han reembolsado.
 email-refund-delayed-event = Tu reembolso se retrasa: { $event }
 email-tried-give-money-back = Intentamos devolverte el dinero, pero no llegó.
+email-late-refund-contact = Ponte en contacto con nosotros si aún no lo hemos resuelto contigo.
 email-know-about-will-try = Lo sabemos y volveremos a intentarlo. No tienes que hacer nada.
 email-money-back-from-bank = Devolución de tu banco: { $event }
 email-disputed-payment-bank-given = Disputaste este pago y tu banco te ha devuelto el dinero.

@@ -99,12 +99,14 @@ impl OpenPaymentExt for Payment {
             (_, Some(PaymentStep::Refund)) => "The refund is on its way",
             (_, Some(PaymentStep::Void)) => "The authorisation is being voided",
             (PaymentStatus::Requested, _) => "Authorisation pending",
+            (PaymentStatus::Authorized, None) if self.refund.is_some() => "Arrived too late, and being refunded",
             (PaymentStatus::Authorized, _) => "Authorised, not captured yet",
             (PaymentStatus::Captured, _) if self.dispute == Some(DisputeStatus::Lost) => "Returned by the buyer's bank",
             (PaymentStatus::Captured, _) => "Paid",
             (PaymentStatus::CaptureFailed, _) => "Held by the bank, not paid",
             (PaymentStatus::Declined, _) => "Declined",
             (PaymentStatus::Refunded, _) => "Refunded",
+            (PaymentStatus::Voided, _) if self.has_failed_refund() => "Arrived too late, and not refunded",
             (PaymentStatus::Voided, _) => "Nothing was charged",
         }
     }

@@ -293,7 +293,7 @@ fn late_money(about: About<'_>, payment: &types::Payment, purchase: Purchase) ->
             EmailContent::new(REFUND_FAILED, about, t!("email-refund-delayed-event", event = purchase.event), t!(BUYER))
                 .says(t!("email-payment-came-too-late"))
                 .says(t!("email-tried-give-money-back"))
-                .says(t!("email-know-about-will-try"))
+                .says(t!("email-late-refund-contact"))
         }
     };
     content.about_order(about, t!("email-show-the-order"), purchase)

@@ -115,6 +115,21 @@ async fn an_open_attempt_and_late_money_are_not_called_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_payment_that_a_restore_has_lost_is_not_called_nothing() {
+    let world = World::new(Policy::default()).await;
+    let checkout = Checkout::at(&world.url, "20", "USD").await;
+    let order = checkout.order.trim_start_matches("/orders/").parse().unwrap();
+    world.as_system(Command::RaiseLineage { lineage: 1 }).await;
+    world.as_system(Command::ReleaseLock { order }).await;
+    checkout.page("").await.has("Nothing was charged");
+    let found = Some((order, 2_000, "USD".parse().unwrap()));
+    world
+        .as_system(Command::RecordChargeInTransit { intent_id: "pi_1".into(), found, tagged: Default::default() })
+        .await;
+    checkout.page("").await.has("Your payment is still open").has_not("Nothing was charged");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_second_checkout_links_to_the_payment_that_is_still_open() {
     let world = World::new(short_locks(Policy::default(), 0)).await;
     let first = Checkout::at(&world.url, "20", "USD").await;
