@@ -47,6 +47,8 @@ pub struct Replicas {
 pub(crate) struct Trials {
     /// The voters to which its last new connection has succeeded.
     pub links: BTreeSet<NodeId>,
+    /// Whether too many of those connections have failed for a quorum. A failed lookup leaves a remembered address.
+    pub lacks_quorum: bool,
     pub replicas: Option<Replicas>,
     pub services: [Instances; 2],
     /// The member's monotonic clock, in milliseconds.

@@ -10,6 +10,7 @@ use holdfast_api::{App, Settings};
 use holdfast_ledger::version::Versions;
 use holdfast_raft::disk::SimDisk;
 use holdfast_raft::identity::Identity;
+use holdfast_raft::membership_plan::{Change, ChangeRefusal};
 use holdfast_raft::node::{JoinRequest, Node, Options, Start};
 use holdfast_raft::transport::memory::MemoryNetwork;
 use holdfast_raft::transport::{Connection, Listener, Transport};
@@ -21,7 +22,7 @@ use tokio::time::sleep;
 
 use crate::problems::{broker, relaying};
 
-/// The first node's network, in which it can open no connection to one address.
+/// The first node's network, in which it can open no connection to the addresses in a text.
 #[derive(Clone, Default)]
 struct Uplink {
     network: MemoryNetwork,
@@ -30,7 +31,7 @@ struct Uplink {
 
 impl Transport for Uplink {
     fn connect<'a>(&'a self, addr: &'a str, timeout: Duration) -> BoxFuture<'a, io::Result<Connection>> {
-        self.network.connect(if *self.unreachable.lock().unwrap() == addr { "nowhere" } else { addr }, timeout)
+        self.network.connect(if self.unreachable.lock().unwrap().contains(addr) { "nowhere" } else { addr }, timeout)
     }
 
     fn listen<'a>(&'a self, addr: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
@@ -208,4 +209,19 @@ async fn names_that_stop_resolving_are_a_problem_and_a_failover_still_works() {
     cluster.nodes[0].shutdown().await;
     sleep(Duration::from_secs(5)).await;
     Client::signed_up(&network::serve(app)).await.ticket("5").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_voter_gets_no_transfer_while_its_new_connections_reach_no_quorum() {
+    let cluster = Cluster::of_three().await;
+    let transfer = async |at| cluster.nodes[1].change(Change::Transfer { to: cluster.id(at) }, None).await.map(drop);
+    transfer(1).await.unwrap();
+    let app = cluster.monitor(0, settings());
+    after(&app, 15, &[]).await;
+    *cluster.uplink.unreachable.lock().unwrap() = "follower-1:4000 follower-2:4000".into();
+    after(&app, 45, &["link_fails"]).await;
+    assert_eq!(transfer(0).await, Err(ChangeRefusal::NoLinks { node_id: cluster.id(0) }.into()));
+    *cluster.uplink.unreachable.lock().unwrap() = "follower-2:4000".into();
+    after(&app, 5, &["link_fails"]).await;
+    transfer(0).await.unwrap();
 }

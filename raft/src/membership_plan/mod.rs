@@ -89,6 +89,8 @@ pub enum ChangeRefusal {
         "node {node_id} does not know the time, and would take no writes: synchronise the clocks, or start the missing voters"
     )]
     NoTime { node_id: NodeId },
+    #[error("node {node_id} cannot make new connections to a quorum: see its problem with `holdfast cluster status`")]
+    NoLinks { node_id: NodeId },
 }
 
 impl ChangeRefusal {
@@ -116,6 +118,7 @@ impl ChangeRefusal {
             ChangeRefusal::Draining { .. } => "draining",
             ChangeRefusal::Stalled { .. } => "stalled",
             ChangeRefusal::NoTime { .. } => "no_time",
+            ChangeRefusal::NoLinks { .. } => "no_links",
         }
     }
 
@@ -131,7 +134,9 @@ impl ChangeRefusal {
             ChangeRefusal::Draining { node_id } | ChangeRefusal::Stalled { node_id } if !reads_weak_members(peer) => {
                 ChangeRefusal::NotLive { node_id }
             }
-            ChangeRefusal::NoTime { node_id } if !reports_fitness(peer) => ChangeRefusal::NothingKnown { node_id },
+            ChangeRefusal::NoTime { node_id } | ChangeRefusal::NoLinks { node_id } if !reports_fitness(peer) => {
+                ChangeRefusal::NothingKnown { node_id }
+            }
             known => known,
         }
     }
@@ -219,6 +224,8 @@ pub enum Unfitness {
     Silent,
     /// Its clock has not agreed with a majority since it started.
     NoTime,
+    /// It cannot make the new connections on which a leader replicates.
+    NoLinks,
 }
 
 /// The leader's knowledge of the members.
@@ -342,6 +349,7 @@ impl View {
                 Err(ChangeRefusal::Lags { node_id, lag_entries: *entries, lag_entries_max: 0 })
             }
             Some(Unfitness::Silent) => Err(ChangeRefusal::NothingKnown { node_id }),
+            Some(Unfitness::NoLinks) => Err(ChangeRefusal::NoLinks { node_id }),
             Some(Unfitness::NoTime) => Err(ChangeRefusal::NoTime { node_id }),
         }
     }

@@ -26,6 +26,7 @@ const BACKOFF_TIMEOUTS: u64 = 10;
 pub(super) struct Fitness {
     applied_index: u64,
     has_time: bool,
+    lacks_links: bool,
 }
 
 /// The entries that a voter is compared with.
@@ -40,6 +41,9 @@ pub(super) struct Reference {
 impl Fitness {
     /// Returns why the node could not serve as the leader, if so.
     pub fn judge(self, reference: Reference) -> Option<Unfitness> {
+        if self.lacks_links {
+            return Some(Unfitness::NoLinks);
+        }
         if !self.has_time {
             return Some(Unfitness::NoTime);
         }
@@ -60,7 +64,7 @@ pub(super) struct HandOver {
 impl Core {
     pub(super) fn fitness(&self) -> Fitness {
         let applied_index = self.state().map_or(0, |state| state.applied_index());
-        Fitness { applied_index, has_time: self.guard.has_time() }
+        Fitness { applied_index, has_time: self.guard.has_time(), lacks_links: self.lacks_links() }
     }
 
     /// Hands leadership to a voter that can serve, if this node leads and cannot. Called regularly.

@@ -8,6 +8,7 @@ use futures_util::future::join_all;
 use holdfast_ledger::command::Service;
 use openraft::type_config::TypeConfigExt;
 
+use super::problem::ProblemKind;
 use super::{Core, Node};
 use crate::format;
 use crate::network::message::method;
@@ -22,6 +23,13 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 impl Core {
     fn trials(&self) -> MutexGuard<'_, Trials> {
         self.trials.lock().expect("nothing panics while it holds the trials")
+    }
+
+    /// Returns whether new connections reach no quorum, and have failed for long enough to be a problem.
+    pub(super) fn lacks_links(&self) -> bool {
+        let lacks_quorum = self.trials().lacks_quorum;
+        let reported = self.reported.lock().expect("no holder of this panics");
+        lacks_quorum && reported.iter().any(|problem| problem.kind == ProblemKind::LinkFails)
     }
 
     pub(super) fn own_trials(&self) -> Trials {
@@ -47,7 +55,10 @@ impl Node {
             };
             Some((*id, link_failure(result?.err()?, &record.peer_addr)))
         });
-        join_all(probes).await.into_iter().flatten().collect()
+        let failures: BTreeMap<_, _> = join_all(probes).await.into_iter().flatten().collect();
+        let unreachable = failures.values().filter(|it| !matches!(it, LinkFailure::Lookup { .. })).count();
+        core.trials().lacks_quorum = unreachable > voters.len() / 2;
+        failures
     }
 
     /// Returns how often this node's certificates have been replaced.

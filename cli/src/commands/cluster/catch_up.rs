@@ -53,7 +53,7 @@ pub async fn wait(operators: &Operators, plan: Plan, wait_s: u64) -> Result<Plan
                 bar.behind(*lag_entries);
                 wait
             }
-            Some(ChangeRefusal::NotLive { .. } | ChangeRefusal::Stalled { .. }) => wait,
+            Some(ChangeRefusal::NotLive { .. } | ChangeRefusal::Stalled { .. } | ChangeRefusal::NoLinks { .. }) => wait,
             Some(ChangeRefusal::InProgress | ChangeRefusal::NothingKnown { .. } | ChangeRefusal::NoTime { .. }) => {
                 wait.max(BRIEF_WAIT)
             }
