@@ -122,13 +122,13 @@ pub async fn watch_nats(broker: SharedBroker, readiness: Readiness) {
 }
 
 /// Reports the dependencies that are `failing` to the cluster, for its list of problems. Without any, this instance
-/// counts as a spare. Never returns.
-pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str>) {
+/// counts as a spare, once it `is_tried`. Never returns.
+pub async fn report_failures(api: Signed, failing: impl Fn() -> Vec<&'static str>, is_tried: impl Fn() -> bool) {
     let instance: u32 = rand::random();
     loop {
         tokio::time::sleep(REPORT_INTERVAL).await;
         let mut failing = failing();
-        let ready_instance = failing.is_empty().then_some(instance);
+        let ready_instance = (failing.is_empty() && is_tried()).then_some(instance);
         failing.retain(|dependency| *dependency != "api");
         if ready_instance.is_some() || !failing.is_empty() {
             let report = json!({ "failing": failing, "readyInstance": ready_instance });

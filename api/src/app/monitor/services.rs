@@ -17,8 +17,8 @@ const PAYMENTS_DOWN: &str =
     "Nobody can pay, because the payments service calls no node. Start it, or read in its log why it cannot.";
 const NOTIFICATIONS_DOWN: &str = "Buyers get no tickets by email, because the notifications service calls no node. \
     Start it, or read in its log why it cannot.";
-const PROVIDER_FAILS: &str = "Nobody can pay, because the payment provider is unreachable or its key is wrong. \
-    Check the provider's status page, and the log of the payments service.";
+const PROVIDER_FAILS: &str = "Payments wait or fail, because the payment provider is unreachable or its key is wrong for \
+    at least one instance of the payments service. Check the provider's status page, and the log of each instance.";
 const MAIL_FAILS: &str = "Buyers get no tickets by email, because the mail server is unreachable or rejects the shop. \
     Correct the cause that the log of the notifications service names, and the waiting emails are sent.";
 

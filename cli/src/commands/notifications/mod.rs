@@ -11,6 +11,7 @@ use holdfast_services::client::Signed;
 use holdfast_services::health::{self, Readiness};
 use holdfast_services::notifications::transport::{DirectoryTransport, EmailTransport, SMTP_CONNECTIONS, Smtp};
 use holdfast_services::notifications::{Notifications, RetrySettings, Sender, SentLog, Settings, UNCONFIRMED_PER_DAY};
+use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use crate::addresses::ListenAddress;
@@ -111,7 +112,9 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
 
     let stopping = stop::flag(args.stop_with_stdin);
     let readiness = Readiness::new(&["api", service::NATS]);
+    let (tried, is_tried) = watch::channel(smtp.is_none());
     if let Some(smtp) = smtp {
+        tokio::spawn(try_mail(smtp.clone(), settings.sender.clone(), tried));
         tokio::spawn(probe_mail(smtp.clone()));
         tokio::spawn(watch_mail(smtp, readiness.clone()));
     }
@@ -128,7 +131,7 @@ pub async fn run(args: NotificationsArgs) -> Result<(), Failure> {
     let watching = [
         tokio::spawn(watch_api(api.clone(), readiness.clone())),
         tokio::spawn(service::watch_nats(broker.clone(), readiness.clone())),
-        tokio::spawn(service::report_failures(api.clone(), move || readiness.missing())),
+        tokio::spawn(service::report_failures(api.clone(), move || readiness.missing(), move || *is_tried.borrow())),
     ];
     let usual = RetrySettings::default();
     let retry_settings = RetrySettings { ack_wait: args.ack_wait.map_or(usual.ack_wait, Duration::from_secs), ..usual };
@@ -202,6 +205,20 @@ async fn watch_api(api: Signed, readiness: Readiness) {
         let response = api.get::<serde_json::Value>("/api/services/webhooks").await;
         readiness.set("api", response.is_ok());
         tokio::time::sleep(READY_INTERVAL).await;
+    }
+}
+
+/// Tracks whether the mail server would accept an email. A spare may send none until it is needed. Never returns.
+async fn try_mail(smtp: Arc<Smtp>, sender: Sender, tried: watch::Sender<bool>) {
+    const INTERVAL: Duration = Duration::from_secs(300);
+    const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+    loop {
+        let result = smtp.check(&sender).await;
+        if let Err(error) = &result {
+            tracing::warn!(%error, "the mail server would not accept an email, so this instance is no spare");
+        }
+        tried.send_replace(result.is_ok());
+        tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
     }
 }
 

@@ -91,7 +91,7 @@ pub async fn run(args: WorkerArgs) -> Result<(), Failure> {
     };
     let (reported, stripe) = ([readiness.clone(), of_broker.clone()], opened.stripe.clone());
     let mut watching = vec![
-        tokio::spawn(service::report_failures(api.clone(), move || failing(&reported, stripe.as_deref()))),
+        tokio::spawn(service::report_failures(api.clone(), move || failing(&reported, stripe.as_deref()), || true)),
         tokio::spawn(watch_api(saga.clone(), readiness)),
         tokio::spawn(watching_account),
         tokio::spawn(captures.run()),
