@@ -212,9 +212,15 @@ async fn watch_api(api: Signed, readiness: Readiness) {
 async fn try_mail(smtp: Arc<Smtp>, sender: Sender, tried: watch::Sender<bool>) {
     const INTERVAL: Duration = Duration::from_secs(300);
     const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+    let mut failures: u64 = 0;
     loop {
         let result = smtp.check(&sender).await;
-        if let Err(error) = &result {
+        failures = if result.is_ok() { 0 } else { failures + 1 };
+        // A lasting cause is logged once, unless a waiting email has done that.
+        if let Err(error) = &result
+            && failures == 2
+            && !smtp.is_blocked()
+        {
             tracing::warn!(%error, "the mail server would not accept an email, so this instance is no spare");
         }
         tried.send_replace(result.is_ok());
