@@ -6,6 +6,7 @@ set -e
 # Succeeds if the cluster is built to survive a failure, and would not survive one now.
 lacks_a_spare() {
     # A cluster that was set up by hand has the operator's variables in this file.
+    # shellcheck disable=SC2016 # The inner shell expands it.
     timeout 30 sh -c '[ ! -r "$0" ] || . "$0"; exec holdfast cluster status --json' /etc/profile.d/holdfast.sh 2>/dev/null |
         grep '"faults_tolerated":[1-9]' | grep -q '"faults_tolerated_now":0'
 }
