@@ -104,6 +104,8 @@ pub const RESTORES: Topic = Topic {
             let (order, row) = w.order(|it| {
                 it.total_minor() > 0 && it.issued.is_none() && !it.is_hold() && w.email_of(it.user).is_some()
             })?;
+            // A careless caller takes any order, but no provider has a charge of nothing.
+            only_if(row.total_minor() > 0)?;
             let intent_id = format!("pi_transit_{order}");
             only_if(!w.provider.borrow().charges.contains_key(&intent_id))?;
             let found = Some((order, row.total_minor(), row.currency));
